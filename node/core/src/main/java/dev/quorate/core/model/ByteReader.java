@@ -71,6 +71,11 @@ public final class ByteReader {
         }
     }
 
+    public Bytes sized(String what) {
+        int length = count(Integer.MAX_VALUE, what);
+        return Bytes.copyOf(ByteBuffer.wrap(bytes, need(length), length));
+    }
+
     public void end() {
         if (left() != 0) {
             throw malformed(left() + " bytes too many");

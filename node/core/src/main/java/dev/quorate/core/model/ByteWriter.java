@@ -1,6 +1,5 @@
 package dev.quorate.core.model;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** A byte array that grows as needed. */
@@ -30,7 +29,12 @@ public final class ByteWriter {
     }
 
     public void text(String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        sized(Bytes.utf8(text));
+    }
+
+    /** The length, then the bytes. */
+    public void sized(Bytes content) {
+        byte[] bytes = content.unsafeArray();
         varint(bytes.length);
         reserve(bytes.length);
         System.arraycopy(bytes, 0, buffer, length, bytes.length);

@@ -20,7 +20,11 @@ import org.jspecify.annotations.Nullable;
  * Decoders throw {@link IllegalArgumentException} for input that no node of this version writes.
  */
 public final class RingCodec {
-    private static final int FORMAT = 1;
+    /** For rings of the first level, so that releases without levels read them. */
+    private static final int PLAIN = 1;
+    /** Adds the level, and {@link RingSections}. */
+    private static final int WITH_SECTIONS = 2;
+
     private static final int MAX_NODES = 1 << 20;
     private static final int MAX_MOVES = 1 << 22;
     private static final int MAX_VOTERS = 64;
@@ -50,7 +54,7 @@ public final class RingCodec {
                 + state.nodes().size() * 96
                 + table.slots() * table.width()
                 + state.moves().size() * 12);
-        out.varint(FORMAT);
+        out.varint(format(state));
         version(out, state.version());
         header(out, state);
         Labels labels = new Labels();
@@ -75,14 +79,15 @@ public final class RingCodec {
         for (Move move : state.moves()) {
             move(out, move);
         }
+        RingSections.write(out, null, state);
         return out.bytes();
     }
 
     public static RingState decode(Bytes bytes) {
         ByteReader in = new ByteReader(bytes);
-        in.between(FORMAT, FORMAT, "format");
+        int format = in.intBetween(PLAIN, WITH_SECTIONS, "format");
         RingVersion version = version(in);
-        Header header = header(in);
+        Header header = header(in, format);
         Labels labels = new Labels();
         int nodeCount = in.count(MAX_NODES, "nodes");
         SortedMap<NodeId, NodeEntry> nodes = new TreeMap<>();
@@ -113,7 +118,7 @@ public final class RingCodec {
         for (int i = 0; i < moveCount; i++) {
             edit.moves.add(move(in));
         }
-        in.end();
+        end(in, format, edit);
         return built(edit);
     }
 
@@ -128,7 +133,7 @@ public final class RingCodec {
             return null;
         }
         ByteWriter out = new ByteWriter(256);
-        out.varint(FORMAT);
+        out.varint(format(later));
         header(out, later);
         List<NodeEntry> entries = new ArrayList<>();
         for (NodeEntry entry : later.nodes().values()) {
@@ -160,6 +165,7 @@ public final class RingCodec {
             now.owners(slot).forEach(owner -> out.varint(owner.number()));
         }
         moves(out, base.moves(), later.moves());
+        RingSections.write(out, base, later);
         return new RingDelta(base.version(), later.version(), out.bytes());
     }
 
@@ -171,8 +177,8 @@ public final class RingCodec {
                 delta.base(),
                 base.version());
         ByteReader in = new ByteReader(delta.changes());
-        in.between(FORMAT, FORMAT, "format");
-        Header header = header(in);
+        int format = in.intBetween(PLAIN, WITH_SECTIONS, "format");
+        Header header = header(in, format);
         RingEdit edit = base.edit();
         edit.version = delta.version();
         Labels labels = new Labels();
@@ -198,7 +204,7 @@ public final class RingCodec {
             edit.rows.set(slot, Arrays.asList(row));
         }
         List<Move> moves = moves(in, base.moves());
-        in.end();
+        end(in, format, edit);
         edit.moves.clear();
         edit.moves.addAll(moves);
         header.putInto(edit);
@@ -207,6 +213,7 @@ public final class RingCodec {
 
     /** The small parts of a ring, which are written as a whole each time. */
     private record Header(
+            int level,
             int replicas,
             int nextNodeNumber,
             long nextMoveId,
@@ -215,6 +222,7 @@ public final class RingCodec {
             List<NodeId> newVoters,
             SortedMap<NodeId, StagedChange> staged) {
         void putInto(RingEdit edit) {
+            edit.level = level;
             edit.replicas = replicas;
             edit.nextNodeNumber = nextNodeNumber;
             edit.nextMoveId = nextMoveId;
@@ -269,7 +277,31 @@ public final class RingCodec {
         return new RingVersion(generation, in.between(1, MAX_EPOCH, "epoch"));
     }
 
+    private static int format(RingState state) {
+        return state.level() == Feature.FIRST_LEVEL ? PLAIN : WITH_SECTIONS;
+    }
+
+    private static void end(ByteReader in, int format, RingEdit edit) {
+        if (format == WITH_SECTIONS) {
+            RingSections.read(in, edit);
+        }
+        in.end();
+    }
+
+    private static int level(ByteReader in) {
+        int level = in.intBetween(Feature.FIRST_LEVEL + 1, Integer.MAX_VALUE, "level");
+        Check.argument(
+                level <= Feature.LATEST_LEVEL,
+                "the cluster was upgraded to level %d, and this release supports only level %d: install a newer one",
+                level,
+                Feature.LATEST_LEVEL);
+        return level;
+    }
+
     private static void header(ByteWriter out, RingState state) {
+        if (format(state) == WITH_SECTIONS) {
+            out.varint(state.level());
+        }
         out.varint(state.replicas());
         out.varint(state.nextNodeNumber());
         out.varint(state.nextMoveId());
@@ -285,7 +317,8 @@ public final class RingCodec {
         }
     }
 
-    private static Header header(ByteReader in) {
+    private static Header header(ByteReader in, int format) {
+        int level = format == PLAIN ? Feature.FIRST_LEVEL : level(in);
         int replicas = in.intBetween(1, MAX_WIDTH, "replicas");
         int nextNodeNumber = in.intBetween(1, Integer.MAX_VALUE, "next node number");
         long nextMoveId = in.between(1, Long.MAX_VALUE, "next move id");
@@ -300,7 +333,7 @@ public final class RingCodec {
             before = node.number();
             staged.put(node, staged(in));
         }
-        return new Header(replicas, nextNodeNumber, nextMoveId, paused, voters, newVoters, staged);
+        return new Header(level, replicas, nextNodeNumber, nextMoveId, paused, voters, newVoters, staged);
     }
 
     private static void numbers(ByteWriter out, List<NodeId> nodes) {

@@ -31,6 +31,9 @@ public final class RingState {
     private final List<NodeId> newVoters;
     private final SortedMap<NodeId, StagedChange> staged;
     private final boolean paused;
+    private final int level;
+    private final List<ClusterLink> linksEver;
+    private final List<ClusterLink> links;
     // By slot: the first of its unfinished moves, which is the only one that may run.
     private final SortedMap<Integer, Move> firstMoves = new TreeMap<>();
     private final SortedMap<Integer, List<Move>> movesBySlot = new TreeMap<>();
@@ -48,6 +51,10 @@ public final class RingState {
         this.newVoters = List.copyOf(edit.newVoters);
         this.staged = Collections.unmodifiableSortedMap(new TreeMap<>(edit.staged));
         this.paused = edit.paused;
+        this.level = edit.level;
+        this.linksEver = edit.links;
+        this.links = linksEver.stream().filter(ClusterLink::isActive).toList();
+        Check.argument(linksEver.isEmpty() || allows(Feature.LINKS), "a ring of level %d has links", level);
         Check.argument(rowEpochs.length == table.slots(), "%d row epochs, %s", rowEpochs.length, table);
         Check.argument(!voters.isEmpty(), "the ring has no voters");
         for (Move move : moves) {
@@ -189,6 +196,35 @@ public final class RingState {
         return paused;
     }
 
+    /** Says which formats and messages nodes may use. An operator raises it, and it never falls. */
+    public int level() {
+        return level;
+    }
+
+    public boolean allows(Feature feature) {
+        return level >= feature.level();
+    }
+
+    /** The clusters to which this one replicates. */
+    public List<ClusterLink> links() {
+        return links;
+    }
+
+    /** The same with the removed links. */
+    public List<ClusterLink> linksEver() {
+        return linksEver;
+    }
+
+    /** The link to the cluster with that number, unless it was removed. */
+    public @Nullable ClusterLink link(int clusterNumber) {
+        for (ClusterLink link : links) {
+            if (link.number() == clusterNumber) {
+                return link;
+            }
+        }
+        return null;
+    }
+
     @Override
     public boolean equals(Object other) {
         return other instanceof RingState state
@@ -197,6 +233,8 @@ public final class RingState {
                 && nextNodeNumber == state.nextNodeNumber
                 && nextMoveId == state.nextMoveId
                 && paused == state.paused
+                && level == state.level
+                && linksEver.equals(state.linksEver)
                 && table.equals(state.table)
                 && Arrays.equals(rowEpochs, state.rowEpochs)
                 && nodes.equals(state.nodes)

@@ -333,7 +333,7 @@ final class PeerCodec {
             case REPLICATE_CAUSE_READ_REPAIR -> PeerRequest.Cause.READ_REPAIR;
             case REPLICATE_CAUSE_HINT -> PeerRequest.Cause.HINT;
             case REPLICATE_CAUSE_ANTI_ENTROPY -> PeerRequest.Cause.ANTI_ENTROPY;
-            case REPLICATE_CAUSE_UNSPECIFIED, UNRECOGNIZED ->
+            case REPLICATE_CAUSE_LINK, REPLICATE_CAUSE_UNSPECIFIED, UNRECOGNIZED ->
                 throw new IllegalArgumentException("an object sent for no known cause");
         };
         return new PeerRequest.Replicate(

@@ -1,0 +1,38 @@
+package dev.quorate.core.ring;
+
+import dev.quorate.core.model.Check;
+import java.util.List;
+
+/**
+ * Another cluster to which this one replicates, as the ring stores it.
+ *
+ * @param number of that cluster: part of its dots, and of the marks that wait for it
+ * @param addresses peer addresses of some of its nodes; empty once the link is removed. The entry stays, since linking the two again may bring
+ *     deleted keys back
+ */
+public record ClusterLink(String name, String clusterId, int number, List<String> addresses) {
+    /** Each link adds a mark to every write. */
+    public static final int MAX_LINKS = 16;
+
+    public static final int MAX_ADDRESSES = 64;
+
+    public ClusterLink {
+        addresses = List.copyOf(addresses);
+        Check.argument(name.matches("[A-Za-z0-9._-]{1,64}"), "a link's name must be 1 to 64 of A-Z a-z 0-9 . _ -");
+        Check.argument(clusterId.length() <= 255, "a cluster id of %d characters", clusterId.length());
+        Check.argument(number > 0, "cluster number %d is not positive", number);
+        Check.argument(
+                addresses.size() <= MAX_ADDRESSES,
+                "a link takes at most %d addresses, not %d",
+                MAX_ADDRESSES,
+                addresses.size());
+    }
+
+    public boolean isActive() {
+        return !addresses.isEmpty();
+    }
+
+    public ClusterLink removed() {
+        return new ClusterLink(name, clusterId, number, List.of());
+    }
+}
