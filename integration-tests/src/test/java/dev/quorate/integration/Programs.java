@@ -20,7 +20,10 @@ final class Programs {
     static final String KVNODE = "dev.quorate.server.app.Kvnode";
     static final String KVCTL = "dev.quorate.cli.Kvctl";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    /** The class path of the working tree. */
+static final String THIS_RELEASE = System.getProperty("java.class.path");
+
+private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private Programs() {}
 
@@ -36,8 +39,9 @@ final class Programs {
         }
     }
 
-    static List<String> kvnode(String... arguments) {
-        return java(
+    static List<String> kvnode(String... arguments) { return kvnodeOf(THIS_RELEASE, arguments); }
+
+static List<String> kvnodeOf(String classPath, String... arguments) { return java(classPath, 
                 KVNODE,
                 "ch.qos.logback.classic.spi.LogbackServiceProvider",
                 List.of(
@@ -49,7 +53,7 @@ final class Programs {
     }
 
     static List<String> kvctl() {
-        return java(KVCTL, "org.slf4j.nop.NOPServiceProvider", List.of("-Xmx128m"));
+        return java(THIS_RELEASE, KVCTL, "org.slf4j.nop.NOPServiceProvider", List.of("-Xmx128m"));
     }
 
     static Ended kvctl(String... arguments) throws IOException, InterruptedException {
@@ -59,13 +63,13 @@ final class Programs {
     }
 
     /** The class path has the logging of both programs, so each gets the name of its own configuration. */
-    private static List<String> java(String main, String logging, List<String> flags, String... arguments) {
+    private static List<String> java(String classPath, String main, String logging, List<String> flags, String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xshare:auto"));
         command.addAll(flags);
         command.addAll(List.of("-Dslf4j.provider=" + logging, "-Dslf4j.internal.verbosity=WARN"));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main));
+        command.addAll(List.of("-cp", classPath, main));
         command.addAll(Arrays.asList(arguments));
         return command;
     }

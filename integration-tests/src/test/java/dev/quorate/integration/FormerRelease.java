@@ -1,0 +1,72 @@
+package dev.quorate.integration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The release from which clusters are upgraded: the commit named in the file {@code upgrade-from}. Its node is built
+ * once from the repository's history, into {@code target/former-release} or {@code -Dformer.cache=FOLDER}.
+ */
+final class FormerRelease {
+    private static final Path REPOSITORY = Path.of(System.getProperty("repository", "..")).toAbsolutePath();
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
+
+    private FormerRelease() {}
+
+    /** For {@link ClusterNode#install}. Skips the calling test if the history lacks the commit. */
+    static synchronized String classPath() throws IOException, InterruptedException {
+        String commit = Files.readString(REPOSITORY.resolve("upgrade-from")).strip();
+        Path folder = REPOSITORY.resolve(System.getProperty("former.cache", "target/former-release")).resolve(commit);
+        Path built = Files.createDirectories(folder).resolve("built.classpath");
+        try (FileChannel lock = FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            // Several builds may share the cache. Closing the file releases the lock.
+            lock.lock();
+            if (!isComplete(built)) {
+                Files.writeString(built, build(commit, folder));
+            }
+            return Files.readString(built);
+        }
+    }
+
+    private static boolean isComplete(Path built) throws IOException {
+        return Files.exists(built)
+                && Arrays.stream(Files.readString(built).split(File.pathSeparator)).allMatch(entry -> new File(entry).exists());
+    }
+
+    private static String build(String commit, Path folder) throws IOException, InterruptedException {
+        assumeTrue(isInHistory(commit), "commit " + commit + " of the file upgrade-from is not in the history:"
+                + " this test needs git and a full clone (git fetch --unshallow)");
+        String archive = folder.resolve("sources.tar").toString();
+        run(REPOSITORY, "git", "archive", "--output", archive, commit, "--", ".", ":!*/src/test/*", ":!*.md");
+        run(folder, "tar", "-xf", archive);
+        // That commit passed its checks when it was made.
+        run(folder, "./mvnw", "-q", "-B", "-DskipTests", "-Dspotless.check.skip", "-Denforcer.skip",
+                "-Derrorprone.checks=-XepDisableAllChecks -XepExcludedPaths:.*", "-pl", "node/server", "-am", "package");
+        Path server = folder.resolve("node/server/target");
+        return server.resolve("classes") + File.pathSeparator + Files.readString(server.resolve("kvnode.classpath")).strip();
+    }
+
+    private static boolean isInHistory(String commit) throws InterruptedException {
+        try {
+            return Programs.run(List.of("git", "cat-file", "-e", commit), Map.of(), REPOSITORY, PATIENCE).exitCode() == 0;
+        } catch (IOException noGit) {
+            return false;
+        }
+    }
+
+    private static void run(Path directory, String... command) throws IOException, InterruptedException {
+        Programs.Ended ended = Programs.run(List.of(command), Map.of("JAVA_HOME", System.getProperty("java.home")), directory, PATIENCE);
+        assertThat(ended.exitCode()).as("exit code of %s", ended).isZero();
+    }
+}
