@@ -49,14 +49,7 @@ record NodeAssembly(WholeNode whole, List<Shard> shards, List<Router> routers) {
             NodeContext node = contexts.get(loop);
             NodeServices services = loop == Loops.FIRST ? whole : remote(whole, loop, node, loops.get(loop));
             Storage storage = range.isAll() ? node.storage() : new ShardStorage(node.storage(), range, node.loop());
-            shards.add(new Shard(
-                    config,
-                    node.with(storage),
-                    seenAs.apply(services),
-                    range,
-                    rules,
-                    ports.compression(),
-                    ports.capacity()));
+            shards.add(new Shard(config, node.with(storage), seenAs.apply(services), range, rules, ports));
         }
         shards.forEach(ofWhole::add);
 

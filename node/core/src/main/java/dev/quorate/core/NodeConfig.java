@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.hints.HintConfig;
+import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.membership.MembershipConfig;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
@@ -35,6 +36,7 @@ public record NodeConfig(
         AntiEntropyConfig antiEntropy,
         HintConfig handoff,
         TransferConfig transfer,
+        LinkConfig links,
         Duration ringPatience) {
     public NodeConfig {
         Check.argument(hashSeed.length() == 16, "the hash seed has %d bytes, not 16", hashSeed.length());

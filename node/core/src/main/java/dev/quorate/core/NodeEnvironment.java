@@ -3,6 +3,7 @@ package dev.quorate.core;
 import dev.quorate.core.membership.MembershipListener;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.peer.LinkTransport;
 import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerTransport;
 import dev.quorate.core.replica.ValueCompression;
@@ -32,8 +33,9 @@ public record NodeEnvironment(
         BootSource boots,
         Metrics metrics,
         MembershipListener members,
-        Capacity capacity) {
-    /** With the default capacity. */
+        Capacity capacity,
+        LinkTransport links) {
+    /** With the default capacity, and no way to other clusters. */
     public NodeEnvironment(
             Clock clock,
             EventLoop loop,
@@ -54,7 +56,8 @@ public record NodeEnvironment(
                 boots,
                 metrics,
                 members,
-                new Capacity(Capacity.DEFAULT_OPERATIONS, Capacity.DEFAULT_BYTES, metrics));
+                new Capacity(Capacity.DEFAULT_OPERATIONS, Capacity.DEFAULT_BYTES, metrics),
+                LinkTransport.NONE);
     }
 
     /** @param first the ring to use until a later one is read from disk or received */

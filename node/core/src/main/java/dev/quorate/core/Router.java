@@ -1,6 +1,7 @@
 package dev.quorate.core;
 
 import dev.quorate.core.coordination.Inspection;
+import dev.quorate.core.link.LinkGateway;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
@@ -12,6 +13,7 @@ import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.peer.ClusterGreeting;
 import dev.quorate.core.peer.Compared.SlotRoot;
 import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
@@ -40,7 +42,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Failures that clients can see are {@link Failure} values; a stage that completes exceptionally is a defect.
  */
 public final class Router {
-    private static final PeerReply OVERLOADED = new PeerReply.Refused(PeerReply.Refusal.OVERLOADED);
 
     private final WholeNode whole;
     private final List<Shard> shards;
@@ -48,6 +49,7 @@ public final class Router {
     private final NodeContext node;
     private final ShardRange range;
     private final Loops loops;
+    private final LinkGateway gateway;
     private final Metrics.Counter passed;
     private final Metrics.Counter notPassed;
 
@@ -58,6 +60,7 @@ public final class Router {
         this.node = own.replica().node();
         this.range = own.replica().range();
         this.loops = loops;
+        this.gateway = new LinkGateway(own.replica(), own.links(), this::onPeerRequest);
         Metrics.Counter none = amount -> {};
         this.passed = range.isAll()
                 ? none
@@ -116,7 +119,7 @@ public final class Router {
         } else if (request instanceof PeerRequest.OfTopology || request instanceof PeerRequest.OfMembership) {
             Consumer<PeerReply> here = loops.answerFrom(Loops.FIRST, answer);
             if (!offer(Loops.FIRST, () -> whole.onPeerRequest(from, request, here))) {
-                answer.accept(OVERLOADED);
+                answer.accept(PeerReply.Refused.OVERLOADED);
             }
         } else if (request instanceof PeerRequest.CompareRoots roots
                 && !range.isAll()
@@ -125,6 +128,11 @@ public final class Router {
         } else {
             toShard(loopOfRange(request), from, request, timeout, answer);
         }
+    }
+
+    /** As {@link #onPeerRequest}, for a node of another cluster. */
+    public void onLinkRequest(ClusterGreeting from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {
+        gateway.onRequest(from, request, timeout, answer);
     }
 
     /** An unknown bucket is refused on any loop. */
@@ -201,13 +209,13 @@ public final class Router {
         boolean taken = offer(loop, () -> {
             Duration left = shard.replica().node().timeUntil(deadlineNanos);
             if (left.isZero()) {
-                here.accept(OVERLOADED);
+                here.accept(PeerReply.Refused.OVERLOADED);
             } else {
                 shard.onPeerRequest(from, request, left, here);
             }
         });
         if (!taken) {
-            answer.accept(OVERLOADED);
+            answer.accept(PeerReply.Refused.OVERLOADED);
         }
     }
 

@@ -6,6 +6,8 @@ import dev.quorate.core.coordination.Coordinator.Placement;
 import dev.quorate.core.coordination.DotMint;
 import dev.quorate.core.coordination.Inspection;
 import dev.quorate.core.hints.HintDelivery;
+import dev.quorate.core.link.LinkReceiver;
+import dev.quorate.core.link.Links;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.NodeId;
@@ -23,7 +25,6 @@ import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.RecoveringSlots;
 import dev.quorate.core.replica.ReplicaSide;
 import dev.quorate.core.replica.SafetyRules;
-import dev.quorate.core.replica.ValueCompression;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.LoopLag;
@@ -41,17 +42,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that belongs to the keys of one event loop: records, hints, hash tree, transfers, and the coordination of their reads and writes. It reaches the rest of
+ * All that belongs to the keys of one event loop: records, hints, hash tree, transfers, links, and the coordination of their reads and writes. It reaches the rest of
  * its node only through {@link NodeServices}. Confined to its loop.
  */
 public final class Shard {
-    private static final PeerReply OVERLOADED = new PeerReply.Refused(PeerReply.Refusal.OVERLOADED);
 
     private final NodeContext node;
     private final LocalReplica replica;
     private final HintDelivery hints;
     private final AntiEntropy antiEntropy;
     private final Transfers transfers;
+    private final Links links;
+    private final LinkReceiver linkReceiver;
     private final Coordinator coordinator;
     private final DotMint mint;
     private final HybridClockMark clockMark;
@@ -65,10 +67,9 @@ public final class Shard {
             NodeServices whole,
             ShardRange range,
             SafetyRules rules,
-            ValueCompression compression,
-            Capacity capacity) {
+            NodeEnvironment ports) {
         this.node = node;
-        this.capacity = capacity;
+        this.capacity = ports.capacity();
         Keyspace keyspace = new Keyspace(config.buckets(), config.hashSeed());
         this.replica = new LocalReplica(
                 node,
@@ -81,18 +82,20 @@ public final class Shard {
         this.clockMark = new HybridClockMark(replica.hybridClock(), node.storage());
         this.mint = new DotMint(
                 new Actor(
-                        config.clusterNumber(),
+                        rules.links().clusterInDots(config.clusterNumber()),
                         node.self().number(),
                         whole.boots().current()),
                 range,
                 rules);
         ReplicaSide side = new ReplicaSide(replica, capacity);
         LoopLag lag = new LoopLag(node.clock(), node.timers(), node.metrics());
-        this.coordinator = new Coordinator(replica, side, mint, capacity, compression, config.clusterKey());
+        this.coordinator = new Coordinator(replica, side, mint, capacity, ports.compression(), config.clusterKey());
         this.hints = new HintDelivery(replica, config.handoff(), lag);
         this.antiEntropy =
                 new AntiEntropy(replica, side, config.antiEntropy(), lag, hints.begunAfter(), hints::isUnderWayWith);
         this.transfers = new Transfers(replica, config.transfer(), antiEntropy);
+        this.links = new Links(replica, config.links(), ports.links(), lag);
+        this.linkReceiver = new LinkReceiver(replica, side);
         this.refusedOverloaded =
                 node.metrics().counter("operations_refused_total", "Client operations refused: too many");
     }
@@ -113,6 +116,7 @@ public final class Shard {
     void serve() {
         Check.state(state == NodeState.STARTING, "a shard that is %s cannot begin to serve", state);
         state = NodeState.READY;
+        links.start();
         antiEntropy.start();
         hints.start();
         transfers.start();
@@ -161,6 +165,10 @@ public final class Shard {
         return transfers;
     }
 
+    public Links links() {
+        return links;
+    }
+
     /** The slot, owners and fallbacks of a key. */
     public Result<Placement> placement(String bucket, Bytes key) {
         return coordinator.placement(bucket, key);
@@ -191,7 +199,9 @@ public final class Shard {
             answer.accept(new PeerReply.Refused(stale ? PeerReply.Refusal.STALE_RING : PeerReply.Refusal.NOT_READY));
             return;
         }
-        if (antiEntropy.onPeerRequest(from, request, answer) || transfers.onPeerRequest(from, request, answer)) {
+        if (linkReceiver.onPeerRequest(request, timeout, answer)
+                || antiEntropy.onPeerRequest(from, request, answer)
+                || transfers.onPeerRequest(from, request, answer)) {
             return;
         }
         if (request instanceof PeerRequest.AskHintCredits asked) {
@@ -205,7 +215,7 @@ public final class Shard {
         boolean reads = !(request instanceof PeerRequest.Replicate || request instanceof PeerRequest.ForwardWrite);
         if (reads && capacity.isExhaustedForPeers()) {
             // Checked before the value is read, since it would take more memory.
-            answer.accept(OVERLOADED);
+            answer.accept(PeerReply.Refused.OVERLOADED);
             return;
         }
         // Checked after the read as well, since many reads may have waited for the disk together.
@@ -227,7 +237,9 @@ public final class Shard {
     }
 
     private PeerReply unlessExhausted(PeerReply reply) {
-        return reply instanceof PeerReply.Refused || !capacity.isExhaustedForPeers() ? reply : OVERLOADED;
+        return reply instanceof PeerReply.Refused || !capacity.isExhaustedForPeers()
+                ? reply
+                : PeerReply.Refused.OVERLOADED;
     }
 
     private CompletionStage<Result<ClientAnswer>> admitted(Consumer<Consumer<Result<ClientAnswer>>> operation) {

@@ -45,6 +45,7 @@ class ArchitectureTest {
             Map.entry("coordination", 6),
             Map.entry("hints", 6),
             Map.entry("antientropy", 6),
+            Map.entry("link", 6),
             Map.entry("transfer", 7),
             Map.entry("", 8));
 
@@ -132,7 +133,7 @@ class ArchitectureTest {
     void whatBelongsToKeysKnowsNeitherGossipNorVoters() {
         noClasses()
                 .that()
-                .resideInAnyPackage("..coordination", "..hints", "..antientropy", "..transfer")
+                .resideInAnyPackage("..coordination", "..hints", "..antientropy", "..link", "..transfer")
                 .or()
                 .haveSimpleName("Shard")
                 .should()

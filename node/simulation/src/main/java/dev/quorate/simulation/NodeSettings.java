@@ -3,6 +3,7 @@ package dev.quorate.simulation;
 import dev.quorate.core.NodeConfig;
 import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.hints.HintConfig;
+import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.membership.MembershipConfig;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
@@ -26,7 +27,7 @@ final class NodeSettings {
     private static final double SMALL_ANSWERS = 0.1;
 
     /** Begins quickly, so that passes meet the next fault, and is slow enough to last. */
-    private static final HintConfig HANDOFF =
+    static final HintConfig HANDOFF =
             new HintConfig(Duration.ofMillis(200), Duration.ofMillis(500), 1000, 1 << 20, 2, Duration.ofDays(30));
 
     private final SimWorld world;
@@ -91,6 +92,7 @@ final class NodeSettings {
                 antiEntropy,
                 HANDOFF,
                 transfer,
+                LinkConfig.DEFAULTS,
                 ringPatience);
     }
 

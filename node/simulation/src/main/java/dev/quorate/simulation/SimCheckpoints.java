@@ -44,7 +44,7 @@ final class SimCheckpoints {
         for (int loop = 0; loop < checkpoints.size(); loop++) {
             apply(loop, rules.replaysAfter(checkpoints, loop));
         }
-        for (Table table : List.of(Table.DATA, Table.HINTS, Table.MERKLE)) {
+        for (Table table : List.of(Table.DATA, Table.HINTS, Table.MARKS, Table.MERKLE)) {
             disk.table(table).clear();
             disk.table(table).putAll(flushed.table(table));
         }

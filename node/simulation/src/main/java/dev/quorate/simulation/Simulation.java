@@ -446,7 +446,7 @@ public final class Simulation {
         }
     }
 
-    private static String stackOf(Throwable defect) {
+    static String stackOf(Throwable defect) {
         StringBuilder text = new StringBuilder();
         @Nullable Throwable at = defect;
         while (at != null) {

@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.hints.HintConfig;
+import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.membership.MembershipConfig;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
@@ -62,6 +63,7 @@ public final class ManualCluster extends Testbed<ManualCluster.Node> {
                     antiEntropy,
                     HintConfig.DEFAULTS,
                     TransferConfig.DEFAULTS,
+                    LinkConfig.DEFAULTS,
                     Duration.ZERO);
         }
 

@@ -2,6 +2,7 @@ package dev.quorate.core;
 
 import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.hints.HintConfig;
+import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.membership.MembershipConfig;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
@@ -557,6 +558,7 @@ final class MoveWorld extends Testbed<MoveWorld.Node> {
                     EXCHANGES,
                     HANDOFF,
                     QUICK,
+                    LinkConfig.DEFAULTS,
                     Duration.ZERO);
         }
 

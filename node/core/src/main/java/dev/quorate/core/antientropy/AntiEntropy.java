@@ -81,7 +81,7 @@ public final class AntiEntropy {
         this.pace = new Pace(node.clock(), local.range(), config);
         this.recoveringPace = Pace.inAHurry(node.clock(), local.range(), config);
         this.copyPace = new Pace(node.clock(), local.range(), config);
-        this.responder = new ExchangeResponder(side);
+        this.responder = new ExchangeResponder(local);
         this.scrub = new Scrub(side, this::repairSoon);
         Duration fine = side.config().interval().dividedBy(4);
         this.tick = fine.compareTo(LONGEST_TICK) < 0 ? fine : LONGEST_TICK;

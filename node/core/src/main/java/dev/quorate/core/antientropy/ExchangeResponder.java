@@ -37,14 +37,12 @@ final class ExchangeResponder {
      */
     private static final PeerReply STALE_RING = new PeerReply.Refused(PeerReply.Refusal.STALE_RING);
 
-    private final ExchangeSide side;
     private final LocalReplica local;
     private final NodeContext node;
     private final Ownership ownership;
 
-    ExchangeResponder(ExchangeSide side) {
-        this.side = side;
-        this.local = side.local();
+    ExchangeResponder(LocalReplica local) {
+        this.local = local;
         this.node = local.node();
         this.ownership = local.ownership();
     }
@@ -73,7 +71,7 @@ final class ExchangeResponder {
     }
 
     void compareLeaves(PeerRequest.CompareLeaves request, Consumer<PeerReply> answer) {
-        List<LeafHash> mine = side.leaves(request.firstLeaf(), request.endLeaf());
+        List<LeafHash> mine = local.leaves(request.firstLeaf(), request.endLeaf());
         List<LeafHash> differing = new ArrayList<>();
         List<LeafHash> theirs = request.leaves();
         int i = 0;

@@ -246,7 +246,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         if (entry != null) {
             entry.minted(dot, effective);
         }
-        replicate(record, dot, effective, local.records().commit(hash, held, record));
+        replicate(record, dot, effective, local.marks().commitMarked(hash, held, record));
     }
 
     /**

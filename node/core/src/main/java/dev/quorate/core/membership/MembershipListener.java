@@ -10,14 +10,14 @@ import java.util.List;
  */
 public interface MembershipListener {
     /** This node got no answer from a member, neither directly nor through other nodes, and accuses it. */
-    void accuses(NodeId accused, long heartbeat);
+    default void accuses(NodeId accused, long heartbeat) {}
 
     /** The state of a member has changed for this node. */
-    void judged(NodeId member, Verdict before, Verdict now, List<NodeId> accusers);
+    default void judged(NodeId member, Verdict before, Verdict now, List<NodeId> accusers) {}
 
     /**
      * Other nodes knew a later heartbeat of this node than it had reached: it was restored from an older copy, or runs
      * twice.
      */
-    void rolledBack(long own, long known);
+    default void rolledBack(long own, long known) {}
 }

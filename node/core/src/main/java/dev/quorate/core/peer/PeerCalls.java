@@ -138,6 +138,11 @@ public final class PeerCalls {
         return transport.reachable(peer);
     }
 
+    /** See {@link PeerTransport#levelOf}. */
+    public int levelOf(NodeId peer) {
+        return transport.levelOf(peer);
+    }
+
     /** Whether a link is up and the peer is not silent: what this node knows without the failure detector. */
     public boolean answering(NodeId peer) {
         return transport.reachable(peer) && !health.silent(peer);

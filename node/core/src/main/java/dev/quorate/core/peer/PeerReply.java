@@ -133,7 +133,10 @@ public sealed interface PeerReply {
     }
 
     /** To any request: nothing was done. */
-    record Refused(Refusal refusal) implements PeerReply {}
+    record Refused(Refusal refusal) implements PeerReply {
+        public static final Refused OVERLOADED = new Refused(Refusal.OVERLOADED);
+        public static final Refused NOT_READY = new Refused(Refusal.NOT_READY);
+    }
 
     /** Why nothing was done. */
     enum Refusal {

@@ -77,7 +77,9 @@ public sealed interface PeerRequest {
         CLIENT,
         READ_REPAIR,
         HINT,
-        ANTI_ENTROPY
+        ANTI_ENTROPY,
+        /** From a linked cluster: the receiver brings the object to W owners before it answers. */
+        LINK
     }
 
     /**
@@ -114,8 +116,13 @@ public sealed interface PeerRequest {
      * those that the receiver lacks.
      *
      * @param held all records of the sender in the range, ascending
+     * @param hashesOnly for a linked cluster: send no records, and name those of {@code held} that the receiver lacks or has in another version
      */
-    record SyncRange(KeyHash first, KeyHash last, List<KeyDigest> held) implements PeerRequest {}
+    record SyncRange(KeyHash first, KeyHash last, List<KeyDigest> held, boolean hashesOnly) implements PeerRequest {
+        public SyncRange(KeyHash first, KeyHash last, List<KeyDigest> held) {
+            this(first, last, held, false);
+        }
+    }
 
     /**
      * Send the stored record and its hints, whether the receiver owns the key or not: for operators who inspect a key.

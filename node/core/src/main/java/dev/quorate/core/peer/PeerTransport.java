@@ -1,6 +1,7 @@
 package dev.quorate.core.peer;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Feature;
 import java.time.Duration;
 
 /**
@@ -21,6 +22,11 @@ public interface PeerTransport {
 
     /** The reason why the peer is not reachable, in words; empty if it is. */
     String unreachableBecause(NodeId peer);
+
+    /** The highest level that the peer's release supports, by its greeting; 0 without a link. */
+    default int levelOf(NodeId peer) {
+        return reachable(peer) ? Feature.LATEST_LEVEL : 0;
+    }
 
     /**
      * Sends one request. Never blocks and never throws for a peer that is down.

@@ -3,7 +3,10 @@ package dev.quorate.core.replica;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.SipHash;
 import dev.quorate.core.ring.KeyHasher;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -13,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class Keyspace {
     private final SortedMap<Integer, Bucket> byId = new TreeMap<>();
     private final SortedMap<String, Bucket> byName = new TreeMap<>();
+    private final SortedMap<Integer, Long> digests = new TreeMap<>();
     private final Bytes hashSeed;
     private final KeyHasher hasher;
 
@@ -20,6 +24,10 @@ public final class Keyspace {
         for (Bucket bucket : buckets) {
             byId.put(bucket.id(), bucket);
             byName.put(bucket.name(), bucket);
+            Bytes meaning = Bytes.utf8(bucket.name() + "/").concat(bucket.dictionary());
+            digests.put(
+                    bucket.id(),
+                    new SipHash(hashSeed).hash(meaning.unsafeArray()).high());
         }
         this.hashSeed = hashSeed;
         this.hasher = new KeyHasher(hashSeed);
@@ -40,6 +48,15 @@ public final class Keyspace {
 
     public KeyHash hash(Key key) {
         return hasher.hash(key);
+    }
+
+    public Collection<Bucket> buckets() {
+        return Collections.unmodifiableCollection(byId.values());
+    }
+
+    /** By id, a digest of all that gives the stored bytes of a bucket their meaning. N, R and W are not part of it. */
+    public SortedMap<Integer, Long> digests() {
+        return Collections.unmodifiableSortedMap(digests);
     }
 
     Bytes hashSeed() {

@@ -2,13 +2,17 @@ package dev.quorate.core.replica;
 
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.node.NodeServices;
+import dev.quorate.core.peer.Compared.LeafHash;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.storage.LeafRebuild;
+import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.storage.MerkleTree;
 import dev.quorate.core.storage.ReplicaTable;
 import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.StoredRecord;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -18,7 +22,7 @@ import java.util.concurrent.CompletionStage;
  */
 public final class LocalReplica {
     /**
-     * Room in a batch for everything besides the key and its object: hints for a whole row and their index, the leaf of
+     * Room in a batch for everything besides the key and its object: hints for a whole row and their index, marks, the leaf of
      * the hash tree, and framing.
      */
     static final int BESIDE_RECORD = 4 << 10;
@@ -33,6 +37,7 @@ public final class LocalReplica {
     private final MerkleTree tree;
     private final LeafRebuild rebuild;
     private final ReplicaTable records;
+    private final LinkMarks marks;
     private final RecoveringSlots recovering;
     private final MovingSlots moving;
     private final Ownership ownership;
@@ -58,6 +63,7 @@ public final class LocalReplica {
         this.rebuild = new LeafRebuild(node.storage(), tree, codec, node.loop(), node.metrics());
         this.records = new ReplicaTable(
                 node.storage(), node.loop(), codec, tree, rebuild, rules.queuesBehindReadForMerge(), node.metrics());
+        this.marks = new LinkMarks(node, records, rules.links());
         int fenceSize = node.table().width() - keyspace.smallestQuorum() + 1;
         this.recovering = new RecoveringSlots(node, whole, range, fenceSize, recovers);
         this.moving = new MovingSlots(node, rules.transfers());
@@ -80,6 +86,18 @@ public final class LocalReplica {
     public MerkleTree.Root root(int slot) {
         int log2Slots = node.table().log2Slots();
         return tree.root(MerkleTree.firstLeaf(slot, log2Slots), MerkleTree.endLeaf(slot, log2Slots));
+    }
+
+    /** The leaves of a range that have records, ascending. */
+    public List<LeafHash> leaves(int firstLeaf, int endLeaf) {
+        List<LeafHash> leaves = new ArrayList<>();
+        tree.visit(firstLeaf, endLeaf, (leaf, xor, count) -> leaves.add(new LeafHash(leaf, xor, count)));
+        return leaves;
+    }
+
+    /** False only if the cluster seems to be empty: a node without slots cannot tell. */
+    public boolean mayHoldRecords() {
+        return tree.root(0, LeafSums.LEAVES).count() > 0 || node.table().slotsOf(node.self()) == 0;
     }
 
     /**
@@ -137,6 +155,10 @@ public final class LocalReplica {
 
     public ReplicaTable records() {
         return records;
+    }
+
+    public LinkMarks marks() {
+        return marks;
     }
 
     public RecoveringSlots recovering() {

@@ -146,6 +146,7 @@ public final class ReplicaSide {
             }
             StoredRecord held = lookup instanceof Lookup.Found found ? found.record() : null;
             StoredRecord merged = local.rules().versions().merge(held, key, incoming);
+            local.marks().merged(request, hash, held);
             if (fallbackFor != null) {
                 if (!keeper.takes(merged, fallbackFor)) {
                     answer.accept(new PeerReply.Refused(PeerReply.Refusal.HINTS_FULL));

@@ -25,6 +25,7 @@ public class SafetyRules {
     private final HintRules hints;
     private final TransferRules transfers;
     private final LoopRules loops = new LoopRules();
+    private final LinkRules links = new LinkRules();
 
     public SafetyRules(VersionRules versions) {
         this(versions, new HintRules());
@@ -61,6 +62,10 @@ public class SafetyRules {
 
     public LoopRules loops() {
         return loops;
+    }
+
+    public LinkRules links() {
+        return links;
     }
 
     /**

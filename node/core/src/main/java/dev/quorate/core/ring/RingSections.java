@@ -57,7 +57,7 @@ final class RingSections {
         while (in.left() > 0) {
             String name = in.text(MAX_TEXT, "name of a link");
             String clusterId = in.text(MAX_TEXT, "cluster id");
-            int number = in.intBetween(1, Integer.MAX_VALUE, "cluster number");
+            int number = in.intBetween(0, Integer.MAX_VALUE, "cluster number");
             List<String> addresses = new ArrayList<>();
             for (int left = in.count(ClusterLink.MAX_ADDRESSES, "addresses"); left > 0; left--) {
                 addresses.add(in.text(MAX_TEXT, "address"));

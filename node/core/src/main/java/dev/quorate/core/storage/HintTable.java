@@ -182,12 +182,12 @@ public final class HintTable {
         if (scanned.endExclusive() == null) {
             return KeyRange.ALL;
         }
-        Bytes owner = prefix(ownerIn(scanned.from()).number());
+        Bytes owner = prefix(scanned.from().asReadOnlyBuffer().getInt());
         Bytes end = hashes.endExclusive();
         return new KeyRange(owner.concat(hashes.from()), end == null ? null : owner.concat(end));
     }
 
-    private static Bytes prefix(int owner) {
+    static Bytes prefix(int owner) {
         return Bytes.owning(ByteBuffer.allocate(Integer.BYTES).putInt(owner).array());
     }
 

@@ -131,7 +131,13 @@ public final class ReplicaTable {
      * @param held the record that the update found; null if none
      */
     public CompletionStage<Storage.Durable> commit(KeyHash hash, @Nullable StoredRecord held, StoredRecord record) {
-        WriteBatch batch = WriteBatch.put(Table.DATA, hash.toBytes(), codec.encode(record));
+        return commit(hash, held, record, new WriteBatch());
+    }
+
+    /** The same together with the changes that the batch has already. */
+    public CompletionStage<Storage.Durable> commit(
+            KeyHash hash, @Nullable StoredRecord held, StoredRecord record, WriteBatch batch) {
+        batch.andPut(Table.DATA, hash.toBytes(), codec.encode(record));
         Check.state(held == null || held.key().equals(record.key()), "a record replaces that of another key");
         hints.index(batch, hash, held, record);
         addToLeaf(batch, hash, held, record);

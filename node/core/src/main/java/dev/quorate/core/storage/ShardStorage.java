@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's storage as one of several shards sees it: the records, leaves and hints of its range, and entries of its own in {@link Table#META}. So a shard
+ * A node's storage as one of several shards sees it: the records, leaves, hints and marks of its range, and entries of its own in {@link Table#META}. So a shard
  * works as if it had the storage for itself. A node with one loop does not use this class.
  */
 public final class ShardStorage implements Storage {
@@ -60,9 +60,9 @@ public final class ShardStorage implements Storage {
         return switch (table) {
             case DATA -> shared().scan(table, common(keys, hashes), budget);
             case MERKLE -> shared().scan(table, common(keys, leaves), budget);
-            case HINTS ->
+            case HINTS, MARKS ->
                 shared().scan(table, common(keys, HintTable.narrowed(keys, hashes)), budget)
-                        .thenApply(this::ownHints);
+                        .thenApply(this::ownEntries);
             case META -> {
                 Bytes end = Objects.requireNonNull(keys.endExclusive(), "a shard scans its entries by name");
                 yield shared().scan(table, new KeyRange(stored(table, keys.from()), stored(table, end)), budget)
@@ -79,7 +79,7 @@ public final class ShardStorage implements Storage {
                 end == null || otherEnd != null && otherEnd.compareTo(end) < 0 ? otherEnd : end);
     }
 
-    private Page ownHints(Page page) {
+    private Page ownEntries(Page page) {
         List<Entry> own = new ArrayList<>(page.entries());
         own.removeIf(entry -> !range.contains(HintTable.hashIn(entry.key())));
         return new Page(own, page.resumeAfter());

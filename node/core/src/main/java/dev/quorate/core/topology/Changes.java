@@ -1,6 +1,7 @@
 package dev.quorate.core.topology;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeEntry;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The single changes that operators and nodes request. Pure functions. */
@@ -35,6 +37,11 @@ final class Changes {
 
     static Change admit(Newcomer newcomer) {
         return ring -> {
+            if (newcomer.level() < ring.level()) {
+                return new Step.Not(Rejection.of(Reason.RELEASE_TOO_OLD)
+                        .with("level", ring.level())
+                        .with("supported", newcomer.level()));
+            }
             NodeEntry known = byUuid(ring, newcomer.uuid());
             if (known == null) {
                 NodeId id = new NodeId(ring.nextNodeNumber());
@@ -181,6 +188,28 @@ final class Changes {
         return ring -> ring.paused() == paused
                 ? Step.Done.INSTANCE
                 : new Step.To(ring.edit().paused(paused).build());
+    }
+
+    /** @param levels by member, as {@link Topology#levelOf} */
+    static Change upgrade(ToIntFunction<NodeId> levels) {
+        return ring -> {
+            if (ring.level() >= Feature.LATEST_LEVEL) {
+                return Step.Done.INSTANCE;
+            }
+            List<NodeId> unreachable = new ArrayList<>();
+            List<NodeId> older = new ArrayList<>();
+            for (NodeEntry member : ring.active()) {
+                int level = levels.applyAsInt(member.id());
+                if (level < Feature.LATEST_LEVEL) {
+                    (level == 0 ? unreachable : older).add(member.id());
+                }
+            }
+            return unreachable.isEmpty() && older.isEmpty()
+                    ? new Step.To(ring.edit().level(Feature.LATEST_LEVEL).build())
+                    : new Step.Not(Rejection.of(Reason.MEMBERS_NOT_UPGRADED)
+                            .with("older", older)
+                            .with("unreachable", unreachable));
+        };
     }
 
     static Change split() {

@@ -1,6 +1,7 @@
 package dev.quorate.core.topology;
 
 import dev.quorate.core.model.Check;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.NodeAddresses;
 import java.nio.charset.StandardCharsets;
 
@@ -9,6 +10,7 @@ import java.nio.charset.StandardCharsets;
  *
  * @param uuid of its data directory
  * @param clientAddress host and port where clients will reach it; the other addresses likewise
+ * @param level the highest that its release supports
  * @throws IllegalArgumentException for values that the ring must not hold: labels are not empty and have at most {@link #MAX_TEXT_BYTES} bytes, and the
  *     addresses are usable
  */
@@ -20,7 +22,8 @@ public record Newcomer(
         String host,
         String clientAddress,
         String peerAddress,
-        String adminAddress) {
+        String adminAddress,
+        int level) {
     /** Limit for a label, an address or a uuid. Every node stores those of all members for ever. */
     public static final int MAX_TEXT_BYTES = 255;
 
@@ -35,6 +38,19 @@ public record Newcomer(
                 host);
         String problem = new NodeAddresses(clientAddress, peerAddress, adminAddress).problem();
         Check.argument(problem == null, "%s", problem);
+    }
+
+    /** A node of this release. */
+    public Newcomer(
+            String uuid,
+            double weight,
+            String datacenter,
+            String rack,
+            String host,
+            String clientAddress,
+            String peerAddress,
+            String adminAddress) {
+        this(uuid, weight, datacenter, rack, host, clientAddress, peerAddress, adminAddress, Feature.LATEST_LEVEL);
     }
 
     static boolean isWeight(double weight) {

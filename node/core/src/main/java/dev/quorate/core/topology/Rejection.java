@@ -55,7 +55,13 @@ public record Rejection(Reason reason, SortedMap<String, String> details) {
         /** A majority of the voters answers, so there is nothing to recover. */
         VOTERS_PRESENT,
         /** The confirmation does not name exactly what would be lost. */
-        CONFIRMATION_WRONG
+        CONFIRMATION_WRONG,
+        /** A member runs an earlier release, or is unreachable and may run one. */
+        MEMBERS_NOT_UPGRADED,
+        /** The node that wants to join does not support the level of the ring. */
+        RELEASE_TOO_OLD,
+        /** The link cannot be added or removed; the detail "because" has the cause and the next step. */
+        LINK_REFUSED
     }
 
     public Rejection {

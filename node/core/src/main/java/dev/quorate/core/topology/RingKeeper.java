@@ -7,6 +7,7 @@ import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.CurrentRing;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingCodec;
 import dev.quorate.core.ring.RingState;
@@ -86,6 +87,10 @@ final class RingKeeper {
                 () -> ring.state().version().generation());
         metrics.gauge(
                 "ring_moves", "Unfinished transfers", () -> ring.state().moves().size());
+        metrics.gauge(
+                "ring_levels_behind",
+                "Above 0 until `kvctl cluster upgrade`",
+                () -> Feature.LATEST_LEVEL - ring.state().level());
         metrics.gauge("ring_pulls", "Pending requests for a later ring", pulls::size);
         remember(ring.state());
     }

@@ -3,9 +3,12 @@ package dev.quorate.core.topology;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.peer.ClusterGreeting;
 import dev.quorate.core.peer.MoveReport;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.ClusterLink;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.NodeEntry;
@@ -228,6 +231,43 @@ public final class Topology {
     /** Splits every slot in two. Refused while moves are under way. */
     public void split(Duration timeout, Consumer<ChangeOutcome> done) {
         proposer.submit(Changes.split(), timeout, done);
+    }
+
+    /** The highest level that a member's release supports; 0 while there is no connection to it. */
+    public int levelOf(NodeId member) {
+        return member.equals(context.self())
+                ? Feature.LATEST_LEVEL
+                : context.peers().levelOf(member);
+    }
+
+    /** Raises the level of the ring to the highest one of this release, if all members support that. */
+    public void upgrade(Duration timeout, Consumer<ChangeOutcome> done) {
+        proposer.submit(Changes.upgrade(this::levelOf), timeout, done);
+    }
+
+    /** Why {@link #upgrade} would be refused now; null if it would not. */
+    public @Nullable Rejection objectionToUpgrade() {
+        return Changes.upgrade(this::levelOf).on(state()) instanceof Change.Step.Not not ? not.rejection() : null;
+    }
+
+    /**
+     * Adds a link, or gives one another name or other addresses.
+     *
+     * @param theirs the answer to {@code own} from an address of the link
+     * @param merge also if keys that one cluster has deleted may come back from the other
+     */
+    public void addLink(
+            ClusterLink link,
+            ClusterGreeting own,
+            ClusterGreeting theirs,
+            boolean merge,
+            Duration timeout,
+            Consumer<ChangeOutcome> done) {
+        proposer.submit(LinkChanges.add(link, own, theirs, merge), timeout, done);
+    }
+
+    public void removeLink(String name, Duration timeout, Consumer<ChangeOutcome> done) {
+        proposer.submit(LinkChanges.remove(name), timeout, done);
     }
 
     /**

@@ -21,6 +21,9 @@ import dev.quorate.server.grpc.ExpectedCluster;
 import dev.quorate.server.grpc.HintGrpcService;
 import dev.quorate.server.grpc.InspectGrpcService;
 import dev.quorate.server.grpc.KvGrpcService;
+import dev.quorate.server.grpc.LinkGrpcService;
+import dev.quorate.server.grpc.LinkGrpcTransport;
+import dev.quorate.server.grpc.LinkPort;
 import dev.quorate.server.grpc.MembershipGrpcService;
 import dev.quorate.server.grpc.MembershipLog;
 import dev.quorate.server.grpc.NodeGrpcService;
@@ -144,7 +147,10 @@ public final class NodeProcess implements AutoCloseable {
             PeerLimits peerLimits = PeerLimits.of(settings.limits().peerQueueBytes(), storage.largestBatchBytes());
             PeerGrpcTransport transport = new PeerGrpcTransport(context, peerLimits);
             undo.push(() -> loop.execute(transport::stop));
-            this.core = onLoop(() -> newCore(cluster, context, transport, identity));
+            LinkGrpcTransport links = new LinkGrpcTransport(transport);
+            undo.push(() -> loop.execute(links::stop));
+            this.core = onLoop(() -> newCore(cluster, context, transport, links, identity));
+            LinkPort linkPort = new LinkPort(cluster, core, settings.insecure());
             AddressBook addressBook = new AddressBook(
                     settings, self, identity.nodeUuid(), core.whole().ring());
             ClusterIdentity clusterIdentity =
@@ -156,7 +162,8 @@ public final class NodeProcess implements AutoCloseable {
                     clusterIdentity,
                     settings.limits().pipelineOperations(),
                     settings.replication().maxTimeout());
-            this.network = new PeerNetwork(context, peerLimits, clusterIdentity, transport, addressBook, core);
+            this.network = new PeerNetwork(
+                    context, peerLimits, clusterIdentity, transport, links, linkPort, addressBook, core);
             metrics.gauge("log_lines_lost", "Log lines lost: standard error too slow", LogSetup::lostLines);
             this.metricsText = new PrometheusText(metrics, loop);
             this.health = new NodeHealth(
@@ -184,6 +191,7 @@ public final class NodeProcess implements AutoCloseable {
                     new ClusterGrpcService(cluster, addressBook::nodes, storage::stats, transferBytesPerSecond, core),
                     new InspectGrpcService(core, context.defects()),
                     new RepairGrpcService(self, core),
+                    new LinkGrpcService(core, linkPort, links),
                     new HintGrpcService(self, core, context.defects()),
                     new NodeGrpcService(
                             self.toString(), version(), core, context.clock(), storage::stats, metricsText::page, yaml),
@@ -203,7 +211,11 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     private NodeCore newCore(
-            ClusterSettings cluster, ServerContext context, PeerGrpcTransport transport, IdentityFile identity) {
+            ClusterSettings cluster,
+            ServerContext context,
+            PeerGrpcTransport transport,
+            LinkGrpcTransport links,
+            IdentityFile identity) {
         NodeConfig config = new NodeConfig(
                 self,
                 cluster.clusterNumber(),
@@ -216,6 +228,7 @@ public final class NodeProcess implements AutoCloseable {
                 AntiEntropyConfig.DEFAULTS,
                 settings.handoff(),
                 settings.transfer(),
+                settings.links(),
                 RING_PATIENCE);
         NodeEnvironment environment = new NodeEnvironment(
                 context.clock(),
@@ -227,7 +240,8 @@ public final class NodeProcess implements AutoCloseable {
                 identity,
                 metrics,
                 new MembershipLog(),
-                context.capacity());
+                context.capacity(),
+                links);
         return new NodeCore(config, environment, SafetyRules.production(metrics));
     }
 

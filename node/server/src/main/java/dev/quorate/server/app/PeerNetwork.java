@@ -7,6 +7,8 @@ import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.server.grpc.ClusterIdentity;
+import dev.quorate.server.grpc.LinkGrpcTransport;
+import dev.quorate.server.grpc.LinkPort;
 import dev.quorate.server.grpc.PeerEvents;
 import dev.quorate.server.grpc.PeerGrpcService;
 import dev.quorate.server.grpc.PeerGrpcTransport;
@@ -14,10 +16,11 @@ import dev.quorate.server.grpc.PeerLimits;
 import dev.quorate.server.grpc.PeerProof;
 import dev.quorate.server.grpc.ServerContext;
 import java.time.Duration;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects the core with its peers in both directions, and keeps the links in line with the ring. Confined to the event loop. */
+/** Connects the core with its peers and linked clusters in both directions, and keeps the streams in line with the ring. Confined to the event loop. */
 final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
     private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);
     /** From a change of the ring that takes a node out to the end of the links with it. */
@@ -26,6 +29,8 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
     private final ServerContext context;
     private final ClusterIdentity identity;
     private final PeerGrpcTransport transport;
+    private final LinkGrpcTransport links;
+    private final LinkPort linkPort;
     private final PeerGrpcService service;
     private final AddressBook addressBook;
     private final NodeCore core;
@@ -36,15 +41,25 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
             PeerLimits limits,
             ClusterIdentity identity,
             PeerGrpcTransport transport,
+            LinkGrpcTransport links,
+            LinkPort linkPort,
             AddressBook addressBook,
             NodeCore core) {
         this.context = context;
         this.identity = identity;
         this.transport = transport;
+        this.links = links;
+        this.linkPort = linkPort;
         this.addressBook = addressBook;
         this.core = core;
-        this.service =
-                new PeerGrpcService(context, limits, identity, core.router()::onPeerRequest, this, core.shard()::load);
+        this.service = new PeerGrpcService(
+                context,
+                limits,
+                identity,
+                core.router()::onPeerRequest,
+                this,
+                core.shard()::load,
+                Optional.of(linkPort));
     }
 
     PeerGrpcService service() {
@@ -53,10 +68,12 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
 
     void start() {
         transport.start(identity, this, addressBook.peers(), addressBook.seeds());
+        links.follow(linkPort, identity.ring().state().links());
     }
 
     void stop() {
         service.endStreams();
+        links.stop();
         transport.stop();
     }
 
@@ -72,10 +89,20 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
     /** Connects to new nodes, and disconnects from removed ones. */
     void ringChanged(RingState before, RingState now) {
         transport.meet(addressBook.peers());
+        links.follow(linkPort, now.links());
+        if (before.level() != now.level() || !before.links().equals(now.links()) || !now.isActive(identity.self())) {
+            service.endStreamsOfClusters();
+        }
         for (NodeEntry entry : before.active()) {
             if (!now.isActive(entry.id())) {
                 // The node learns it over the links that are still open; later no peer would tell it.
                 context.loop().after(PARTING, () -> partFrom(entry.id()));
+            } else if (before.level() != now.level()
+                    && transport.reachable(entry.id())
+                    && transport.levelOf(entry.id()) < now.level()) {
+                // It went back to its former release just before the upgrade. Its next greeting is refused.
+                transport.reconnect(entry.id(), "the cluster was upgraded");
+                service.endStreamsOf(entry.id(), "The cluster was upgraded.");
             }
         }
     }

@@ -1,6 +1,7 @@
 package dev.quorate.server.app;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
 import org.slf4j.Logger;
@@ -56,6 +57,15 @@ final class RingLog {
         }
         if (now.table().log2Slots() != before.table().log2Slots()) {
             LOG.info("ring {}: {} slots", now.version(), now.table().slots());
+        }
+        if (now.level() != before.level()) {
+            LOG.info("ring {}: the cluster was upgraded to level {}", now.version(), now.level());
+        }
+        if (!now.links().equals(before.links())) {
+            LOG.info(
+                    "ring {}: the links are {}",
+                    now.version(),
+                    now.links().stream().map(ClusterLink::name).toList());
         }
         int left = now.moves().size();
         int were = before.moves().size();

@@ -1,6 +1,7 @@
 package dev.quorate.server.config;
 
 import dev.quorate.core.hints.HintConfig;
+import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.Mode;
@@ -126,6 +127,7 @@ public final class ConfigFile {
         ReplicationConfig replication = Tuning.replication(root.section("replication"));
         HintConfig handoff = Tuning.handoff(root.section("handoff"));
         TransferConfig transfer = Tuning.transfer(root.section("transfer"));
+        LinkConfig links = Tuning.links(root.section("links"));
         Tuning.roomProblem(storage, replication).ifPresent(problem -> storageSection.problem("logSegment", problem));
         NodeSettings.RequestLimits limits = Tuning.limits(root.section("limits"));
         YamlSection metrics = root.section("metrics");
@@ -146,6 +148,7 @@ public final class ConfigFile {
                 replication,
                 handoff,
                 transfer,
+                links,
                 limits,
                 metricsListen,
                 level,

@@ -107,6 +107,10 @@ public final class ConfigText {
               keysPerSecond: 100000
               bytesPerSecond: 50MiB
 
+            # What this node sends to each linked cluster. Releases without links refuse this section.
+            # links:
+            #   bytesPerSecond: 16MiB
+
             limits:
               operations: 16384
               # Memory for requests and answers of clients; at most an eighth of the heap.
@@ -142,6 +146,8 @@ public final class ConfigText {
         replication(settings.replication());
         handoff(settings.handoff());
         transfer(settings.transfer());
+        line("links:");
+        line("  bytesPerSecond: " + Quantities.writeSize(settings.links().bytesPerSecond()));
         NodeSettings.RequestLimits limits = settings.limits();
         line("limits:");
         line("  operations: " + limits.operations());

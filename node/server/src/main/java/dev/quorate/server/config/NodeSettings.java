@@ -1,6 +1,7 @@
 package dev.quorate.server.config;
 
 import dev.quorate.core.hints.HintConfig;
+import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.replica.Bucket;
@@ -26,6 +27,7 @@ public record NodeSettings(
         ReplicationConfig replication,
         HintConfig handoff,
         TransferConfig transfer,
+        LinkConfig links,
         RequestLimits limits,
         Optional<Address> metricsListen,
         LogLevel logLevel,
@@ -187,6 +189,7 @@ public record NodeSettings(
                 clusterReplication,
                 handoff,
                 transfer,
+                links,
                 limits,
                 metricsListen,
                 logLevel,

@@ -1,6 +1,7 @@
 package dev.quorate.server.config;
 
 import dev.quorate.core.hints.HintConfig;
+import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.transfer.TransferConfig;
 import dev.quorate.server.lmdb.StorageConfig;
@@ -137,6 +138,12 @@ public final class Tuning {
                 section.size("bytesPerSecond", defaults.bytesPerSecond(), MIB, 16 * GIB));
         section.end();
         return transfer;
+    }
+
+    static LinkConfig links(YamlSection section) {
+        long bytesPerSecond = section.size("bytesPerSecond", LinkConfig.DEFAULTS.bytesPerSecond(), 64 * KIB, 16 * GIB);
+        section.end();
+        return LinkConfig.DEFAULTS.withBytesPerSecond(bytesPerSecond);
     }
 
     static NodeSettings.RequestLimits limits(YamlSection section) {

@@ -68,6 +68,7 @@ final class AntiEntropyCodec {
 
     static SyncRange message(PeerRequest.SyncRange request) {
         SyncRange.Builder message = SyncRange.newBuilder()
+                .setHashesOnly(request.hashesOnly())
                 .setFirst(ProtoValues.wrap(request.first().toBytes()))
                 .setLast(ProtoValues.wrap(request.last().toBytes()));
         ByteBuffer hashes = ByteBuffer.allocate(KeyHash.LENGTH * request.held().size());
@@ -88,7 +89,7 @@ final class AntiEntropyCodec {
         KeyHash first = hash(message.getFirst());
         KeyHash last = hash(message.getLast());
         Check.argument(first.compareTo(last) <= 0, "a range from %s to %s", first, last);
-        return new PeerRequest.SyncRange(first, last, held);
+        return new PeerRequest.SyncRange(first, last, held, message.getHashesOnly());
     }
 
     static RootsCompared message(PeerReply.RootsCompared reply) {

@@ -5,6 +5,7 @@ import dev.quorate.core.membership.MemberView;
 import dev.quorate.core.membership.MemberView.Verdict;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.Heartbeat;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeEntry;
@@ -43,9 +44,9 @@ import dev.quorate.proto.admin.v1.SplitSlotsRequest;
 import dev.quorate.proto.admin.v1.SplitSlotsResponse;
 import dev.quorate.proto.admin.v1.StageChangeRequest;
 import dev.quorate.proto.admin.v1.StageChangeResponse;
+import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
+import dev.quorate.proto.admin.v1.UpgradeClusterResponse;
 import dev.quorate.server.lmdb.StorageStats;
-import io.grpc.Context;
-import io.grpc.Deadline;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,17 +56,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Shows the cluster as this node sees it, and changes it. Runs on the event loop. */
 public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceImplBase {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
-    /** For the way of the answer. */
-    private static final Duration MARGIN = Duration.ofMillis(50);
 
     private static final int MAX_CANCELLED = 1000;
 
@@ -113,6 +111,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
                 .setSlots(table.slots())
                 .setReplicas(table.width())
                 .setMoves(ring.moves().size())
+                .setLevel(ring.level())
                 .setPaused(ring.paused())
                 .addAllVoters(ProtoValues.names(ring.voters()))
                 .addAllNewVoters(ProtoValues.names(ring.newVoters()));
@@ -151,6 +150,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
                 .setHost(placement.host())
                 .setWeight(placement.weight())
                 .setReachable(reachable)
+                .setLevel(topology.levelOf(id))
                 .setUnreachableBecause(reachable ? "" : core.router().peers().unreachableBecause(id))
                 .setSlots(ring.table().slotsOf(id))
                 .setLedSlots(ring.table().ledBy(id))
@@ -256,7 +256,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
             Answers.invalid(observer, "change", unreadable.getMessage());
             return;
         }
-        topology.stage(node, change, patience(), Answers.onceCommitted(observer, ring -> {
+        topology.stage(node, change, Answers.patience(), Answers.onceCommitted(observer, ring -> {
             StageChangeResponse.Builder response = StageChangeResponse.newBuilder()
                     .setRingVersion(ring.version().packed());
             ring.staged().forEach((id, staged) -> response.addStaged(ChangeCodec.staged(id, staged)));
@@ -303,7 +303,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
                 .setRingVersion(ring.version().packed())
                 .setMoves(ring.moves().size())
                 .build();
-        topology.commit(planId, patience(), Answers.onceCommitted(observer, response));
+        topology.commit(planId, Answers.patience(), Answers.onceCommitted(observer, response));
     }
 
     @Override
@@ -316,11 +316,11 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
                         .setCleared(Math.max(0, before - ring.staged().size()))
                         .build());
         if (request.getNode().isEmpty()) {
-            topology.clear(patience(), done);
+            topology.clear(Answers.patience(), done);
             return;
         }
         try {
-            topology.unstage(NodeId.parse(request.getNode()), patience(), done);
+            topology.unstage(NodeId.parse(request.getNode()), Answers.patience(), done);
         } catch (IllegalArgumentException unreadable) {
             Answers.invalid(observer, "node", unreadable.getMessage());
         }
@@ -347,7 +347,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
         Function<RingState, PauseTransfersResponse> response = ring -> PauseTransfersResponse.newBuilder()
                 .setRingVersion(ring.version().packed())
                 .build();
-        topology.pause(true, patience(), Answers.onceCommitted(observer, response));
+        topology.pause(true, Answers.patience(), Answers.onceCommitted(observer, response));
     }
 
     @Override
@@ -355,7 +355,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
         Function<RingState, ResumeTransfersResponse> response = ring -> ResumeTransfersResponse.newBuilder()
                 .setRingVersion(ring.version().packed())
                 .build();
-        topology.pause(false, patience(), Answers.onceCommitted(observer, response));
+        topology.pause(false, Answers.patience(), Answers.onceCommitted(observer, response));
     }
 
     @Override
@@ -368,7 +368,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
             int before = ring().moves().size();
             Function<RingState, CancelMovesResponse> response =
                     ring -> cancelled(ring, Math.max(0, before - ring.moves().size()));
-            topology.cancelAll(patience(), Answers.onceCommitted(observer, response));
+            topology.cancelAll(Answers.patience(), Answers.onceCommitted(observer, response));
             return;
         }
         cancelNext(new ArrayList<>(request.getMoveIdsList()).iterator(), 0, observer);
@@ -376,7 +376,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
 
     /** Cancels one after the other, until one cannot be cancelled. */
     private void cancelNext(Iterator<Long> ids, int done, StreamObserver<CancelMovesResponse> observer) {
-        topology.cancel(ids.next(), patience(), outcome -> {
+        topology.cancel(ids.next(), Answers.patience(), outcome -> {
             boolean goesOn = outcome instanceof ChangeOutcome.Committed && ids.hasNext();
             if (goesOn) {
                 cancelNext(ids, done + 1, observer);
@@ -400,7 +400,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
                 .setRingVersion(ring.version().packed())
                 .setSlots(ring.table().slots())
                 .build();
-        topology.split(patience(), Answers.onceCommitted(observer, response));
+        topology.split(Answers.patience(), Answers.onceCommitted(observer, response));
     }
 
     @Override
@@ -432,17 +432,29 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
                 .setRingVersion(ring.version().packed())
                 .addAllVoters(ProtoValues.names(ring.voters()))
                 .build();
-        topology.recover(lost, request.getConfirmation(), patience(), Answers.onceCommitted(observer, response));
+        topology.recover(
+                lost, request.getConfirmation(), Answers.patience(), Answers.onceCommitted(observer, response));
     }
 
-    /** Until the caller's deadline, so that operators can allow more time. */
-    private static Duration patience() {
-        Deadline deadline = Context.current().getDeadline();
-        if (deadline == null) {
-            return PATIENCE;
+    @Override
+    public void upgradeCluster(UpgradeClusterRequest request, StreamObserver<UpgradeClusterResponse> observer) {
+        int former = ring().level();
+        Function<RingState, UpgradeClusterResponse> response = ring -> UpgradeClusterResponse.newBuilder()
+                .setFormerLevel(former)
+                .setLevel(Feature.LATEST_LEVEL)
+                .addAllFeatures(Stream.of(Feature.values())
+                        .filter(feature -> feature.level() > former)
+                        .map(ClusterSettings::written)
+                        .toList())
+                .setRingVersion(ring.version().packed())
+                .build();
+        Rejection objection = topology.objectionToUpgrade();
+        if (objection != null) {
+            Answers.fail(observer, StatusMapping.of(objection));
+        } else if (request.getValidateOnly()) {
+            Answers.send(observer, response.apply(ring()));
+        } else {
+            topology.upgrade(Answers.patience(), Answers.onceCommitted(observer, response));
         }
-        Duration left =
-                Duration.ofMillis(deadline.timeRemaining(TimeUnit.MILLISECONDS)).minus(MARGIN);
-        return left.compareTo(MARGIN) < 0 ? MARGIN : left;
     }
 }

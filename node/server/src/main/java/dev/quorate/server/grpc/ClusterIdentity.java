@@ -3,6 +3,7 @@ package dev.quorate.server.grpc;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.replica.Bucket;
 import dev.quorate.core.ring.CurrentRing;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
@@ -54,7 +55,12 @@ public record ClusterIdentity(
         return new ClusterIdentity(cluster.clusterId(), cluster.node(), boot, ring, digest, proof);
     }
 
-    private static MessageDigest sha256() {
+    /** Releases without levels send none. */
+    static int levelOf(int sent) {
+        return Math.max(Feature.FIRST_LEVEL, sent);
+    }
+
+    static MessageDigest sha256() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException everyJavaHasIt) {
@@ -80,6 +86,7 @@ public record ClusterIdentity(
                 .setBoot(boot.getAsLong())
                 .setSettingsDigest(digest)
                 .setProtocolVersion(PROTOCOL_VERSION)
+                .setLevel(Feature.LATEST_LEVEL)
                 .setExpectedNode(peer.number())
                 .setRingVersion(state.version().packed())
                 .setRingDigest(state.table().digest())
@@ -134,6 +141,11 @@ public record ClusterIdentity(
                     other + (entry.status() == NodeStatus.LEFT ? " has left" : " was removed from")
                             + " this cluster (ring " + state.version() + " of node " + self
                             + "): stop it; to use it again, start it with 'join' and an empty storage.dir"));
+        }
+        if (levelOf(greeting.getLevel()) < state.level()) {
+            return mismatch(other + " runs a release that supports only level " + levelOf(greeting.getLevel())
+                    + ", and this cluster was upgraded to level " + state.level()
+                    + ": install the release of the other nodes there");
         }
         // A node with a later ring may be a member there; an earlier ring proves nothing.
         if (entry == null && Long.compareUnsigned(theirs, own) <= 0) {

@@ -132,7 +132,7 @@ public record ClusterSettings(
     }
 
     /** As the configuration writes it. */
-    private static String written(Enum<?> constant) {
+    static String written(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 

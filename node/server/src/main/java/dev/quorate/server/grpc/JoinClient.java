@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc;
 
+import dev.quorate.core.ring.Feature;
 import dev.quorate.proto.peer.v1.JoinRequest;
 import dev.quorate.proto.peer.v1.JoinResponse;
 import dev.quorate.proto.peer.v1.MembershipServiceGrpc;
@@ -138,6 +139,7 @@ public final class JoinClient {
                             .setHost(settings.host())
                             .setWeight(settings.weight())
                             .setProtocolVersion(ClusterIdentity.PROTOCOL_VERSION)
+                            .setLevel(Feature.LATEST_LEVEL)
                             .build());
             return ClusterSettings.of(response);
         } finally {

@@ -64,7 +64,8 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
                 request.getHost(),
                 request.getClientAddress(),
                 request.getPeerAddress(),
-                request.getAdminAddress());
+                request.getAdminAddress(),
+                ClusterIdentity.levelOf(request.getLevel()));
         admissions.admit(
                 newcomer,
                 PATIENCE,

@@ -305,6 +305,7 @@ final class PeerCodec {
                             case READ_REPAIR -> ReplicateCause.REPLICATE_CAUSE_READ_REPAIR;
                             case HINT -> ReplicateCause.REPLICATE_CAUSE_HINT;
                             case ANTI_ENTROPY -> ReplicateCause.REPLICATE_CAUSE_ANTI_ENTROPY;
+                            case LINK -> ReplicateCause.REPLICATE_CAUSE_LINK;
                         })
                 .setHintFor(number(request.hintFor()))
                 .setExpiresAt(request.expiresAt())
@@ -333,7 +334,8 @@ final class PeerCodec {
             case REPLICATE_CAUSE_READ_REPAIR -> PeerRequest.Cause.READ_REPAIR;
             case REPLICATE_CAUSE_HINT -> PeerRequest.Cause.HINT;
             case REPLICATE_CAUSE_ANTI_ENTROPY -> PeerRequest.Cause.ANTI_ENTROPY;
-            case REPLICATE_CAUSE_LINK, REPLICATE_CAUSE_UNSPECIFIED, UNRECOGNIZED ->
+            case REPLICATE_CAUSE_LINK -> PeerRequest.Cause.LINK;
+            case REPLICATE_CAUSE_UNSPECIFIED, UNRECOGNIZED ->
                 throw new IllegalArgumentException("an object sent for no known cause");
         };
         return new PeerRequest.Replicate(

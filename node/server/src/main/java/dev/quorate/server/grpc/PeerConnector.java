@@ -1,16 +1,17 @@
 package dev.quorate.server.grpc;
 
-import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.PeerTransport;
 import dev.quorate.core.ring.HostPort;
 import dev.quorate.core.runtime.EventLoop;
+import dev.quorate.proto.peer.v1.PeerGreeting;
 import dev.quorate.server.system.LastingProblem;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -33,10 +34,8 @@ final class PeerConnector {
     private static final AtomicLong LAST_LINK = new AtomicLong();
 
     // Also for its links.
-    final NodeId peer;
+    final Counterpart peer;
     final PeerGrpcTransport transport;
-    final ClusterIdentity identity;
-    final PeerEvents events;
 
     private final ServerContext context;
     private final LastingProblem outage;
@@ -62,15 +61,15 @@ final class PeerConnector {
     private String because = "not connected yet";
     private boolean stopped;
     private boolean tried;
+    private boolean refused;
+    private int level;
     private long downSinceNanos;
 
-    PeerConnector(
-            NodeId peer, PeerRoute route, PeerGrpcTransport transport, ClusterIdentity identity, PeerEvents events) {
+    PeerConnector(Counterpart peer, PeerRoute route, PeerGrpcTransport transport) {
         this.peer = peer;
         this.route = route;
         this.transport = transport;
-        this.identity = identity;
-        this.events = events;
+
         this.context = transport.context;
         this.outage = new LastingProblem(context.clock());
         this.downSinceNanos = context.clock().nanos();
@@ -97,7 +96,7 @@ final class PeerConnector {
             if (!reported.isEmpty()) {
                 all.add(reported);
             }
-            all.addAll(transport.seedsToTry());
+            all.addAll(peer.moreAddresses());
         }
         return all;
     }
@@ -144,6 +143,11 @@ final class PeerConnector {
     }
 
     private void dial(InetSocketAddress socket) {
+        Optional<String> objection = peer.objectionTo(socket);
+        if (objection.isPresent()) {
+            failed(LinkEnd.mismatch(address + objection.get()));
+            return;
+        }
         String ip = socket.getAddress().getHostAddress();
         boolean named = !address.contains(ip) && !address.startsWith("[");
         PeerLink next =
@@ -160,6 +164,16 @@ final class PeerConnector {
         return link != null && link.usable();
     }
 
+    /** Whether the last round met a node that does not fit. */
+    boolean refused() {
+        return refused;
+    }
+
+    /** See {@link PeerTransport#levelOf}. */
+    int level() {
+        return reachable() ? level : 0;
+    }
+
     String unreachableBecause() {
         if (reachable()) {
             return "";
@@ -174,16 +188,18 @@ final class PeerConnector {
     }
 
     /** The peer has accepted the greeting. */
-    void established() {
+    void established(PeerGreeting answer) {
+        level = ClusterIdentity.levelOf(answer.getLevel());
+        refused = false;
         tried = true;
         delay = FIRST_RETRY;
         because = "";
         found = address;
         Duration down = outage.age();
         if (outage.end()) {
-            LOG.info("peer {} is reachable again at {} after {} s", peer, address, down.toSeconds());
+            LOG.info("{} is reachable again at {} after {} s", peer, address, down.toSeconds());
         } else {
-            LOG.info("peer {} connected, link {}", peer, link == null ? 0 : link.number());
+            LOG.info("{} connected, link {}", peer, link == null ? 0 : link.number());
         }
     }
 
@@ -193,20 +209,18 @@ final class PeerConnector {
             return;
         }
         link = null;
-        if (end.reason() == LinkEnd.Reason.NODE_REMOVED) {
-            events.onRefusedAsGone(peer, end.toString());
-        }
+
         if (!wasEstablished) {
             failed(end);
             return;
         }
         because = end.toString();
-        transport.linksLost.increment();
+
         if (!stopped) {
-            LOG.warn("peer {} lost, link {}: {}", peer, ended.number(), end);
+            LOG.warn("{} lost, link {}: {}", peer, ended.number(), end);
         }
         downSinceNanos = context.clock().nanos();
-        events.onLinkLost(peer, ended.number());
+        peer.lost(ended.number());
         pause();
     }
 
@@ -220,12 +234,13 @@ final class PeerConnector {
     private void roundFailed() {
         tried = true;
         because = reasons.stream().map(LinkEnd::toString).collect(Collectors.joining("; "));
+        refused = reasons.stream().anyMatch(end -> end.reason() != LinkEnd.Reason.CLOSED);
+        peer.unreachable();
         // Nodes that start together do not reach each other at first, which needs no log line.
-        boolean worthTelling = reasons.stream().anyMatch(end -> end.reason() != LinkEnd.Reason.CLOSED)
-                || context.clock().nanos() - downSinceNanos > PATIENCE_NANOS;
-        if (worthTelling && outage.isWorthALine(because)) {
+        boolean worthTelling = refused || context.clock().nanos() - downSinceNanos > PATIENCE_NANOS;
+        if (!stopped && worthTelling && outage.isWorthALine(because)) {
             LOG.warn(
-                    "peer {} is unreachable{}: {}. This node keeps trying, and logs this at growing intervals",
+                    "{} is unreachable{}: {}. This node keeps trying, and logs this at growing intervals",
                     peer,
                     outage.age().toMinutes() == 0 ? "" : " for " + outage.age().toMinutes() + " minutes",
                     because);
@@ -269,6 +284,14 @@ final class PeerConnector {
             connect();
         } else if (!route.only() && !addresses.contains(where)) {
             addresses.addFirst(where);
+        }
+    }
+
+    /** Ends the present link; the next round begins with the first address. */
+    void reconnect(String why) {
+        found = "";
+        if (link != null) {
+            link.close(why);
         }
     }
 

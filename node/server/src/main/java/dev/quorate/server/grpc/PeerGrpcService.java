@@ -14,6 +14,7 @@ import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -42,6 +43,7 @@ public final class PeerGrpcService extends ReplicaServiceGrpc.ReplicaServiceImpl
     final ClusterIdentity identity;
     final Requests requests;
     final Greetings greetings;
+    final Optional<LinkPort> links;
     final IntSupplier load;
     final DeadlineWheel wheel;
     final LogRateLimits refusalLines;
@@ -59,7 +61,9 @@ public final class PeerGrpcService extends ReplicaServiceGrpc.ReplicaServiceImpl
             ClusterIdentity identity,
             Requests requests,
             Greetings greetings,
-            IntSupplier load) {
+            IntSupplier load,
+            Optional<LinkPort> links) {
+        this.links = links;
         this.context = context;
         this.limits = limits;
         this.identity = identity;
@@ -108,6 +112,14 @@ public final class PeerGrpcService extends ReplicaServiceGrpc.ReplicaServiceImpl
         if (peer != null) {
             greeted.remove(peer, stream);
         }
+    }
+
+    /** Ends the streams of other clusters, so that they greet again and learn of a change. Call on the loop. */
+    public void endStreamsOfClusters() {
+        open.stream()
+                .filter(PeerStream::isOfAnotherCluster)
+                .toList()
+                .forEach(stream -> stream.end("The links or the level of that cluster have changed."));
     }
 
     /** Ends all streams. Call on the loop. */

@@ -61,7 +61,8 @@ public final class PeerGrpcTransport implements PeerTransport {
     public void start(
             ClusterIdentity identity, PeerEvents events, SortedMap<NodeId, PeerRoute> peers, List<String> seeds) {
         this.seeds = List.copyOf(seeds);
-        newConnector = (peer, route) -> new PeerConnector(peer, route, this, identity, events);
+        newConnector =
+                (peer, route) -> new PeerConnector(new MemberCounterpart(peer, identity, events, this), route, this);
         meet(peers);
     }
 
@@ -117,6 +118,20 @@ public final class PeerGrpcTransport implements PeerTransport {
     public String unreachableBecause(NodeId peer) {
         PeerConnector connector = connectors.get(peer);
         return connector == null ? peer + " is not a member" : connector.unreachableBecause();
+    }
+
+    @Override
+    public int levelOf(NodeId peer) {
+        PeerConnector connector = connectors.get(peer);
+        return connector == null ? 0 : connector.level();
+    }
+
+    /** Ends the link to a peer, so that both greet again. Call on the loop. */
+    public void reconnect(NodeId peer, String why) {
+        PeerConnector connector = connectors.get(peer);
+        if (connector != null) {
+            connector.reconnect(why);
+        }
     }
 
     @Override

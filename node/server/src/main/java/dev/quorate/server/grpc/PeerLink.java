@@ -2,7 +2,6 @@ package dev.quorate.server.grpc;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.Check;
-import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.PeerTransport;
@@ -42,7 +41,7 @@ final class PeerLink implements ClientResponseObserver<ExchangeRequest, Exchange
     private static final int MESSAGE_OPERATIONS = 1024;
 
     private final long number;
-    private final NodeId peer;
+    private final Counterpart peer;
     /** For messages. */
     private final String address;
 
@@ -160,7 +159,7 @@ final class PeerLink implements ClientResponseObserver<ExchangeRequest, Exchange
         }
         if (!greeted) {
             greeted = true;
-            PeerGreeting greeting = transport.limits.addTo(connector.identity.greetingTo(peer));
+            PeerGreeting greeting = transport.limits.addTo(peer.greeting());
             out.onNext(ExchangeRequest.newBuilder()
                     .setGreeting(greeting.toBuilder().setChallenge(challenge))
                     .build());
@@ -201,7 +200,9 @@ final class PeerLink implements ClientResponseObserver<ExchangeRequest, Exchange
         liveness.heard();
         stalled = false;
         if (!established) {
-            Optional<String> objection = objectionTo(response);
+            Optional<String> objection = response.hasGreeting()
+                    ? peer.objectionTo(response.getGreeting(), address)
+                    : Optional.of(address + " did not greet");
             if (objection.isPresent()) {
                 // Also if the peer was removed: NODE_REMOVED would mean this node.
                 end(LinkEnd.mismatch(objection.get()));
@@ -215,35 +216,21 @@ final class PeerLink implements ClientResponseObserver<ExchangeRequest, Exchange
                 reply = PeerCodec.reply(answer);
             } catch (MalformedException | IllegalArgumentException unreadable) {
                 // The caller's timeout then reports the outcome as unknown, which is right.
-                if (transport.logLimits.permits(peer)) {
-                    LOG.warn("peer {} sent an answer that cannot be decoded: {}", peer, unreadable.getMessage());
+                if (transport.logLimits.permits(peer.toString())) {
+                    LOG.warn("{} sent an answer that cannot be decoded: {}", peer, unreadable.getMessage());
                 }
                 continue;
             }
-            connector.events.onPeerReply(peer, number, answer.getId(), reply);
+            peer.answered(number, answer.getId(), reply);
         }
-    }
-
-    private Optional<String> objectionTo(ExchangeResponse first) {
-        if (!first.hasGreeting()) {
-            return Optional.of(address + " did not greet");
-        }
-        int node = first.getGreeting().getNode();
-        Optional<LinkEnd> objection = connector.identity.objectionTo(first.getGreeting());
-        return objection.isEmpty() && node != peer.number()
-                ? Optional.of(address + " is n" + node + ", not " + peer + ": check the peer addresses in members")
-                : objection.map(LinkEnd::text);
     }
 
     private void establish(PeerGreeting greeting) {
         established = true;
         largestOperation = PeerLimits.largestOperation(greeting);
-        transport.linksEstablished.increment();
-        connector.established();
-        connector.events.onRingVersion(peer, greeting.getRingVersion());
-        Optional<PeerProof.Location> proven = connector.identity.proof().location(greeting, challenge);
-        proven.ifPresent(there -> connector.events.onFound(peer, there));
+        connector.established(greeting);
         watch();
+        peer.greeted(greeting, challenge);
     }
 
     private void watch() {
@@ -268,7 +255,8 @@ final class PeerLink implements ClientResponseObserver<ExchangeRequest, Exchange
 
     @Override
     public void onError(Throwable thrown) {
-        onLoop(() -> end(LinkEnd.of(address, thrown)));
+        LinkEnd reason = LinkEnd.of(address, thrown);
+        onLoop(() -> end(ended || reason.reason() == LinkEnd.Reason.CLOSED ? reason : peer.refused(reason, address)));
     }
 
     @Override

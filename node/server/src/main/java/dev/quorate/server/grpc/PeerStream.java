@@ -4,6 +4,7 @@ import com.google.rpc.Status;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.ClusterGreeting;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.runtime.DeadlineWheel;
@@ -17,8 +18,10 @@ import dev.quorate.proto.peer.v1.PeerOperation;
 import dev.quorate.proto.peer.v1.PeerRefusal;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,12 +41,19 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
     /** Larger answers are sent after the others. Otherwise, reads of small values would wait for keys with many siblings. */
     private static final int SMALL_BYTES = 16 << 10;
 
+    private interface RequestSink {
+        void accept(PeerRequest request, Duration timeout, Consumer<PeerReply> answer);
+    }
+
     private final ServerCallStreamObserver<ExchangeResponse> observer;
     private final ServerContext context;
     private final LinkLiveness liveness;
     private final PeerGrpcService service;
     private final ArrayDeque<PeerAnswer> answers = new ArrayDeque<>();
     private final ArrayDeque<PeerAnswer> largeAnswers = new ArrayDeque<>();
+    // After the greeting: where requests go, their sender in words, and its id if it is a member.
+    private @Nullable RequestSink sink;
+    private String sender = "a peer";
     private @Nullable NodeId peer;
     /** The boot number of the peer's process, which is unique. */
     private long boot;
@@ -85,10 +95,9 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
             return;
         }
         liveness.heard();
-        NodeId from = peer;
-        if (from == null) {
-            from = greet(message);
-            if (from == null) {
+        if (sink == null) {
+            sink = greet(message);
+            if (sink == null) {
                 return;
             }
         } else if (message.getOperationsCount() == 0) {
@@ -96,18 +105,21 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
             scheduleDrain();
         }
         for (PeerOperation operation : message.getOperationsList()) {
-            begin(from, operation);
+            begin(sink, operation);
         }
         mayReceive = true;
         receive();
     }
 
-    private @Nullable NodeId greet(ExchangeRequest message) {
+    private @Nullable RequestSink greet(ExchangeRequest message) {
         if (!message.hasGreeting()) {
             refuse(StatusMapping.peerProtocolBroken("The first message of a peer must be its greeting."));
             return null;
         }
         PeerGreeting greeting = message.getGreeting();
+        if (greeting.hasLink() && service.links.isPresent()) {
+            return greetCluster(greeting, service.links.get());
+        }
         Optional<LinkEnd> objection = service.identity.objectionTo(greeting).or(() -> objectionToTwin(greeting));
         if (objection.isPresent()) {
             if (service.refusalLines.permits(objection.get())) {
@@ -118,19 +130,41 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
         }
         NodeId from = new NodeId(greeting.getNode());
         peer = from;
+        sender = "peer " + from;
         boot = greeting.getBoot();
         address = greeting.getWhereabouts().getPeerAddress();
-        largestOperation = PeerLimits.largestOperation(greeting);
+
         service.greeted(from, this);
         service.greetings.onRingVersion(from, greeting.getRingVersion());
         if (greeting.hasWhereabouts()) {
             service.greetings.onAddress(from, address);
         }
+        answerGreeting(greeting, service.identity.answerTo(greeting));
+        return (request, timeout, answer) -> service.requests.onPeerRequest(from, request, timeout, answer);
+    }
+
+    /** Any cluster gets an answer, which it needs to add a link; only a linked one gets more. */
+    private @Nullable RequestSink greetCluster(PeerGreeting greeting, LinkPort port) {
+        if (!port.serves()) {
+            end("The node is starting, stopping, or no longer a member.");
+            return null;
+        }
+        ClusterGreeting theirs = LinkPort.decode(greeting);
+        sender = "n" + greeting.getNode() + " of cluster number " + theirs.number();
+        answerGreeting(greeting, port.greeting(port.isLinkedWith(theirs)));
+        return (request, timeout, answer) -> port.onRequest(theirs, request, timeout, answer);
+    }
+
+    private void answerGreeting(PeerGreeting theirs, PeerGreeting own) {
+        largestOperation = PeerLimits.largestOperation(theirs);
         observer.onNext(ExchangeResponse.newBuilder()
-                .setGreeting(service.limits.addTo(service.identity.answerTo(greeting)))
+                .setGreeting(service.limits.addTo(own))
                 .setLoad(service.load.getAsInt())
                 .build());
-        return from;
+    }
+
+    boolean isOfAnotherCluster() {
+        return sink != null && peer == null;
     }
 
     /**
@@ -148,7 +182,7 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
                                 + "'): stop one of them, or configure another node id and data directory for it"));
     }
 
-    private void begin(NodeId from, PeerOperation operation) {
+    private void begin(RequestSink to, PeerOperation operation) {
         service.received.increment();
         long id = operation.getId();
         PeerRequest request;
@@ -156,19 +190,20 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
             request = PeerCodec.request(operation);
         } catch (MalformedException | IllegalArgumentException unreadable) {
             service.malformed.increment();
-            if (service.refusalLines.permits(from)) {
-                LOG.warn("peer {} sent operation {} that cannot be decoded: {}", from, id, unreadable.getMessage());
+            if (service.refusalLines.permits(sender)) {
+                LOG.warn("{} sent operation {} that cannot be decoded: {}", sender, id, unreadable.getMessage());
             }
             answer(PeerCodec.answer(id, new PeerReply.Refused(PeerReply.Refusal.MALFORMED)));
             return;
         }
-        OpenRequest pending =
-                new OpenRequest(id, request, operation.getSerializedSize(), service.traffic.counter(request));
+        Metrics.Counter traffic =
+                isOfAnotherCluster() ? service.traffic.linkCounter(request) : service.traffic.counter(request);
+        OpenRequest pending = new OpenRequest(id, request, operation.getSerializedSize(), traffic);
         open++;
         heldBytes += pending.size;
         pending.expiry = service.wheel.after(PeerCodec.timeout(operation), pending::expire);
         try {
-            service.requests.onPeerRequest(from, request, PeerCodec.timeout(operation), pending::answer);
+            to.accept(request, PeerCodec.timeout(operation), pending::answer);
         } catch (RuntimeException defect) {
             context.defects().note("peer request", defect);
             pending.expire();
@@ -194,13 +229,16 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
 
     private void drainAsScheduled() {
         drainScheduled = false;
-        context.defects().confine("answers to " + peer, this::drain, () -> end("Sending answers failed."));
+        context.defects().confine("answers to " + sender, this::drain, () -> end("Sending answers failed."));
     }
 
     private void drain() {
         lookWhetherTaken();
         while (!closed && (signOfLifeDue || waiting() > 0) && observer.isReady()) {
             ExchangeResponse.Builder message = ExchangeResponse.newBuilder().setLoad(service.load.getAsInt());
+            if (isOfAnotherCluster()) {
+                message.setRingVersion(service.identity.epoch());
+            }
             long bytes = 0;
             while (!answers.isEmpty() && bytes < PeerLimits.BATCH_BYTES) {
                 PeerAnswer answer = answers.remove();
@@ -322,10 +360,10 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
         private void tellTooLarge(String why) {
             if (service.tooLargeLines.permits(key == null ? "no key" : key)) {
                 LOG.warn(
-                        "key {} cannot be exchanged with peer {}: {}. Other keys are not affected. Resolve its"
+                        "key {} cannot be exchanged with {}: {}. Other keys are not affected. Resolve its"
                                 + " siblings (kvctl key resolve), or delete it",
                         key,
-                        peer,
+                        sender,
                         why);
             }
         }

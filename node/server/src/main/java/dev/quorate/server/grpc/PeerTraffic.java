@@ -13,7 +13,9 @@ record PeerTraffic(
         Metrics.Counter antiEntropy,
         Metrics.Counter membership,
         Metrics.Counter transfers,
-        Metrics.Counter topology) {
+        Metrics.Counter topology,
+        Metrics.Counter linkRecords,
+        Metrics.Counter linkComparisons) {
     static PeerTraffic of(Metrics metrics) {
         return new PeerTraffic(
                 metrics.counter("peer_operation_bytes_total", "Traffic for client operations"),
@@ -21,7 +23,9 @@ record PeerTraffic(
                 metrics.counter("peer_anti_entropy_bytes_total", "Traffic for anti-entropy"),
                 metrics.counter("peer_membership_bytes_total", "Traffic for gossip and probes"),
                 metrics.counter("peer_transfer_bytes_total", "Traffic for transfers"),
-                metrics.counter("peer_topology_bytes_total", "Traffic for ring changes"));
+                metrics.counter("peer_topology_bytes_total", "Traffic for ring changes"),
+                metrics.counter("link_received_bytes_total", "Traffic for received records"),
+                metrics.counter("link_comparison_bytes_total", "Traffic for answered comparisons"));
     }
 
     Metrics.Counter counter(PeerRequest request) {
@@ -33,7 +37,7 @@ record PeerTraffic(
         }
         if (request instanceof PeerRequest.Replicate replicate) {
             return switch (replicate.cause()) {
-                case CLIENT, READ_REPAIR -> operations;
+                case CLIENT, READ_REPAIR, LINK -> operations;
                 case HINT -> hints;
                 case ANTI_ENTROPY -> antiEntropy;
             };
@@ -51,5 +55,13 @@ record PeerTraffic(
         }
         boolean member = request instanceof PeerRequest.OfMembership || request instanceof PeerRequest.Ping;
         return member ? membership : operations;
+    }
+
+    /** For a request of another cluster. */
+    Metrics.Counter linkCounter(PeerRequest request) {
+        if (request instanceof PeerRequest.Ping) {
+            return membership;
+        }
+        return request instanceof PeerRequest.Replicate ? linkRecords : linkComparisons;
     }
 }

@@ -30,6 +30,9 @@ public final class RepairGrpcService extends RepairServiceGrpc.RepairServiceImpl
             Answers.invalid(observer, "peer", malformed.getMessage());
             return;
         }
+        if (peer == null) {
+            core.shard().links().compare();
+        }
         int peers = core.shard().antiEntropy().repair(peer);
         if (peer != null && peers == 0) {
             Answers.invalid(observer, "peer", peer + " owns no slot together with " + self);

@@ -132,7 +132,8 @@ final class StatusMapping {
 
     /** The ring was not changed. */
     static Status of(Rejection rejection) {
-        String why = new Details(rejection.details()).inParentheses();
+        Details d = new Details(rejection.details());
+        String why = d.inParentheses();
         Form form = switch (rejection.reason()) {
             case NO_VOTER_MAJORITY ->
                 unavailable(
@@ -185,6 +186,15 @@ final class StatusMapping {
             case VOTERS_PRESENT ->
                 refused("A majority of the voters answers" + why
                         + ", so there is nothing to recover. Nothing was changed.");
+            case MEMBERS_NOT_UPGRADED ->
+                refused("Not all members are known to run this release." + d.in(" Install it on ", "older", ".")
+                        + d.in(" Start or remove ", "unreachable", ", which cannot be reached.")
+                        + " Nothing was changed.");
+            case RELEASE_TOO_OLD ->
+                refused("The cluster was upgraded to a level that the release of this node does not support" + why
+                        + ": install the release of the other nodes.");
+            case LINK_REFUSED ->
+                refused("No link was changed: " + rejection.details().get("because") + ".");
             case CONFIRMATION_WRONG ->
                 refused("The confirmation does not match the nodes that are given up" + why + ". Nothing was changed.");
         };
@@ -212,7 +222,10 @@ final class StatusMapping {
                     NODE_NOT_DRAINED,
                     TOO_MANY_SLOTS,
                     VOTERS_PRESENT,
-                    CONFIRMATION_WRONG -> "CHANGE_REFUSED";
+                    CONFIRMATION_WRONG,
+                    MEMBERS_NOT_UPGRADED,
+                    LINK_REFUSED -> "CHANGE_REFUSED";
+            case RELEASE_TOO_OLD -> "CLUSTER_MISMATCH";
         };
     }
 

@@ -82,8 +82,8 @@ final class NewestChanges {
     private static int prefixBytes(Table table) {
         return switch (table) {
             case DATA, META, MERKLE -> 0;
-            // The owner.
-            case HINTS -> Integer.BYTES;
+            // The owner, or the cluster.
+            case HINTS, MARKS -> Integer.BYTES;
         };
     }
 

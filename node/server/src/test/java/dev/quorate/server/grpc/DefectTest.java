@@ -9,6 +9,7 @@ import dev.quorate.core.NodeEnvironment;
 import dev.quorate.core.RunLengths;
 import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.hints.HintConfig;
+import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.membership.MembershipConfig;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
@@ -16,6 +17,7 @@ import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.peer.LinkTransport;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.PeerTransport;
 import dev.quorate.core.replica.Bucket;
@@ -177,6 +179,7 @@ class DefectTest {
                         AntiEntropyConfig.DEFAULTS,
                         HintConfig.DEFAULTS,
                         TransferConfig.DEFAULTS,
+                        LinkConfig.DEFAULTS,
                         Duration.ZERO),
                 new NodeEnvironment(
                         new SystemClock(),
@@ -188,7 +191,8 @@ class DefectTest {
                         new OneBoot(),
                         metrics,
                         new MembershipLog(),
-                        capacity),
+                        capacity,
+                        LinkTransport.NONE),
                 SafetyRules.production(metrics));
         assertThat(core.start().toCompletableFuture()).isCompleted();
         ClientConnections connections = new ClientConnections(capacity, loop, metrics);

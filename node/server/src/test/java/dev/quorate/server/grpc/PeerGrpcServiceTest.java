@@ -48,6 +48,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -100,7 +101,8 @@ class PeerGrpcServiceTest {
                 asked.add(new Asked(from, request, timeout, answer));
             },
             (from, version) -> ringVersions.add(from + " " + version),
-            () -> 42);
+            () -> 42,
+            Optional.empty());
     private Server server;
     private ManagedChannel channel;
 

@@ -1,0 +1,152 @@
+package dev.quorate.core.link;
+
+import dev.quorate.core.link.ComparisonRun.LeafSpan;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.ring.SlotTable;
+import dev.quorate.core.storage.MerkleTree;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when this shard compares its records with a linked cluster, and repeats the parts that failed. Of each slot the first reachable owner does it.
+ * Confined to the event loop.
+ */
+final class Comparisons implements ComparisonRun.RunListener {
+    /** On average, with the pauses between comparisons: a bucket that only one cluster has makes leaves differ for ever. */
+    private static final long NANOS_PER_LISTED_KEY = 100_000;
+
+    private final LinkContext context;
+    private final NodeContext node;
+    private final RemoteCluster remote;
+    private final Outbox outbox;
+    private final Backoff retries;
+
+    private long dueAtNanos;
+    private long allowedAtNanos;
+    private boolean demanded;
+    private boolean running;
+
+    // Of the present comparison.
+    private final Set<LeafSpan> left = new LinkedHashSet<>();
+    private int spans;
+    private long listed;
+    private long differing;
+    private long begunNanos;
+
+    // Of the last complete one.
+    private @Nullable Long completedAtNanos;
+    private long differed;
+
+    Comparisons(LinkContext context, RemoteCluster remote, Outbox outbox) {
+        this.context = context;
+        this.node = context.node();
+        this.remote = remote;
+        this.outbox = outbox;
+        this.retries = new Backoff(node.clock(), context.config());
+        this.dueAtNanos = node.clock().nanos();
+        this.allowedAtNanos = dueAtNanos;
+    }
+
+    /** Marks may have been lost: compares as soon as the pause after the last comparison is over. */
+    void soon() {
+        dueAtNanos = node.clock().nanos();
+        retries.reset();
+    }
+
+    /** For an operator: compares without that pause. */
+    void now() {
+        demanded = true;
+    }
+
+    /** Call regularly while a comparison may begin. */
+    void tick() {
+        if (running) {
+            return;
+        }
+        long nowNanos = node.clock().nanos();
+        if (demanded || nowNanos - dueAtNanos >= 0 && nowNanos - allowedAtNanos >= 0) {
+            beginAnew(nowNanos);
+        } else if (left.isEmpty() || !retries.isOver()) {
+            return;
+        }
+        running = true;
+        new ComparisonRun(context, remote, outbox, this).begin(left);
+    }
+
+    private void beginAnew(long nowNanos) {
+        demanded = false;
+        begunNanos = nowNanos;
+        dueAtNanos = nowNanos + context.config().compareInterval().toNanos();
+        listed = 0;
+        differing = 0;
+        retries.reset();
+        outbox.release(Outbox.Stage.STUCK);
+        left.clear();
+        SlotTable table = node.table();
+        for (int slot = 0; slot < table.slots(); slot++) {
+            if (leads(slot) && context.rules().compares()) {
+                int end = MerkleTree.endLeaf(slot, table.log2Slots());
+                for (int leaf = MerkleTree.firstLeaf(slot, table.log2Slots());
+                        leaf < end;
+                        leaf += LeafSpan.MAX_LEAVES) {
+                    left.add(new LeafSpan(leaf, Math.min(end, leaf + LeafSpan.MAX_LEAVES)));
+                }
+            }
+        }
+        spans = left.size();
+    }
+
+    private boolean leads(int slot) {
+        return context.local().ownership().owns(slot)
+                && node.table().owners(slot).stream()
+                        .filter(node::reachable)
+                        .findFirst()
+                        .orElseThrow()
+                        .equals(node.self());
+    }
+
+    @Override
+    public void compared(LeafSpan span) {
+        left.remove(span);
+    }
+
+    @Override
+    public void listed(int keys, int marked) {
+        listed += keys;
+        differing += marked;
+        context.counters().differed().add(marked);
+    }
+
+    @Override
+    public void ended() {
+        running = false;
+        allowedAtNanos = begunNanos
+                + Math.max(
+                        context.config().longPause().toNanos(),
+                        listed * NANOS_PER_LISTED_KEY * context.local().range().loops());
+        if (left.isEmpty()) {
+            completedAtNanos = node.clock().nanos();
+            differed = differing;
+            context.counters().comparisons().increment();
+        } else {
+            retries.begin();
+        }
+    }
+
+    boolean hasCompleted() {
+        return completedAtNanos != null;
+    }
+
+    LinkStatus.Comparing status() {
+        Long completed = completedAtNanos;
+        boolean begun = !demanded && (completed != null || spans > 0);
+        int percent = left.isEmpty() ? 100 : 100 * (spans - left.size()) / spans;
+        return new LinkStatus.Comparing(
+                demanded || running || !left.isEmpty(),
+                begun ? percent : 0,
+                completed == null ? null : Duration.ofNanos(node.clock().nanos() - completed),
+                differed);
+    }
+}

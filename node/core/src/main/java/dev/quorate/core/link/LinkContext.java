@@ -1,0 +1,45 @@
+package dev.quorate.core.link;
+
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.replica.LinkRules;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.runtime.LoopLag;
+import dev.quorate.core.runtime.Metrics;
+import java.time.Duration;
+
+/** What the parts of all links of one shard share. */
+record LinkContext(LocalReplica local, LinkConfig config, LoopLag loopLag, LinkCounters counters) {
+    private static final Duration BUSY_LAG = Duration.ofMillis(10);
+
+    /** Summed over all links, and there even without one, so that alarms find them. */
+    record LinkCounters(
+            Metrics.Counter sentRecords,
+            Metrics.Counter sentBytes,
+            Metrics.Counter refused,
+            Metrics.Counter evicted,
+            Metrics.Counter comparisons,
+            Metrics.Counter differed) {
+        LinkCounters(Metrics metrics) {
+            this(
+                    metrics.counter("link_sent_records_total", "Records sent"),
+                    metrics.counter("link_sent_bytes_total", "Their bytes"),
+                    metrics.counter("link_refused_total", "Records refused or unanswered"),
+                    metrics.counter("link_marks_evicted_total", "Marks left only on disk"),
+                    metrics.counter("link_comparisons_total", "Completed comparisons"),
+                    metrics.counter("link_differed_keys_total", "Keys marked by comparisons"));
+        }
+    }
+
+    NodeContext node() {
+        return local.node();
+    }
+
+    LinkRules rules() {
+        return local.rules().links();
+    }
+
+    /** Whether clients wait for the event loop, so that work that is not urgent has to slow down. */
+    boolean isBusy() {
+        return loopLag.average().compareTo(BUSY_LAG) > 0;
+    }
+}

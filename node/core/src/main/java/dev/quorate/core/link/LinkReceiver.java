@@ -1,0 +1,165 @@
+package dev.quorate.core.link;
+
+import dev.quorate.core.model.Check;
+import dev.quorate.core.model.Key;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.peer.Compared.KeyDigest;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.Bucket;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.replica.ReplicaSide;
+import dev.quorate.core.runtime.Watched;
+import dev.quorate.core.storage.Lookup;
+import dev.quorate.core.storage.MerkleTree;
+import dev.quorate.core.version.VersionedObject;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** An owner's side of the requests that a {@link LinkGateway} passes on. Confined to the event loop. */
+public final class LinkReceiver {
+    private final LocalReplica local;
+    private final NodeContext node;
+    private final ReplicaSide side;
+
+    public LinkReceiver(LocalReplica local, ReplicaSide side) {
+        this.local = local;
+        this.node = local.node();
+        this.side = side;
+    }
+
+    /** Returns false if the request is not from a link; then {@code answer} is not called. */
+    public boolean onPeerRequest(PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {
+        if (request instanceof PeerRequest.Replicate replicate && replicate.cause() == PeerRequest.Cause.LINK) {
+            store(replicate.key(), local.rules().links().toMerge(replicate.object()), timeout, answer);
+        } else if (request instanceof PeerRequest.SyncRange range && range.hashesOnly()) {
+            compare(range, answer);
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    private void store(Key key, VersionedObject object, Duration timeout, Consumer<PeerReply> answer) {
+        Bucket bucket = local.keyspace().bucketOf(key);
+        KeyHash hash = local.keyspace().hash(key);
+        List<NodeId> owners = local.ownership().owners(key, hash);
+        if (bucket == null
+                || !owners.contains(node.self())
+                || owners.stream().filter(node::reachable).count() < bucket.w()) {
+            answer.accept(PeerReply.Refused.NOT_READY);
+            return;
+        }
+        // For each owner this is a repair: storage under pressure refuses it before the writes of clients.
+        PeerRequest.Replicate merge = new PeerRequest.Replicate(
+                key,
+                object,
+                PeerRequest.Cause.READ_REPAIR,
+                null,
+                PeerRequest.Replicate.NEVER,
+                local.ownership().rowEpoch(hash));
+        Delivery delivery =
+                new Delivery(key, hash, owners.size(), local.rules().links().ownersFor(bucket), answer);
+        // This node first, so that a hint finds the merged record.
+        side.replicate(merge, hash, delivery::count);
+        for (NodeId owner : owners) {
+            if (!node.reachable(owner)) {
+                delivery.answered(owner, PeerReply.Refused.NOT_READY);
+            } else if (!owner.equals(node.self())) {
+                node.peers()
+                        .call(
+                                owner,
+                                merge,
+                                timeout,
+                                reply -> delivery.answered(owner, reply),
+                                failure -> delivery.answered(owner, PeerReply.Refused.NOT_READY));
+            }
+        }
+    }
+
+    /** Counts the owners that have one object on disk. No fallback counts: with too few owners, the mark stays (rules.md L5). */
+    private final class Delivery {
+        private final Key key;
+        private final KeyHash hash;
+        private final Consumer<PeerReply> answer;
+        private int outstanding;
+        private int missing;
+        private PeerReply refusal = PeerReply.Refused.NOT_READY;
+
+        Delivery(Key key, KeyHash hash, int owners, int required, Consumer<PeerReply> answer) {
+            this.key = key;
+            this.hash = hash;
+            this.outstanding = owners;
+            this.missing = required;
+            this.answer = answer;
+        }
+
+        void answered(NodeId owner, PeerReply reply) {
+            if (reply.refusal() == PeerReply.Refusal.STALE_RING) {
+                local.whole().fetchRing(owner, () -> {});
+            } else if (reply.refusal() != null && reply.refusal() != PeerReply.Refusal.RECORD_TOO_LARGE) {
+                side.keeper().keep(key, hash, owner, true);
+            }
+            count(reply);
+        }
+
+        void count(PeerReply reply) {
+            Check.state(outstanding > 0, "more owners answered than were asked");
+            outstanding--;
+            if (reply instanceof PeerReply.Replicated && --missing == 0) {
+                answer.accept(reply);
+            } else if (reply.refusal() != null && refusal.refusal() == PeerReply.Refusal.NOT_READY) {
+                refusal = reply;
+            }
+            if (outstanding == 0 && missing > 0) {
+                answer.accept(refusal);
+            }
+        }
+    }
+
+    private void compare(PeerRequest.SyncRange range, Consumer<PeerReply> answer) {
+        for (KeyDigest key : range.held()) {
+            int slot = local.ownership().slot(key.hash());
+            if (!local.ownership().owns(slot) || local.recovering().contains(slot)) {
+                // It would ask for records that the other owners have.
+                answer.accept(PeerReply.Refused.NOT_READY);
+                return;
+            }
+        }
+        List<KeyHash> wanted = new ArrayList<>();
+        // The other cluster does not send what this node says it has, so no crash may undo that (rules.md A4).
+        findDiffering(
+                range.held().iterator(),
+                wanted,
+                () -> Watched.whenComplete(node.storage().barrier(), node.loop(), (durable, failure) -> {
+                    if (failure == null) {
+                        answer.accept(new PeerReply.RangeSynced(List.of(), wanted, range.last()));
+                    }
+                }));
+    }
+
+    /** Reads one record at a time, so that the reads of clients do not queue behind a page of them. */
+    private void findDiffering(Iterator<KeyDigest> theirs, List<KeyHash> wanted, Runnable then) {
+        while (theirs.hasNext()) {
+            KeyDigest key = theirs.next();
+            if (local.tree().count(MerkleTree.leafOf(key.hash())) == 0) {
+                wanted.add(key.hash());
+                continue;
+            }
+            local.records().read(key.hash(), lookup -> {
+                if (!(lookup instanceof Lookup.Found found)
+                        || local.tree().digest(key.hash(), found.record().object()) != key.digest()) {
+                    wanted.add(key.hash());
+                }
+                node.loop().execute(() -> findDiffering(theirs, wanted, then));
+            });
+            return;
+        }
+        then.run();
+    }
+}

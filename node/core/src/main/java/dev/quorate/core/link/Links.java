@@ -1,0 +1,157 @@
+package dev.quorate.core.link;
+
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.peer.LinkTransport;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.ClusterLink;
+import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.runtime.LoopLag;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.runtime.Watched;
+import dev.quorate.core.storage.MarkTable;
+import dev.quorate.core.storage.Storage;
+import dev.quorate.core.storage.WriteBatch;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The links of one shard, kept in line with the ring. Without a link nothing runs here. Confined to the event loop. */
+public final class Links {
+    private final LinkContext context;
+    private final NodeContext node;
+    private final LinkTransport transport;
+    // By cluster number.
+    private final SortedMap<Integer, OutgoingLink> links = new TreeMap<>();
+    private List<NodeId> reachable = List.of();
+    private boolean ticking;
+
+    public Links(LocalReplica local, LinkConfig config, LinkTransport transport, LoopLag lag) {
+        this.node = local.node();
+        this.transport = transport;
+        Metrics metrics = node.metrics();
+        this.context = new LinkContext(local, config, lag, new LinkContext.LinkCounters(metrics));
+        metrics.gauge(
+                "link_lag_seconds",
+                "Age of the oldest write not arrived",
+                () -> outboxes()
+                        .mapToLong(outbox -> outbox.lag().toSeconds())
+                        .max()
+                        .orElse(0));
+        metrics.gauge(
+                "link_waiting_keys",
+                "Keys not arrived",
+                () -> outboxes().mapToLong(Outbox::size).sum());
+        metrics.gauge(
+                "links_down",
+                "Links that send nothing",
+                () -> links.values().stream()
+                        .filter(link -> !link.remote.isOpen())
+                        .count());
+    }
+
+    private Stream<Outbox> outboxes() {
+        return links.values().stream().map(link -> link.sender.outbox());
+    }
+
+    /** Call before the first write. */
+    public void start() {
+        follow(List.of(), node.ring().state());
+        node.ring().onChange((before, now) -> {
+            if (!before.linksEver().equals(now.linksEver())) {
+                follow(before.linksEver(), now);
+            }
+            if (!before.moves().isEmpty() && now.moves().isEmpty()) {
+                // Marks do not move with their slots.
+                links.values().forEach(link -> link.comparisons.soon());
+            }
+        });
+    }
+
+    private void follow(List<ClusterLink> before, RingState now) {
+        for (OutgoingLink link : List.copyOf(links.values())) {
+            ClusterLink former = link.remote.link();
+            ClusterLink present = now.link(former.number());
+            if (present == null || !present.clusterId().equals(former.clusterId())) {
+                link.remote.remove();
+                links.remove(former.number());
+            }
+        }
+        for (ClusterLink link : now.linksEver()) {
+            if (link.isActive()) {
+                links.computeIfAbsent(link.number(), number -> new OutgoingLink(context, transport, link));
+            } else if (!before.contains(link)) {
+                deleteMarks(new MarkTable(node.storage(), link.number()), null);
+            }
+        }
+        context.local().marks().markFor(outboxes().toList());
+        if (!ticking) {
+            tick();
+        }
+    }
+
+    /** Of a removed link. Stops if its number is linked again. */
+    private void deleteMarks(MarkTable table, @Nullable KeyHash after) {
+        Watched.whenComplete(table.page(after), node.loop(), (page, failure) -> {
+            if (node.ring().state().link(table.cluster()) != null) {
+                return;
+            }
+            if (page == null || node.storage().refusal(Storage.WriteKind.BACKGROUND_DELETE) != null) {
+                node.timers().after(context.config().retry(), () -> deleteMarks(table, after));
+                return;
+            }
+            if (!page.marks().isEmpty()) {
+                WriteBatch batch = new WriteBatch();
+                page.marks().forEach(mark -> table.delete(batch, mark.hash()));
+                node.commitWithoutWaiting(batch);
+            }
+            if (page.last() != null) {
+                node.timers().after(context.config().tick(), () -> deleteMarks(table, page.last()));
+            }
+        });
+    }
+
+    private void tick() {
+        ticking = !links.isEmpty();
+        if (!ticking) {
+            return;
+        }
+        node.timers().after(context.config().tick(), this::tick);
+        RingState ring = node.ring().state();
+        List<NodeId> before = reachable;
+        reachable = ring.active().stream()
+                .map(NodeEntry::id)
+                .filter(node::reachable)
+                .toList();
+        links.forEach((number, link) -> {
+            if (!reachable.equals(before)) {
+                // No other node has the marks of one that has failed or left.
+                link.comparisons.soon();
+            }
+            link.tick(Objects.requireNonNull(ring.link(number)));
+        });
+    }
+
+    /** Compares with all linked clusters now. */
+    public void compare() {
+        links.values().forEach(link -> link.comparisons.now());
+    }
+
+    boolean isBehind(int cluster) {
+        OutgoingLink link = links.get(cluster);
+        return link != null && link.isBehind();
+    }
+
+    /** In the order of the ring. */
+    public List<LinkStatus> status() {
+        return node.ring().state().links().stream()
+                .flatMap(link -> Stream.ofNullable(links.get(link.number())))
+                .map(OutgoingLink::status)
+                .toList();
+    }
+}

@@ -1,0 +1,179 @@
+package dev.quorate.core.link;
+
+import dev.quorate.core.model.Key;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.peer.ClusterGreeting;
+import dev.quorate.core.peer.LinkTransport;
+import dev.quorate.core.peer.LinkTransport.Contact;
+import dev.quorate.core.peer.PeerCalls;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.Bucket;
+import dev.quorate.core.ring.ClusterLink;
+import java.time.Duration;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The cluster at the other end of a link: whether it takes records, of which buckets, and the calls to it. Confined to the event loop. */
+final class RemoteCluster {
+    private final LinkContext context;
+    private final NodeContext node;
+    private final LinkTransport transport;
+    private ClusterLink link;
+    private Contact contact = Contact.NOT_YET;
+    private boolean removed;
+
+    private @Nullable Duration roundTrip;
+    private long pingAtNanos;
+
+    /** Calls that succeeded minus those that failed, since the last judgement. */
+    private long balance;
+
+    private long judgeAtNanos;
+
+    RemoteCluster(LinkContext context, LinkTransport transport, ClusterLink link) {
+        this.context = context;
+        this.node = context.node();
+        this.transport = transport;
+        this.link = link;
+        this.pingAtNanos = node.clock().nanos();
+        this.judgeAtNanos = pingAtNanos;
+    }
+
+    ClusterLink link() {
+        return link;
+    }
+
+    /** Takes the present state of the stream. Returns whether it differs from the last one. */
+    boolean look(ClusterLink present) {
+        link = present;
+        Contact before = contact;
+        contact = judge(transport.contact(link.number()));
+        if (isOpen()) {
+            measureRoundTrip();
+            leaveUselessNode();
+        }
+        return !contact.equals(before);
+    }
+
+    private Contact judge(Contact now) {
+        if (now instanceof Contact.Greeted greeted) {
+            ClusterGreeting theirs = greeted.greeting();
+            if (theirs.level() < node.ring().state().level()) {
+                // It might not read these records, or could not go back to its former release with them.
+                return new Contact.Missing(
+                        link.name() + " has level " + theirs.level() + ": run kvctl cluster upgrade there", false);
+            }
+            if (!theirs.linksToYou()) {
+                return new Contact.Missing(
+                        link.name() + " has no link to this cluster: run kvctl link add there", false);
+            }
+        }
+        return now;
+    }
+
+    private void measureRoundTrip() {
+        long nowNanos = node.clock().nanos();
+        if (nowNanos - pingAtNanos >= 0) {
+            pingAtNanos = nowNanos + context.config().settle().toNanos();
+            call(PeerRequest.Ping.INSTANCE, reply -> {
+                if (reply instanceof PeerReply.Pong) {
+                    roundTrip = Duration.ofNanos(node.clock().nanos() - nowNanos);
+                }
+            });
+        }
+    }
+
+    /** The node at the other end may answer, and yet be cut off from its own cluster. */
+    private void leaveUselessNode() {
+        long nowNanos = node.clock().nanos();
+        if (nowNanos - judgeAtNanos >= 0) {
+            if (balance < 0) {
+                transport.tryAnotherNode(link.number());
+            }
+            balance = 0;
+            judgeAtNanos = nowNanos + context.config().callTimeout().toNanos();
+        }
+    }
+
+    /** From now on no answer is reported. */
+    void remove() {
+        removed = true;
+        contact = Contact.NOT_YET;
+    }
+
+    Contact contact() {
+        return contact;
+    }
+
+    boolean isOpen() {
+        return contact instanceof Contact.Greeted;
+    }
+
+    @Nullable
+    Duration roundTrip() {
+        return roundTrip;
+    }
+
+    /** Whether the key is known to stay in this cluster. */
+    boolean skips(Key key) {
+        return skippedBecause(key.bucketId()) != null;
+    }
+
+    /** By name, with the reason. */
+    SortedMap<String, String> skippedBuckets() {
+        SortedMap<String, String> skipped = new TreeMap<>();
+        for (Bucket bucket : context.local().keyspace().buckets()) {
+            String reason = skippedBecause(bucket.id());
+            if (reason != null) {
+                skipped.put(bucket.name(), link.name() + reason + bucket.id());
+            }
+        }
+        return skipped;
+    }
+
+    private @Nullable String skippedBecause(int bucketId) {
+        if (!(contact instanceof Contact.Greeted greeted)) {
+            return null;
+        }
+        Long own = context.local().keyspace().digests().get(bucketId);
+        Long theirs = greeted.greeting().bucketDigests().get(bucketId);
+        if (own == null || theirs == null) {
+            return " has no bucket with id ";
+        }
+        return context.rules().carries(own, theirs) ? null : " has another name or dictionary for bucket id ";
+    }
+
+    /** @param then receives null if there was no answer */
+    void call(PeerRequest request, Consumer<@Nullable PeerReply> then) {
+        PeerCalls.Waiter waiter = new PeerCalls.Waiter() {
+            @Override
+            public void answered(PeerReply reply) {
+                if (!(reply instanceof PeerReply.Pong)) {
+                    balance += reply.refusal() == PeerReply.Refusal.NOT_READY ? -1 : 1;
+                }
+                end(reply);
+            }
+
+            @Override
+            public void failed(PeerCalls.CallFailure failure) {
+                balance -= failure == PeerCalls.CallFailure.TIMEOUT ? 1 : 0;
+                end(null);
+            }
+
+            private void end(@Nullable PeerReply reply) {
+                if (!removed) {
+                    then.accept(reply);
+                }
+            }
+        };
+        // A stream that has opened since the last look may lead to a node with other buckets.
+        if (isOpen() && contact.equals(transport.contact(link.number()))) {
+            transport.call(link.number(), request, context.config().callTimeout(), waiter);
+        } else {
+            waiter.failed(PeerCalls.CallFailure.NOT_SENT);
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package dev.quorate.server.grpc;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.proto.peer.v1.PeerGreeting;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+
+/** What a {@link PeerConnector} connects to: a member of this cluster, or any node of another one. Its text names it in the log. */
+interface Counterpart {
+    /** Addresses to try beyond those of the route. */
+    default List<String> moreAddresses() {
+        return List.of();
+    }
+
+    /** Why this node may not connect there, in words that follow the address; empty if it may. */
+    default Optional<String> objectionTo(InetSocketAddress socket) {
+        return Optional.empty();
+    }
+
+    /** Why the node that answered at this address is the wrong one; empty if it is the right one. */
+    Optional<String> objectionTo(PeerGreeting answer, String address);
+
+    PeerGreeting greeting();
+
+    /** @param challenge that was sent with the greeting */
+    void greeted(PeerGreeting answer, ByteString challenge);
+
+    /** The other node has ended the stream with this refusal. Returns it as the operator of this node should read it. */
+    LinkEnd refused(LinkEnd end, String address);
+
+    /** No address has worked in this round. */
+    default void unreachable() {}
+
+    void answered(long link, long operationId, PeerReply reply);
+
+    void lost(long link);
+}

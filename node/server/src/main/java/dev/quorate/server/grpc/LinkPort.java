@@ -1,0 +1,107 @@
+package dev.quorate.server.grpc;
+
+import dev.quorate.core.NodeCore;
+import dev.quorate.core.NodeState;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.ClusterGreeting;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.proto.peer.v1.LinkGreeting;
+import dev.quorate.proto.peer.v1.PeerGreeting;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** This node as the nodes of other clusters meet it: its greeting, and whose requests it takes. Confined to the event loop. */
+public final class LinkPort {
+    private final ClusterSettings cluster;
+    private final NodeCore core;
+    private final boolean insecure;
+    private final long familyDigest;
+
+    /** @param insecure whether records may leave this machine without encryption */
+    public LinkPort(ClusterSettings cluster, NodeCore core, boolean insecure) {
+        this.cluster = cluster;
+        this.core = core;
+        this.insecure = insecure;
+        byte[] secrets = cluster.hashSeed().concat(cluster.clusterKey()).unsafeArray();
+        this.familyDigest =
+                ByteBuffer.wrap(ClusterIdentity.sha256().digest(secrets)).getLong();
+    }
+
+    private RingState ring() {
+        return core.whole().ring().state();
+    }
+
+    NodeId self() {
+        return cluster.node();
+    }
+
+    boolean mayConnectTo(InetSocketAddress socket) {
+        return insecure || socket.getAddress().isLoopbackAddress();
+    }
+
+    /** If not, other clusters should use another node. */
+    boolean serves() {
+        return core.state() == NodeState.READY && ring().isActive(self());
+    }
+
+    /** Whether the ring has a link to that cluster, and the two fit together. */
+    boolean isLinkedWith(ClusterGreeting theirs) {
+        return theirs.isOf(ring().link(theirs.number())) && theirs.familyDigest() == familyDigest;
+    }
+
+    void onRequest(ClusterGreeting from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {
+        if (isLinkedWith(from)) {
+            core.router().onLinkRequest(from, request, timeout, answer);
+        } else {
+            answer.accept(PeerReply.Refused.NOT_READY);
+        }
+    }
+
+    ClusterGreeting own(boolean linksToYou) {
+        LocalReplica replica = core.shard().replica();
+        return new ClusterGreeting(
+                cluster.clusterId(),
+                cluster.clusterNumber(),
+                familyDigest,
+                replica.keyspace().digests(),
+                linksToYou,
+                ring().level(),
+                replica.mayHoldRecords());
+    }
+
+    PeerGreeting greeting(boolean linksToYou) {
+        ClusterGreeting own = own(linksToYou);
+        return PeerGreeting.newBuilder()
+                .setClusterId(own.clusterId())
+                .setNode(self().number())
+                .setProtocolVersion(ClusterIdentity.PROTOCOL_VERSION)
+                .setLevel(Feature.LATEST_LEVEL)
+                .setHoldsRecords(own.holdsRecords())
+                .setLink(LinkGreeting.newBuilder()
+                        .setClusterNumber(own.number())
+                        .setFamilyDigest(own.familyDigest())
+                        .putAllBucketDigests(own.bucketDigests())
+                        .setLinksToYou(own.linksToYou())
+                        .setRingLevel(own.level()))
+                .build();
+    }
+
+    static ClusterGreeting decode(PeerGreeting greeting) {
+        LinkGreeting link = greeting.getLink();
+        return new ClusterGreeting(
+                greeting.getClusterId(),
+                link.getClusterNumber(),
+                link.getFamilyDigest(),
+                new TreeMap<>(link.getBucketDigestsMap()),
+                link.getLinksToYou(),
+                link.getRingLevel(),
+                greeting.getHoldsRecords());
+    }
+}

@@ -1,0 +1,62 @@
+package dev.quorate.server.grpc;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.proto.peer.v1.PeerGreeting;
+import java.util.List;
+import java.util.Optional;
+
+/** Another member of this cluster, as the connector to it sees it. */
+record MemberCounterpart(NodeId peer, ClusterIdentity identity, PeerEvents events, PeerGrpcTransport transport)
+        implements Counterpart {
+    @Override
+    public List<String> moreAddresses() {
+        return transport.seedsToTry();
+    }
+
+    @Override
+    public Optional<String> objectionTo(PeerGreeting answer, String address) {
+        Optional<LinkEnd> objection = identity.objectionTo(answer);
+        return objection.isEmpty() && answer.getNode() != peer.number()
+                ? Optional.of(address + " is n" + answer.getNode() + ", not " + peer
+                        + ": check the peer addresses in members")
+                : objection.map(LinkEnd::text);
+    }
+
+    @Override
+    public PeerGreeting greeting() {
+        return identity.greetingTo(peer);
+    }
+
+    @Override
+    public void greeted(PeerGreeting answer, ByteString challenge) {
+        transport.linksEstablished.increment();
+        events.onRingVersion(peer, answer.getRingVersion());
+        identity.proof().location(answer, challenge).ifPresent(there -> events.onFound(peer, there));
+    }
+
+    @Override
+    public LinkEnd refused(LinkEnd end, String address) {
+        if (end.reason() == LinkEnd.Reason.NODE_REMOVED) {
+            events.onRefusedAsGone(peer, end.toString());
+        }
+        return end;
+    }
+
+    @Override
+    public void answered(long link, long operationId, PeerReply reply) {
+        events.onPeerReply(peer, link, operationId, reply);
+    }
+
+    @Override
+    public void lost(long link) {
+        transport.linksLost.increment();
+        events.onLinkLost(peer, link);
+    }
+
+    @Override
+    public String toString() {
+        return "peer " + peer;
+    }
+}
