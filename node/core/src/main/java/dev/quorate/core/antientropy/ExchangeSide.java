@@ -2,7 +2,6 @@ package dev.quorate.core.antientropy;
 
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
-import dev.quorate.core.peer.Compared.LeafHash;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
@@ -12,8 +11,6 @@ import dev.quorate.core.runtime.LoopLag;
 import dev.quorate.core.storage.MerkleTree;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
 
 /** This node's side of all its exchanges: the leaves that it shows, and how records enter and leave. Confined to the event loop. */
@@ -27,13 +24,6 @@ record ExchangeSide(LocalReplica local, ReplicaSide replicaSide, AntiEntropyConf
 
     int endLeaf(int slot) {
         return MerkleTree.endLeaf(slot, local.node().table().log2Slots());
-    }
-
-    /** The leaves of a range that have records, ascending. */
-    List<LeafHash> leaves(int firstLeaf, int endLeaf) {
-        List<LeafHash> leaves = new ArrayList<>();
-        local.tree().visit(firstLeaf, endLeaf, (leaf, xor, count) -> leaves.add(new LeafHash(leaf, xor, count)));
-        return leaves;
     }
 
     /** Merges an object into this node's record, and answers as it would answer a peer. */
