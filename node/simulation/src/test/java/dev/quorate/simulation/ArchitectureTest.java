@@ -40,7 +40,9 @@ class ArchitectureTest {
     }
 
     private static boolean isCommand(JavaClass type) {
-        return isOrIsIn(type, SimCommand.class) || isOrIsIn(type, GossipCommand.class);
+        return isOrIsIn(type, SimCommand.class)
+                || isOrIsIn(type, GossipCommand.class)
+                || isOrIsIn(type, LinkSimCommand.class);
     }
 
     /** Real clients with threads of their own use the history as well. */

@@ -1,0 +1,285 @@
+package dev.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.link.LinkConfig;
+import dev.quorate.core.link.LinkStatus;
+import dev.quorate.core.link.LinkStatus.Condition;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Key;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.ClientWrite;
+import dev.quorate.core.operation.Consistency;
+import dev.quorate.core.operation.Mode;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.replica.Bucket;
+import dev.quorate.core.ring.Member;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.SlotAllocator;
+import dev.quorate.core.runtime.Watched;
+import dev.quorate.core.storage.Table;
+import dev.quorate.core.version.Sibling;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Two clusters of three nodes with the times of production, one scenario at a time. */
+class LinkedClustersTest {
+    private final SimWorld world = new SimWorld(3);
+    private final SimMetrics metrics = new SimMetrics();
+    private final Findings findings = new Findings(world);
+    private final List<LinkedCluster> clusters = new ArrayList<>();
+    private final SimLines lines = new SimLines(world, clusters, findings);
+    private final LinkFaults operator = new LinkFaults(world, clusters, lines, true);
+    private LinkedCluster east;
+    private LinkedCluster west;
+
+    @AfterEach
+    void nothingWasAcknowledgedTooEarly() {
+        assertThat(findings.violations()).isEmpty();
+    }
+
+    @Test
+    void aWriteArrivesWithinASecondAndNothingComesBack() {
+        linked(LinkConfig.DEFAULTS);
+        put(0, "k");
+        pass(1);
+        assertThat(arrived("k")).isTrue();
+        pass(660);
+        assertThat(sent()).isEqualTo(1);
+    }
+
+    @Test
+    void anOutageCostsEachChangedKeyOnceWhicheverOwnersWroteIt() {
+        linked(LinkConfig.DEFAULTS);
+        cut();
+        for (int round = 0; round < 6; round++) {
+            putKeys(round % 3, 50);
+            pass(10);
+        }
+        assertThat(waiting()).isEqualTo(50);
+        assertThat(status().mapToLong(link -> link.sending().lag().toSeconds()).max())
+                .hasValue(60);
+
+        lines.heal();
+        pass(70);
+        assertThat(arrivedOf(50)).isEqualTo(50);
+        assertThat(sent()).isEqualTo(50);
+        assertThat(status()).allMatch(link -> link.sending().lag().isZero());
+    }
+
+    @Test
+    void marksBeyondMemoryAreCountedAndSentAfterARestart() {
+        linked(new LinkConfig(1 << 20, 4000, Duration.ofSeconds(1), Duration.ofMinutes(10)));
+        lines.passComparisons(false);
+        cut();
+        putKeys(0, 9000);
+        pass(20);
+        assertThat(metrics.total("link_marks_evicted_total")).isPositive();
+        assertThat(waiting()).isEqualTo(9000);
+        east.crash(1);
+        east.heal();
+        pass(2);
+        assertThat(waiting()).isEqualTo(9000);
+        assertThat(status()).anyMatch(link -> link.sending().lag().toSeconds() >= 20);
+
+        lines.heal();
+        pass(20);
+        assertThat(arrivedOf(9000)).isEqualTo(9000);
+        assertThat(sent()).isEqualTo(9000);
+        assertThat(waiting()).isZero();
+    }
+
+    @Test
+    void aNewWriteOvertakesABacklogThatIsSentAtTheAllowedRate() {
+        linked(LinkConfig.DEFAULTS.withBytesPerSecond(4000));
+        cut();
+        putKeys(0, 1000);
+        pass(1);
+        lines.heal();
+        pass(4);
+        put(0, "new");
+        pass(1);
+        assertThat(arrived("new")).isTrue();
+        assertThat(waiting()).isGreaterThan(500);
+        assertThat(metrics.total("link_sent_bytes_total")).isBetween(15_000L, 25_000L);
+    }
+
+    @Test
+    void aKeyWaitsAndIsNamedWhileTooFewOfItsOwnersRun() {
+        linked(LinkConfig.DEFAULTS);
+        west.crash(2);
+        west.crash(3);
+        put(0, "k");
+        pass(5);
+        assertThat(status().flatMap(link -> link.sending().stuck().stream()))
+                .containsExactly(new LinkStatus.StuckKey(
+                        "shared", Bytes.utf8("k"), "too few of its replicas in c1 are reachable"));
+        west.heal();
+        pass(20);
+        assertThat(arrived("k")).isTrue();
+        assertThat(status()).allMatch(link -> link.sending().stuck().isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aNodeThatIsCutOffFromItsOwnClusterIsAvoided(int machine) {
+        linked(LinkConfig.DEFAULTS);
+        west.isolate(machine);
+        putKeys(0, 10);
+        pass(180);
+        assertThat(waiting()).isZero();
+    }
+
+    @Test
+    void theComparisonAfterAnOutageFindsTheWritesOfALostDisk() {
+        linked(LinkConfig.DEFAULTS);
+        cut();
+        putKeys(0, 100);
+        pass(1);
+        east.wipe(1);
+        east.heal();
+        pass(60);
+        assertThat(waiting()).isZero();
+        lines.heal();
+        pass(10);
+        assertThat(arrivedOf(100)).isEqualTo(100);
+        assertThat(status().mapToLong(link -> link.comparing().differedKeys()).sum())
+                .isEqualTo(100);
+    }
+
+    @Test
+    void aRemovedLinkForgetsItsMarks() {
+        linked(LinkConfig.DEFAULTS);
+        cut();
+        putKeys(0, 3000);
+        pass(1);
+        assertThat(east.serving().get(0).storage().content(Table.MARKS)).hasSize(3000);
+        east.onAny(process -> process.core().whole().topology().removeLink("c1", Duration.ofSeconds(1), done -> {}));
+        pass(2);
+        put(0, "later");
+        pass(1);
+        assertThat(status()).isEmpty();
+        assertThat(east.serving())
+                .allMatch(process -> process.storage().content(Table.MARKS).isEmpty());
+    }
+
+    @Test
+    void theStatusNamesEachStepUntilOldDataHasArrived() {
+        found(LinkConfig.DEFAULTS);
+        putKeys(0, 20);
+        stepTowardsLink(0, 1);
+        stepTowardsLink(0, 1);
+        assertThat(status().map(LinkStatus::reason)).containsOnly("c1 has level 1: run kvctl cluster upgrade there");
+        stepTowardsLink(1, 0);
+        assertThat(status().map(LinkStatus::reason))
+                .containsOnly("c1 has no link to this cluster: run kvctl link add there");
+        stepTowardsLink(1, 0);
+        assertThat(status().map(LinkStatus::condition)).contains(Condition.COPYING);
+        pass(10);
+        assertThat(status().map(LinkStatus::condition)).containsOnly(Condition.UP);
+        assertThat(arrivedOf(20)).isEqualTo(20);
+        assertThat(status().map(link -> link.skippedBuckets().toString()))
+                .containsOnly("{regional=c1 has another name or dictionary for bucket id 2}");
+    }
+
+    private void found(LinkConfig config) {
+        List<Member> members = IntStream.rangeClosed(1, 3)
+                .mapToObj(node -> new Member(new NodeId(node), 1, "dc", "rack", "host" + node))
+                .toList();
+        for (int number = 0; number < 2; number++) {
+            List<Bucket> buckets = List.of(
+                    new Bucket(LinkedSettings.SHARED, 1, 3, 2, 2, Bucket.BlindWrites.OVERWRITE_SEEN),
+                    LinkedSettings.bucket(LinkedSettings.REGIONAL, 2, 3, Mode.STRICT, number));
+            RingState ring = RingState.of(SlotAllocator.initial(members, 3, 3 + 3 * number));
+            clusters.add(new LinkedCluster(
+                    world, new LinkedSettings(number, ring, buckets, config), new Subject(), metrics, lines));
+        }
+        east = clusters.get(0);
+        west = clusters.get(1);
+        operator.heal();
+        pass(5);
+    }
+
+    private void linked(LinkConfig config) {
+        found(config);
+        IntStream.of(0, 0, 1, 1).forEach(here -> stepTowardsLink(here, 1 - here));
+        pass(5);
+        assertThat(status().map(LinkStatus::condition)).containsOnly(Condition.UP);
+    }
+
+    private void stepTowardsLink(int here, int there) {
+        operator.link(here, there);
+        pass(1);
+    }
+
+    private void cut() {
+        lines.cut(0, 1, true);
+        pass(1);
+    }
+
+    private void pass(int seconds) {
+        world.runUntil(world.now() + seconds * 1_000_000_000L);
+    }
+
+    private void putKeys(int node, int count) {
+        IntStream.range(0, count).forEach(key -> put(node, "k" + key));
+    }
+
+    private void put(int node, String key) {
+        LinkedProcess process = east.serving().get(node);
+        ClientWrite put = new ClientWrite(
+                LinkedSettings.SHARED,
+                Bytes.utf8(key),
+                Bytes.utf8("value"),
+                Bytes.EMPTY,
+                Consistency.DEFAULT,
+                OptionalInt.empty(),
+                OptionalInt.empty(),
+                false,
+                false,
+                Bytes.EMPTY,
+                1,
+                null);
+        process.loop()
+                .run(() -> Watched.whenComplete(
+                        process.core().router().write(put, null),
+                        process.loop(),
+                        (result, failure) -> assertThat(result).isInstanceOf(Result.Answered.class)));
+    }
+
+    /** Whether all six replicas have the same value. */
+    private boolean arrived(String key) {
+        KeyHash hash = LinkedSettings.HASHER.hash(new Key(1, Bytes.utf8(key)));
+        List<List<Sibling>> versions = Stream.concat(east.replicas(hash), west.replicas(hash))
+                .distinct()
+                .toList();
+        return versions.size() == 1 && versions.get(0).size() == 1;
+    }
+
+    private long arrivedOf(int count) {
+        return IntStream.range(0, count).filter(key -> arrived("k" + key)).count();
+    }
+
+    private Stream<LinkStatus> status() {
+        return east.serving().stream()
+                .flatMap(process -> process.core().shards().stream())
+                .flatMap(shard -> shard.links().status().stream());
+    }
+
+    private long waiting() {
+        return status().mapToLong(link -> link.sending().waitingKeys()).sum();
+    }
+
+    private long sent() {
+        return metrics.total("link_sent_records_total");
+    }
+}
