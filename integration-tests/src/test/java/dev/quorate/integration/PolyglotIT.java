@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -107,17 +108,13 @@ final class PolyglotIT {
     void theGuideLeadsToAFirstValue(String language, String tool, String file, @Nullable String connects)
             throws Exception {
         assumeInstalled("sh", "-c", "PATH=" + path() + "; command -v " + tool);
-        String guide = Files.readString(REPOSITORY.resolve("docs/clients.md"))
-                .replace("127.0.0.1:7400", cluster.node(1).clientAddress())
-                .replace("127.0.0.1:7410", cluster.node(2).clientAddress())
-                .replace("127.0.0.1:7420", cluster.node(3).clientAddress());
+        String guide = withOwnAddresses("docs/clients.md");
         Matcher section = Pattern.compile(
-                        "### " + Pattern.quote(language) + "\n.*?```(\\w+)\n(.*?)```\n.*?\n((?:    [^\n]*\n)+)",
-                        Pattern.DOTALL)
+                        Pattern.quote("    cp $QUORATE/examples/first/" + file + " .\n") + "((?:    [^\n]*\n)+)")
                 .matcher(guide);
-        assertThat(section.find()).as("program and commands for %s", language).isTrue();
-        String program = section.group(2);
-        String commands = section.group(3);
+        assertThat(section.find()).as("commands for %s", language).isTrue();
+        String program = withOwnAddresses("examples/first/" + file);
+        String commands = section.group(1);
         Path work = Files.createDirectory(folder.resolve("first-" + tool));
         Files.writeString(work.resolve(file), program);
         // What comes from a registry may be out of reach; everything else has to work.
@@ -126,7 +123,9 @@ final class PolyglotIT {
 
         if (connects != null) {
             Matcher settings = Pattern.compile(
-                            "## Several nodes\n.*?```" + section.group(1) + "\n(.*?)```", Pattern.DOTALL)
+                            "## Several nodes\n.*?```"
+                                    + language.toLowerCase(Locale.ROOT).replace("typescript", "ts") + "\n(.*?)```",
+                            Pattern.DOTALL)
                     .matcher(guide);
             assertThat(settings.find()).as("settings for %s", language).isTrue();
             String patient = program.replaceFirst(
@@ -142,6 +141,13 @@ final class PolyglotIT {
         } else if (language.equals("Go")) {
             resolvesCartsInGo(program, work);
         }
+    }
+
+    private static String withOwnAddresses(String file) throws IOException {
+        return Files.readString(REPOSITORY.resolve(file))
+                .replace("127.0.0.1:7400", cluster.node(1).clientAddress())
+                .replace("127.0.0.1:7410", cluster.node(2).clientAddress())
+                .replace("127.0.0.1:7420", cluster.node(3).clientAddress());
     }
 
     private static void resolvesCartsInGo(String firstProgram, Path work) throws IOException, InterruptedException {
@@ -196,20 +202,14 @@ final class PolyglotIT {
     void theReadmeHasTheProgramsOfTheGuide() throws Exception {
         String guide = Files.readString(REPOSITORY.resolve("docs/clients.md"));
         String readme = Files.readString(REPOSITORY.resolve("README.md"));
-        Matcher blocks = Pattern.compile("(```(?:java|python)\n.*?```\n\n(?:    [^\n]*\n)+)", Pattern.DOTALL)
-                .matcher(readme);
-        assertThat(blocks.results().map(block -> block.group(1)))
-                .hasSize(2)
-                .allSatisfy(block -> assertThat(guide).contains(block));
-
-        Matcher copied = Pattern.compile("    cp \\$QUORATE/(\\S+) \\.\n((?:    [^\n]*\n)+)")
-                .matcher(readme);
-        assertThat(copied.results())
-                .hasSize(2)
-                .allSatisfy(recipe -> assertThat(guide)
-                        .contains(
-                                Files.readString(REPOSITORY.resolve(recipe.group(1))) + "```",
-                                "\n\n" + recipe.group(2) + "\n"));
+        Matcher recipes = Pattern.compile("    cp \\$QUORATE/(\\S+) \\.\n((?:    [^\n]*\n)+)")
+                .matcher(guide);
+        assertThat(recipes.results())
+                .hasSize(4)
+                .allSatisfy(recipe -> assertThat(readme)
+                        .containsAnyOf(
+                                recipe.group(),
+                                Files.readString(REPOSITORY.resolve(recipe.group(1))) + "```\n\n" + recipe.group(2)));
     }
 
     /** Authors of clients have this folder and nothing else. */
