@@ -10,9 +10,11 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.WriteOptions;
+import dev.quorate.sdk.QuorateClient;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
@@ -93,6 +95,18 @@ public final class BenchCommand extends KvctlCommand {
     @Option(names = "--w", paramLabel = "NUMBER", description = "Write quorum. Default: the bucket's.")
     private @Nullable Integer w;
 
+    @Option(
+            names = "--local-quorum",
+            description = "Read and write with a majority of the replicas in one datacenter: that of the node that is"
+                    + " asked, or --datacenter. --r and --w override it.")
+    private boolean localQuorum;
+
+    @Option(
+            names = "--datacenter",
+            paramLabel = "NAME",
+            description = "With --transport pipeline: the datacenter of the client, whose nodes it prefers.")
+    private @Nullable String datacenter;
+
     @Option(names = "--no-load", description = "Do not write all keys first. Reads may then find nothing.")
     private boolean noLoad;
 
@@ -120,6 +134,10 @@ public final class BenchCommand extends KvctlCommand {
     protected ExitCode run() throws Exception {
         load.check();
         LoadOptions.checkKeys("--key-count", keyCount);
+        if (datacenter != null && transport != TransportKind.pipeline) {
+            throw CommandFailure.usage(
+                    "--datacenter needs --transport pipeline; unary calls go to the nodes that you name");
+        }
         // Read before the measurement: a typo in the name should not cost a minute.
         JsonObject before = compare == null
                 ? null
@@ -173,8 +191,13 @@ public final class BenchCommand extends KvctlCommand {
         if (transport == TransportKind.pipeline) {
             dev.quorate.sdk.ReadOptions reads = dev.quorate.sdk.ReadOptions.DEFAULT;
             dev.quorate.sdk.WriteOptions writes = dev.quorate.sdk.WriteOptions.DEFAULT;
+            if (localQuorum) {
+                reads = reads.withConsistency(dev.quorate.sdk.Consistency.LOCAL_QUORUM);
+                writes = writes.withConsistency(dev.quorate.sdk.Consistency.LOCAL_QUORUM);
+            }
+            QuorateClient.Builder cluster = QuorateClient.builder().seeds(nodes);
             return new PipelineTarget(
-                    nodes,
+                    datacenter == null ? cluster : cluster.datacenter(datacenter),
                     options().timeout(),
                     bucket,
                     key -> value,
@@ -184,6 +207,10 @@ public final class BenchCommand extends KvctlCommand {
         }
         ReadOptions.Builder reads = ReadOptions.newBuilder();
         WriteOptions.Builder writes = WriteOptions.newBuilder();
+        if (localQuorum) {
+            reads.setConsistency(Consistency.CONSISTENCY_LOCAL_QUORUM);
+            writes.setConsistency(Consistency.CONSISTENCY_LOCAL_QUORUM);
+        }
         if (r != null) {
             reads.setR(r);
         }
@@ -222,6 +249,9 @@ public final class BenchCommand extends KvctlCommand {
         settings.addProperty("keyCount", keyCount);
         settings.addProperty("transport", transport.name());
         settings.addProperty("nodes", String.join(",", nodes));
+        if (localQuorum) {
+            settings.addProperty("consistency", "local-quorum");
+        }
         result.add("settings", settings);
         measurement.json().asMap().forEach(result::add);
         result.add("surroundings", Surroundings.json(terminal()));

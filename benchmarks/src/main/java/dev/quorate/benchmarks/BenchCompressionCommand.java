@@ -7,6 +7,7 @@ import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
+import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.ReadOptions;
 import dev.quorate.sdk.WriteOptions;
 import java.io.ByteArrayOutputStream;
@@ -207,7 +208,7 @@ final class BenchCompressionCommand extends OwnNodesCommand {
 
     private Target target(RunningCluster running, SampleValues values, String bucket) {
         return new PipelineTarget(
-                running.addresses(),
+                QuorateClient.builder().seeds(running.addresses()),
                 options().timeout(),
                 bucket,
                 values.byKey(),

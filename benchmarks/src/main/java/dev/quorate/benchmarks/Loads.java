@@ -67,6 +67,13 @@ final class Loads {
             if (inTime && (reason == null || reason.equals("MISSING"))) {
                 return;
             }
+            if ("QUORUM_INVALID".equals(reason)) {
+                throw new CommandFailure(
+                        ExitCode.USAGE,
+                        "the quorum is refused (QUORUM_INVALID); nothing was measured",
+                        "--r must be 1 to N; --local-quorum needs 'kvctl cluster upgrade', replicas in the"
+                                + " datacenter, and --datacenter for a pipeline");
+            }
             if (System.nanoTime() > giveUpAtNanos) {
                 throw new CommandFailure(
                         ExitCode.CANNOT_CONNECT,

@@ -28,21 +28,25 @@ final class PipelineTarget implements Target {
     /** For the default bucket, with its R and W. */
     static PipelineTarget plain(List<String> nodes, Duration timeout, byte[] value, boolean missingIsFailure) {
         return new PipelineTarget(
-                nodes, timeout, "default", key -> value, missingIsFailure, ReadOptions.DEFAULT, WriteOptions.DEFAULT);
+                QuorateClient.builder().seeds(nodes),
+                timeout,
+                "default",
+                key -> value,
+                missingIsFailure,
+                ReadOptions.DEFAULT,
+                WriteOptions.DEFAULT);
     }
 
     /** @param values the value for a key; called for every put, so it has to be fast */
     PipelineTarget(
-            List<String> nodes,
+            QuorateClient.Builder cluster,
             Duration timeout,
             String bucketName,
             UnaryOperator<byte[]> values,
             boolean missingIsFailure,
             ReadOptions reads,
             WriteOptions writes) {
-        client = QuorateClient.builder()
-                .seeds(nodes)
-                .requestTimeout(timeout)
+        client = cluster.requestTimeout(timeout)
                 .transport(Transport.PIPELINE)
                 .maxInFlight(MOST_IN_FLIGHT)
                 .maxInFlightBytes(Integer.MAX_VALUE)

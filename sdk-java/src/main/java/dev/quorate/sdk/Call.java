@@ -129,6 +129,11 @@ abstract class Call<A> extends Exchange implements Runnable {
 
     abstract boolean allowsDuplicates();
 
+    /** Whether only nodes of the client's datacenter may coordinate it. */
+    boolean isLocalQuorum() {
+        return false;
+    }
+
     /** Whether the program is being asked if duplicates do harm; the first call asks, {@link #allowsDuplicates} then has the answer. */
     boolean awaitsWordOnDuplicates() {
         return false;
@@ -255,6 +260,11 @@ abstract class Call<A> extends Exchange implements Runnable {
                 attempts,
                 decisive == null ? Map.of() : decisive.details(),
                 decisive == null ? null : decisive.cause());
+    }
+
+    /** The failure of a call that the client itself does not send, or not again. */
+    final QuorateException refusal(QuorateException.Reason reason, String text) {
+        return new QuorateException(reason, text, false, uncertain != null, attempts, Map.of(), null);
     }
 
     final void addTried(Node failed) {

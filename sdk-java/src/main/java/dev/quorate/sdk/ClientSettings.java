@@ -11,7 +11,7 @@ record ClientSettings(
         Timeouts timeouts,
         Limits limits,
         Transport transport,
-        @Nullable String clusterId,
+        Destination destination,
         @Nullable RequestListener listener,
         boolean systemProxy,
         HostLookup hostLookup) {
@@ -19,4 +19,7 @@ record ClientSettings(
     record Timeouts(Duration request, Duration first, Duration attempt) {}
 
     record Limits(int inFlight, int inFlightBytes, int carriedContexts, long carriedContextBytes, int retryReserve) {}
+
+    /** The cluster and the datacenter that the program has named, if any. */
+    record Destination(@Nullable String clusterId, @Nullable String datacenter) {}
 }

@@ -57,6 +57,7 @@ final class Cluster implements NodeConnection.Watcher {
 
     // Costs are nanoseconds of latency times calls in flight, far below one tier: a better tier always wins.
     private static final double TIER = 1e15;
+    private static final double FAR = TIER / 4;
     private static final double OWNER_NOT_WARM = TIER / 2;
     private static final double OWNER_TO_CONNECT = TIER;
     private static final double OTHER_READY = 2 * TIER;
@@ -77,6 +78,7 @@ final class Cluster implements NodeConnection.Watcher {
     /** In the order of the ring's members. */
     private Node[] members = new Node[0];
 
+    private List<String> datacenters = List.of();
     private final Seeds seeds;
     private boolean refreshing;
     private long lastRefreshNanos = System.nanoTime();
@@ -95,7 +97,7 @@ final class Cluster implements NodeConnection.Watcher {
         this.settings = settings;
         this.loop = loop;
         this.listener = listener;
-        this.clusterId = settings.clusterId();
+        this.clusterId = settings.destination().clusterId();
         connectionSettings = new ConnectionSettings(
                 settings.transport() == Transport.PIPELINE,
                 settings.timeouts().request().compareTo(CONNECT_TIMEOUT) < 0
@@ -236,8 +238,8 @@ final class Cluster implements NodeConnection.Watcher {
             long nowNanos = System.nanoTime();
             for (int place = 0; place < call.owners(); place++) {
                 Node owner = members[known.owner(call.position(), place)];
-                if (!call.tried.contains(owner)) {
-                    double cost = tierOfOwner(owner, nowNanos) + owner.connection.cost();
+                if (mayTry(call, owner)) {
+                    double cost = tierOfOwner(owner, nowNanos) + cost(owner);
                     if (cost < bestCost) {
                         best = owner;
                         bestCost = cost;
@@ -249,8 +251,8 @@ final class Cluster implements NodeConnection.Watcher {
             }
         }
         for (Node member : members) {
-            if (member != best && !call.tried.contains(member)) {
-                double cost = tierOfOther(member) + member.connection.cost();
+            if (member != best && mayTry(call, member)) {
+                double cost = tierOfOther(member) + cost(member);
                 if (cost < bestCost) {
                     best = member;
                     bestCost = cost;
@@ -258,6 +260,25 @@ final class Cluster implements NodeConnection.Watcher {
             }
         }
         return best;
+    }
+
+    private static boolean mayTry(Call<?> call, Node node) {
+        return !call.tried.contains(node) && !(node.far && call.isLocalQuorum());
+    }
+
+    private static double cost(Node node) {
+        return node.connection.cost() + (node.far ? FAR : 0);
+    }
+
+    /** Null if it is clear which datacenter a local quorum means. Otherwise a read might miss the write before it. */
+    @Nullable
+    String objectionToLocalQuorum() {
+        String own = settings.destination().datacenter();
+        if (own == null ? datacenters.size() == 1 : datacenters.contains(own)) {
+            return null;
+        }
+        return "LOCAL_QUORUM needs one of the datacenters " + datacenters + ", and this client has "
+                + (own == null ? "none" : "'" + own + "'") + ": set it with QuorateClient.Builder.datacenter";
     }
 
     private static double tierOfOwner(Node owner, long nowNanos) {
@@ -283,7 +304,7 @@ final class Cluster implements NodeConnection.Watcher {
 
     boolean triedAll(Call<?> call) {
         for (Node member : members) {
-            if (!call.tried.contains(member)) {
+            if (mayTry(call, member)) {
                 return false;
             }
         }
@@ -564,7 +585,7 @@ final class Cluster implements NodeConnection.Watcher {
         for (int i = 0; i < members.length; i++) {
             Ring.Member member = present.members().get(i);
             String address = members[i].isLost() ? told.get(member.id()) : null;
-            placed.add(address == null ? member : new Ring.Member(member.id(), address));
+            placed.add(address == null ? member : new Ring.Member(member.id(), address, member.datacenter()));
         }
         return placed.equals(present.members()) ? null : present.withMembers(placed);
     }
@@ -586,11 +607,18 @@ final class Cluster implements NodeConnection.Watcher {
             return "the topology names no nodes";
         }
         clusterId = newer.clusterId();
+        datacenters = newer.members().stream()
+                .map(Ring.Member::datacenter)
+                .distinct()
+                .sorted()
+                .toList();
+        String own = settings.destination().datacenter();
         Node[] next = new Node[newer.members().size()];
         for (int i = 0; i < next.length; i++) {
             Ring.Member member = newer.members().get(i);
             next[i] = node(member.clientAddress());
             next[i].id = member.id();
+            next[i].far = own != null && !own.equals(member.datacenter());
         }
         List<Node> before = List.of(members);
         members = next;

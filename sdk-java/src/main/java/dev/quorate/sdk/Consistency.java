@@ -9,5 +9,10 @@ public enum Consistency {
     /** More than half of the replicas. */
     QUORUM,
     /** All replicas. */
-    ALL
+    ALL,
+    /**
+     * More than half of the replicas in the client's {@linkplain QuorateClient.Builder#datacenter datacenter}; the others
+     * still receive every write. Such a read sees every such write that owners in the same datacenter acknowledged before.
+     */
+    LOCAL_QUORUM
 }

@@ -231,6 +231,11 @@ final class Engine implements Cluster.Listener {
             cluster.bootstrap();
             return;
         }
+        String objection = call.isLocalQuorum() ? cluster.objectionToLocalQuorum() : null;
+        if (objection != null) {
+            fail(call, call.refusal(QuorateException.Reason.QUORUM_INVALID, objection));
+            return;
+        }
         call.locate(known);
         Node node = cluster.choose(call, known);
         if (node != null) {

@@ -12,6 +12,8 @@ final class Node {
 
     /** From the topology; empty for a seed that no topology has named. */
     String id = "";
+    /** Whether the client has named a datacenter, and this node stands in another. */
+    boolean far;
 
     /** Requests went unanswered while nothing else came: others are asked first until it answers a probe. */
     boolean suspect;

@@ -64,6 +64,7 @@ final class Options {
             case ONE -> dev.quorate.proto.kv.v1.Consistency.CONSISTENCY_ONE;
             case QUORUM -> dev.quorate.proto.kv.v1.Consistency.CONSISTENCY_QUORUM;
             case ALL -> dev.quorate.proto.kv.v1.Consistency.CONSISTENCY_ALL;
+            case LOCAL_QUORUM -> dev.quorate.proto.kv.v1.Consistency.CONSISTENCY_LOCAL_QUORUM;
         };
     }
 

@@ -92,6 +92,7 @@ public final class QuorateClient implements AutoCloseable {
         private long maxCarriedContextBytes = 16 << 20;
         private int retryReserve = 100;
         private @Nullable String clusterId;
+        private @Nullable String datacenter;
         private @Nullable RequestListener listener;
         private boolean systemProxy;
         private HostLookup hostLookup = HostLookup.SYSTEM;
@@ -184,6 +185,15 @@ public final class QuorateClient implements AutoCloseable {
             return this;
         }
 
+        /**
+         * The datacenter in which this program runs, as nodes are labelled. Calls prefer its owners, and those with {@link
+         * Consistency#LOCAL_QUORUM} never leave it. That level needs this setting if the cluster has several datacenters.
+         */
+        public Builder datacenter(String datacenter) {
+            this.datacenter = requireNonNull(datacenter, "datacenter");
+            return this;
+        }
+
         public Builder listener(RequestListener listener) {
             this.listener = requireNonNull(listener, "listener");
             return this;
@@ -216,7 +226,7 @@ public final class QuorateClient implements AutoCloseable {
                     new ClientSettings.Limits(
                             maxInFlight, maxInFlightBytes, maxCarriedContexts, maxCarriedContextBytes, retryReserve),
                     transport,
-                    clusterId,
+                    new ClientSettings.Destination(clusterId, datacenter),
                     listener,
                     systemProxy,
                     hostLookup));

@@ -9,10 +9,12 @@ import dev.quorate.sdk.transport.NodeConnection;
 final class ReadCall<T> extends Call<Versioned<T>> {
     private final ValueShape<T> shape;
     private final GetRequest request;
+    private final boolean localQuorum;
 
     ReadCall(Engine engine, ValueShape<T> shape, byte[] key, ReadOptions options, long startNanos, long deadlineNanos) {
         super(engine, shape.bucket(), key, false, startNanos, deadlineNanos);
         this.shape = shape;
+        this.localQuorum = options.consistency() == Consistency.LOCAL_QUORUM && options.r() == null;
         GetRequest.Builder builder =
                 GetRequest.newBuilder().setBucket(shape.bucket()).setKey(this.key);
         var wireOptions = Options.toWire(options);
@@ -30,6 +32,11 @@ final class ReadCall<T> extends Call<Versioned<T>> {
     @Override
     boolean isWrite() {
         return false;
+    }
+
+    @Override
+    boolean isLocalQuorum() {
+        return localQuorum;
     }
 
     @Override

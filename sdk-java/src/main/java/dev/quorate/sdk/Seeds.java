@@ -94,7 +94,7 @@ final class Seeds {
     }
 
     private void answered(String address, @Nullable Ring ring) {
-        String wanted = settings.clusterId();
+        String wanted = settings.destination().clusterId();
         if (ring == null || ring.members().isEmpty()) {
             refuse(address, "its topology names no nodes");
         } else if (wanted != null && !wanted.equals(ring.clusterId())) {

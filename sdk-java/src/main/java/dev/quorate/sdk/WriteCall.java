@@ -73,6 +73,11 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     }
 
     @Override
+    boolean isLocalQuorum() {
+        return options.consistency() == Consistency.LOCAL_QUORUM && options.w() == null;
+    }
+
+    @Override
     boolean allowsDuplicates() {
         // Two deletions of what an update has read leave what one leaves.
         return options.allowDuplicates() || (repetition != null && (encoded == null || repetition.isHarmless()));

@@ -32,6 +32,9 @@ final class FakeCluster implements AutoCloseable {
     /** Addresses of members that nobody can reach, each the first owner of some keys. */
     final List<String> strangeMembers = new CopyOnWriteArrayList<>();
 
+    /** The ids of the nodes in datacenter west; all others are in east. */
+    volatile List<String> west = List.of();
+
     volatile int rowWidth;
     /** Of the bucket, in a row that may be wider. */
     volatile int bucketReplicas = 3;
@@ -118,7 +121,10 @@ final class FakeCluster implements AutoCloseable {
                         .setR(2)
                         .setW(2));
         for (FakeNode node : nodes) {
-            topology.addNodes(Topology.Node.newBuilder().setId(node.id).setClientAddress(node.address()));
+            topology.addNodes(Topology.Node.newBuilder()
+                    .setId(node.id)
+                    .setClientAddress(node.address())
+                    .setDatacenter(west.contains(node.id) ? "west" : "east"));
         }
         for (String address : strangeMembers) {
             topology.addNodes(Topology.Node.newBuilder()

@@ -21,12 +21,18 @@ abstract class QuorumOptions {
     enum Level {
         one(Consistency.CONSISTENCY_ONE),
         quorum(Consistency.CONSISTENCY_QUORUM),
+        local_quorum(Consistency.CONSISTENCY_LOCAL_QUORUM),
         all(Consistency.CONSISTENCY_ALL);
 
         private final Consistency consistency;
 
         Level(Consistency consistency) {
             this.consistency = consistency;
+        }
+
+        @Override
+        public String toString() {
+            return name().replace('_', '-');
         }
     }
 
@@ -47,7 +53,8 @@ abstract class QuorumOptions {
         @Option(
                 names = {"-c", "--consistency"},
                 paramLabel = "LEVEL",
-                description = "Replicas that must answer: one, quorum or all. Default: the bucket's R.")
+                description = "Replicas that must answer: one, quorum, all, or local-quorum (a majority in"
+                        + " the datacenter of the node that is asked). Default: the bucket's R.")
         private @Nullable Level level;
 
         @Option(
@@ -83,7 +90,8 @@ abstract class QuorumOptions {
                 names = {"-c", "--consistency"},
                 paramLabel = "LEVEL",
                 description =
-                        "Replicas that must store the write on disk: one, quorum or all. Default: the bucket's W.")
+                        "Replicas that must store the write on disk: one, quorum, all, or local-quorum (a majority in"
+                                + " the datacenter of the node that is asked). Default: the bucket's W.")
         private @Nullable Level level;
 
         @Option(

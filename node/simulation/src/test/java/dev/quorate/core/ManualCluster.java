@@ -20,7 +20,6 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.Bucket;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.replica.TransferRules;
-import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingEdit;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
@@ -163,11 +162,34 @@ public final class ManualCluster extends Testbed<ManualCluster.Node> {
             AntiEntropyConfig antiEntropy,
             ReplicationConfig replication,
             TransferRules transferRules) {
+        this(
+                RingState.of(SlotAllocator.initial(CoreNode.members(nodeCount), replicas, 3)),
+                blindWrites,
+                antiEntropy,
+                replication,
+                transferRules);
+    }
+
+    /** With any first ring. */
+    public ManualCluster(RingState first) {
+        this(
+                first,
+                Bucket.BlindWrites.OVERWRITE_SEEN,
+                AntiEntropyConfig.disabled(),
+                ReplicationConfig.DEFAULTS,
+                new TransferRules());
+    }
+
+    private ManualCluster(
+            RingState first,
+            Bucket.BlindWrites blindWrites,
+            AntiEntropyConfig antiEntropy,
+            ReplicationConfig replication,
+            TransferRules transferRules) {
         super(7);
         this.antiEntropy = antiEntropy;
-        List<Member> members = CoreNode.members(nodeCount);
-        SlotTable table = SlotAllocator.initial(members, replicas, 3);
-        this.committed = RingState.of(table);
+        this.committed = first;
+        SlotTable table = first.table();
         int n = table.width();
         int majority = n / 2 + 1;
         this.buckets = List.of(
@@ -194,7 +216,7 @@ public final class ManualCluster extends Testbed<ManualCluster.Node> {
                         Bucket.Repair.BLOCKING,
                         Bytes.EMPTY));
         this.replication = replication;
-        members.forEach(member -> add(new Node(member.id(), transferRules)));
+        table.members().forEach(member -> add(new Node(member.id(), transferRules)));
     }
 
     /** The ring that was committed last, even if no node has it yet. */

@@ -42,7 +42,7 @@ public record Ring(
     }
 
     /** One node of the ring. */
-    public record Member(String id, String clientAddress) {}
+    public record Member(String id, String clientAddress, String datacenter) {}
 
     /**
      * What the ring knows of a bucket.

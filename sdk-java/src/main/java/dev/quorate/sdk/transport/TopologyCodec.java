@@ -14,7 +14,7 @@ final class TopologyCodec {
     /** Throws IllegalArgumentException for a table that contradicts itself. */
     static Ring toRing(Topology topology) {
         List<Ring.Member> members = topology.getNodesList().stream()
-                .map(node -> new Ring.Member(node.getId(), node.getClientAddress()))
+                .map(node -> new Ring.Member(node.getId(), node.getClientAddress(), node.getDatacenter()))
                 .toList();
         Map<String, Ring.BucketPlacement> buckets = new HashMap<>();
         for (Topology.Bucket bucket : topology.getBucketsList()) {

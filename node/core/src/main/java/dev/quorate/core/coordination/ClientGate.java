@@ -3,6 +3,7 @@ package dev.quorate.core.coordination;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientWrite;
@@ -18,6 +19,8 @@ import dev.quorate.core.replica.Keyspace;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.replica.ValueCompression;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.RingState;
 import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.ContextToken;
 import dev.quorate.core.version.Dot;
@@ -51,6 +54,8 @@ final class ClientGate {
         }
     }
 
+    private final LocalReplica local;
+    private final LocalDatacenter datacenter;
     private final Keyspace keyspace;
     private final AnswerSize sizes;
     private final ReplicationConfig config;
@@ -58,7 +63,14 @@ final class ClientGate {
     private final VersionRules versions;
     private final ValueCompression compression;
 
-    ClientGate(LocalReplica local, ContextToken tokens, ValueCompression compression, AnswerSize sizes) {
+    ClientGate(
+            LocalReplica local,
+            ContextToken tokens,
+            ValueCompression compression,
+            AnswerSize sizes,
+            LocalDatacenter datacenter) {
+        this.local = local;
+        this.datacenter = datacenter;
         this.keyspace = local.keyspace();
         this.config = local.config();
         this.tokens = tokens;
@@ -92,14 +104,28 @@ final class ClientGate {
     GetCommand check(ClientGet get) throws RefusedException {
         Bucket bucket = bucket(get.bucket());
         Key key = key(bucket, get.key());
-        int r = quorum("r", get.r(), get.consistency(), bucket.r(), bucket.n());
+        boolean localQuorum =
+                get.consistency() == Consistency.LOCAL_QUORUM && get.r().isEmpty();
+        int r = quorum(
+                "r",
+                get.r(),
+                get.consistency(),
+                bucket.r(),
+                localQuorum ? nearOwners(key, keyspace.hash(key)) : bucket.n());
         return new GetCommand(
-                key, r, owners("pr", get.pr(), "r", r), get.mode() == null ? bucket.readMode() : get.mode());
+                key,
+                r,
+                owners("pr", get.pr(), "r", r),
+                get.mode() == null ? bucket.readMode() : get.mode(),
+                localQuorum);
     }
 
     WriteCommand check(ClientWrite write, KeyHash hash, Key key) throws RefusedException {
         Bucket bucket = bucket(write.bucket());
-        int w = quorum("w", write.w(), write.consistency(), bucket.w(), bucket.n());
+        boolean localQuorum =
+                write.consistency() == Consistency.LOCAL_QUORUM && write.w().isEmpty();
+        int w = quorum(
+                "w", write.w(), write.consistency(), bucket.w(), localQuorum ? nearOwners(key, hash) : bucket.n());
         int pw = owners("pw", write.pw(), "w", w);
         Bytes value = write.value();
         int size = key.bytes().length() + (value == null ? 0 : value.length());
@@ -141,7 +167,8 @@ final class ClientGate {
                 write.returnSiblings(),
                 write.requestId(),
                 Math.max(1, write.attempt()),
-                write.mode() == null ? bucket.writeMode() : write.mode());
+                write.mode() == null ? bucket.writeMode() : write.mode(),
+                localQuorum);
     }
 
     /**
@@ -202,6 +229,31 @@ final class ClientGate {
             throw new RefusedException(
                     Failure.of(Failure.Kind.CONTEXT_INVALID).with("cause", String.valueOf(e.getMessage())));
         }
+    }
+
+    /** The number of owners that count for a local quorum. */
+    private int nearOwners(Key key, KeyHash hash) throws RefusedException {
+        RingState ring = local.node().ring().state();
+        if (!local.rules().allows(ring, Feature.LOCAL_QUORUM)) {
+            throw new RefusedException(Failure.of(Failure.Kind.QUORUM_INVALID)
+                    .with(
+                            "cause",
+                            "local-quorum needs level " + Feature.LOCAL_QUORUM.level() + ", and the cluster has level "
+                                    + ring.level() + ". Nothing was done: run 'kvctl cluster upgrade'"));
+        }
+        List<NodeId> owners = local.ownership().owners(key, hash);
+        int near = datacenter.near(owners).size();
+        if (near == 0) {
+            throw new RefusedException(
+                    Failure.of(Failure.Kind.QUORUM_INVALID)
+                            .with("replicas", owners)
+                            .with(
+                                    "cause",
+                                    "none of the key's " + owners.size() + " replicas is in datacenter "
+                                            + datacenter.name()
+                                            + ". Nothing was done: use quorum, or see whether 'kvctl cluster plan' moves one there"));
+        }
+        return near;
     }
 
     private static int quorum(String name, OptionalInt given, Consistency level, int bucketDefault, int n)

@@ -65,13 +65,14 @@ public final class Coordinator {
         this.compression = compression;
         AnswerSize sizes = new AnswerSize(local.config(), compression);
         Fallbacks fallbacks = new Fallbacks(node.ring());
-        this.gate = new ClientGate(local, new ContextToken(clusterKey), compression, sizes);
-        this.reads = new ReadCoordinator(local, capacity, replicaSide, sizes, fallbacks);
-        this.writes = new WriteCoordinator(local, replicaSide, mint, sizes, fallbacks);
+        LocalDatacenter datacenter = new LocalDatacenter(node.self(), node.ring());
+        this.gate = new ClientGate(local, new ContextToken(clusterKey), compression, sizes, datacenter);
+        this.reads = new ReadCoordinator(local, capacity, replicaSide, sizes, fallbacks, datacenter);
+        this.writes = new WriteCoordinator(local, replicaSide, mint, sizes, fallbacks, datacenter);
         this.asFallback =
                 node.metrics().counter("coordinated_for_owners_total", "Operations coordinated for unreachable owners");
         this.staleRing = node.metrics().counter("stale_ring_total", "Requests refused: outdated ring");
-        this.forwarder = new Forwarder(local);
+        this.forwarder = new Forwarder(local, datacenter);
         this.forwardedIdPrefix = node.self() + "." + Long.toHexString(mint.boot()) + ".";
     }
 
@@ -199,18 +200,7 @@ public final class Coordinator {
         if (!command.requestId().isEmpty()) {
             return command;
         }
-        return new WriteCommand(
-                command.key(),
-                command.kind(),
-                command.value(),
-                command.seen(),
-                command.w(),
-                command.pw(),
-                command.ifAbsent(),
-                command.returnSiblings(),
-                Bytes.utf8(forwardedIdPrefix + ++forwardedIds),
-                command.attempt(),
-                command.mode());
+        return command.withRequestId(Bytes.utf8(forwardedIdPrefix + ++forwardedIds));
     }
 
     /** {@code answer} is called at most once, and not at all if the outcome is unknown. */
@@ -288,7 +278,7 @@ public final class Coordinator {
         KeyHash hash = local.keyspace().hash(key);
         List<NodeId> owners = ownership.owners(key, hash);
         int slot = ownership.slot(hash);
-        List<NodeId> fallbacks = PreferenceList.fallbacks(node.table(), slot, owners.size(), owners.get(0));
+        List<NodeId> fallbacks = PreferenceList.fallbacks(node.ring().state(), slot, owners.size(), owners.get(0));
         return new Placement(hash, slot, owners, fallbacks);
     }
 

@@ -47,7 +47,7 @@ final class Fallbacks {
         long place = ((long) owner.number() << SlotTable.MAX_LOG2_SLOTS | slot) << 5 | replicas;
         List<NodeId> known = kept.get(place);
         if (known == null) {
-            known = new ArrayList<>(PreferenceList.fallbacks(table, slot, replicas, owner));
+            known = new ArrayList<>(PreferenceList.fallbacks(ring.state(), slot, replicas, owner));
             known.removeIf(this::isLeaving);
             kept.put(place, known);
         }

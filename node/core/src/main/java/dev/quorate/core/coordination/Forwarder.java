@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards a whole operation to an owner, once: the owner coordinates it and never forwards it again. Only owners mint
- * dots, which keeps contexts small. A write that has left this node is never sent again (rules.md A11); a client's
+ * dots, which keeps contexts small.
+ * Owners in this datacenter come first (rules.md D2), and only they coordinate a local quorum.
+ * A write that has left this node is never sent again (rules.md A11); a client's
  * retry of it goes to the same owner, if that is reachable. If every owner has refused it, nothing was written.
  * Confined to the event loop.
  */
@@ -34,10 +36,12 @@ final class Forwarder {
     private final LocalReplica local;
     private final NodeContext node;
     private final Ownership ownership;
+    private final LocalDatacenter datacenter;
     private final Metrics.Counter forwarded;
     private final Metrics.Counter retried;
 
-    Forwarder(LocalReplica local) {
+    Forwarder(LocalReplica local, LocalDatacenter datacenter) {
+        this.datacenter = datacenter;
         this.local = local;
         this.node = local.node();
         this.ownership = local.ownership();
@@ -47,12 +51,14 @@ final class Forwarder {
 
     void get(GetCommand command, List<NodeId> owners, Duration timeout, Consumer<Result<GetAnswer>> done) {
         forwarded.increment();
+        int near = datacenter.near(owners).size();
         new Hop<>(
                         epoch -> new PeerRequest.ForwardGet(command, epoch),
                         owners,
+                        command.localQuorum(),
                         // A random owner, or the first of the row would coordinate for all clients that do not choose
                         // one themselves.
-                        node.random().nextInt(owners.size()),
+                        node.random().nextInt(near == 0 ? owners.size() : near),
                         timeout,
                         done,
                         reply -> reply instanceof PeerReply.ForwardedGet get ? get.result() : null)
@@ -64,8 +70,9 @@ final class Forwarder {
         new Hop<>(
                         epoch -> new PeerRequest.ForwardWrite(command, epoch),
                         owners,
+                        command.localQuorum(),
                         // The same owner for every attempt, since it knows the earlier ones.
-                        Math.floorMod(command.requestId().hashCode(), owners.size()),
+                        command.requestId().hashCode(),
                         timeout,
                         done,
                         reply -> reply instanceof PeerReply.ForwardedWrite write ? write.result() : null)
@@ -76,6 +83,7 @@ final class Forwarder {
         private final LongFunction<PeerRequest.Keyed> request;
         private final Key key;
         private final boolean repeatable;
+        private final boolean nearOnly;
         private final int start;
         private final long deadlineNanos;
         private final Consumer<Result<A>> done;
@@ -90,6 +98,7 @@ final class Forwarder {
         Hop(
                 LongFunction<PeerRequest.Keyed> request,
                 List<NodeId> owners,
+                boolean nearOnly,
                 int start,
                 Duration timeout,
                 Consumer<Result<A>> done,
@@ -97,6 +106,7 @@ final class Forwarder {
             this.request = request;
             PeerRequest.Keyed any = request.apply(PeerRequest.Keyed.ANY_ROW);
             this.key = any.key();
+            this.nearOnly = nearOnly;
             this.start = start;
             this.repeatable = any instanceof PeerRequest.ForwardGet;
             this.deadlineNanos = node.clock().nanos() + timeout.toNanos();
@@ -110,8 +120,15 @@ final class Forwarder {
         private void findCandidates() {
             candidates.clear();
             tried = 0;
-            for (int i = 0; i < owners.size(); i++) {
-                NodeId owner = owners.get((start + i) % owners.size());
+            addCandidates(datacenter.near(owners));
+            if (!nearOnly) {
+                addCandidates(datacenter.far(owners));
+            }
+        }
+
+        private void addCandidates(List<NodeId> group) {
+            for (int i = 0; i < group.size(); i++) {
+                NodeId owner = group.get(Math.floorMod((long) start + i, group.size()));
                 if (!owner.equals(node.self()) && node.peers().reachable(owner)) {
                     candidates.add(owner);
                 }
@@ -126,7 +143,7 @@ final class Forwarder {
                                 : Failure.of(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE)
                                         .with("required", 1)
                                         .with("alive", 0)
-                                        .with("replicas", owners)));
+                                        .with("replicas", nearOnly ? datacenter.near(owners) : owners)));
                 return;
             }
             if (tried > 0) {

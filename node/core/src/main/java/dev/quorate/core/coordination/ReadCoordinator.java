@@ -40,6 +40,7 @@ final class ReadCoordinator {
     private final ReplicaSide replicaSide;
     private final ReadRepair repair;
     private final Fallbacks fallbacks;
+    private final LocalDatacenter datacenter;
     private final AnswerSize sizes;
     private final TokenBucket hedges;
     private final Metrics.Counter hedged;
@@ -52,7 +53,12 @@ final class ReadCoordinator {
     private final Metrics.Counter refused;
 
     ReadCoordinator(
-            LocalReplica local, Capacity capacity, ReplicaSide replicaSide, AnswerSize sizes, Fallbacks fallbacks) {
+            LocalReplica local,
+            Capacity capacity,
+            ReplicaSide replicaSide,
+            AnswerSize sizes,
+            Fallbacks fallbacks,
+            LocalDatacenter datacenter) {
         this.sizes = sizes;
         this.local = local;
         this.node = local.node();
@@ -60,6 +66,7 @@ final class ReadCoordinator {
         this.replicaSide = replicaSide;
         this.repair = new ReadRepair(local, replicaSide);
         this.fallbacks = fallbacks;
+        this.datacenter = datacenter;
         this.hedges = new TokenBucket(local.config().hedgeBudget() == 0 ? 0 : HEDGE_BURST);
         Metrics metrics = node.metrics();
         this.reads = metrics.counter("reads_coordinated_total", "Reads coordinated");
@@ -85,6 +92,8 @@ final class ReadCoordinator {
         private final KeyHash hash;
         private final long deadlineNanos;
         private final Consumer<Result<GetAnswer>> done;
+        private final int replicas;
+        // Those that count: for a local quorum, only the near ones.
         private final List<NodeId> owners;
         private final long rowEpoch;
         private final boolean again;
@@ -93,8 +102,8 @@ final class ReadCoordinator {
         private DeadlineWheel.Handle timer;
         private DeadlineWheel.Handle hedge = DeadlineWheel.Handle.NONE;
         private final boolean sloppy;
-        // The nodes to ask: reachable owners, this node first, then those that have been up for long, each group in
-        // order of preference; then fallbacks.
+        // The nodes to ask: this node, reachable owners of its datacenter, those of others, then fallbacks. Among
+        // owners, those that have been up for long come first, then the order of preference decides.
         private final List<NodeId> spare;
         // For each fallback the position of its owner, in the order of the fallbacks in spare.
         private @Nullable List<Integer> fallbackPositions;
@@ -123,9 +132,12 @@ final class ReadCoordinator {
             this.deadlineNanos = node.clock().nanos() + timeout.toNanos();
             this.again = again;
             this.done = done;
-            this.owners = local.ownership().owners(key, hash);
+            List<NodeId> row = local.ownership().owners(key, hash);
+            this.replicas = row.size();
+            this.owners = command.localQuorum() ? datacenter.near(row) : row;
             this.rowEpoch = local.ownership().rowEpoch(hash);
-            this.required = Math.max(command.r(), command.pr());
+            this.required = Math.max(
+                    command.localQuorum() ? local.rules().localQuorum(owners.size()) : command.r(), command.pr());
             this.spare = new ArrayList<>(owners.size());
             if (owners.contains(node.self())) {
                 spare.add(node.self());
@@ -137,6 +149,7 @@ final class ReadCoordinator {
                     spare.add(node.peers().settled(owner) ? settled++ : spare.size(), owner);
                 }
             }
+            datacenter.sortNearFirst(spare);
             this.reachableOwners = spare.size();
             this.sloppy = local.rules().usesFallbacks(command.mode());
             this.quorum = new ReadQuorum(reachableOwners, required, command.pr());
@@ -165,7 +178,7 @@ final class ReadCoordinator {
                 ask(i);
             }
             boolean more = nextSpare < spare.size()
-                    || sloppy && owners.size() < node.table().members().size();
+                    || sloppy && replicas < node.table().members().size();
             if (!finished && more) {
                 hedge = node.timers().after(local.config().hedgeAfter(), this::hedge);
             }
@@ -190,8 +203,9 @@ final class ReadCoordinator {
             if (!owners.contains(node.self()) && !spare.contains(node.self())) {
                 return node.self();
             }
-            for (NodeId other : fallbacks.of(hash, owners.size(), owners.get(position))) {
-                if (!spare.contains(other) && node.reachable(other)) {
+            for (NodeId other : fallbacks.of(hash, replicas, owners.get(position))) {
+                boolean counts = !command.localQuorum() || datacenter.contains(other);
+                if (counts && !spare.contains(other) && node.reachable(other)) {
                     return other;
                 }
             }
@@ -372,7 +386,7 @@ final class ReadCoordinator {
             if (all != null && all.siblingCount() > 1 && all.values().size() > 1) {
                 conflicting.increment();
             }
-            Report report = new Report(node.self(), acknowledged, command.r(), quorum.primaries(), List.of());
+            Report report = new Report(node.self(), acknowledged, required, quorum.primaries(), List.of());
             GetAnswer answer = new GetAnswer(all, report);
             if (all != null && mustRepairFirst(all)) {
                 waited.increment();

@@ -6,7 +6,6 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.Failure;
-import dev.quorate.core.operation.Mode;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
@@ -77,19 +76,9 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
                 owners,
                 command.mode(),
                 node.clock().nanos() + timeout.toNanos(),
-                new WriteQuorum(owners.size(), local.rules().acknowledgementsFor(command.w()), command.pw()),
+                coordinator.quorumFor(command, owners),
                 this);
         this.timer = node.timers().after(timeout, this::expire);
-    }
-
-    /**
-     * Whether enough nodes hold the write for this command: another attempt may have required fewer, or counted
-     * fallbacks.
-     */
-    static boolean reaches(WriteAnswer answer, WriteCommand command) {
-        int owners = command.mode() == Mode.STRICT ? Math.max(command.w(), command.pw()) : command.pw();
-        return answer.report().acknowledged().size() >= command.w()
-                && answer.report().primaries() >= owners;
     }
 
     /**
@@ -140,18 +129,23 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         }
     }
 
+    private List<NodeId> countingOwners() {
+        return command.localQuorum() ? coordinator.datacenter.near(owners) : owners;
+    }
+
     private @Nullable Failure refuseEarly() {
+        List<NodeId> counting = countingOwners();
         int alive = 0;
-        for (NodeId owner : owners) {
+        for (NodeId owner : counting) {
             if (node.reachable(owner)) {
                 alive++;
             }
         }
-        int absent = owners.size() - alive;
+        int absent = counting.size() - alive;
         int others = absent == 0 ? 0 : fanOut.othersReachable(absent);
         if (alive + others < command.w() || alive < command.pw()) {
             List<NodeId> unreachable = new ArrayList<>();
-            for (NodeId owner : owners) {
+            for (NodeId owner : counting) {
                 if (!node.reachable(owner)) {
                     unreachable.add(owner);
                 }
@@ -159,7 +153,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
             return Failure.of(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE)
                     .with("required", command.w())
                     .with("alive", alive + others)
-                    .with("replicas", owners)
+                    .with("replicas", counting)
                     .with("unreachable", unreachable);
         }
         return fanOut.hasOwnPosition() ? refusedByStorage() : noRoomForHints();
@@ -434,7 +428,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
                 .with("required", command.w())
                 .with("acknowledged", quorum.acknowledged().size())
                 .with("nodes", quorum.acknowledged())
-                .with("replicas", owners);
+                .with("replicas", countingOwners());
     }
 
     private void finish(Result<WriteAnswer> result) {

@@ -1,8 +1,10 @@
 package dev.quorate.core.coordination;
 
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Mode;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
@@ -13,6 +15,7 @@ import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.Storage;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -29,6 +32,7 @@ final class WriteCoordinator {
     final DotMint mint;
     final AnswerSize sizes;
     final Fallbacks fallbacks;
+    final LocalDatacenter datacenter;
     final FallbackTimer fallbackTimer;
     final RequestLedger ledger;
     final Metrics.Counter siblingsRefused;
@@ -39,13 +43,20 @@ final class WriteCoordinator {
     private final Metrics.Counter retriesAnswered;
     private final Metrics.Counter retriesRefused;
 
-    WriteCoordinator(LocalReplica local, ReplicaSide replicaSide, DotMint mint, AnswerSize sizes, Fallbacks fallbacks) {
+    WriteCoordinator(
+            LocalReplica local,
+            ReplicaSide replicaSide,
+            DotMint mint,
+            AnswerSize sizes,
+            Fallbacks fallbacks,
+            LocalDatacenter datacenter) {
         this.local = local;
         this.node = local.node();
         this.replicaSide = replicaSide;
         this.mint = mint;
         this.sizes = sizes;
         this.fallbacks = fallbacks;
+        this.datacenter = datacenter;
         this.fallbackTimer = new FallbackTimer(local);
         this.ledger = new RequestLedger(local.keyspace(), local.rules().versions(), node.clock(), node.metrics());
         Metrics metrics = node.metrics();
@@ -57,7 +68,8 @@ final class WriteCoordinator {
     }
 
     /** {@code done} is called exactly once, at the latest when {@code timeout} has passed. */
-    void write(WriteCommand command, KeyHash hash, Duration timeout, Consumer<Result<WriteAnswer>> done) {
+    void write(WriteCommand asked, KeyHash hash, Duration timeout, Consumer<Result<WriteAnswer>> done) {
+        WriteCommand command = asked.localQuorum() ? underPresentRow(asked, hash) : asked;
         boolean retry = command.attempt() > 1;
         if (command.requestId().isEmpty()) {
             new WriteAttempt(this, command, hash, timeout, null, done).begin(retry);
@@ -87,7 +99,7 @@ final class WriteCoordinator {
                 retriesRefused.increment();
                 follower.accept(unknown(Failure.Kind.QUORUM_NOT_MET, "too many retries of this write are waiting"));
             }
-        } else if (answer != null && !command.returnSiblings() && WriteAttempt.reaches(answer, command)) {
+        } else if (answer != null && !command.returnSiblings() && reaches(answer, command)) {
             retriesAnswered.increment();
             // After the answer the client may forget the write, so it must not depend on anything that a crash could
             // undo (rules.md A4).
@@ -98,6 +110,31 @@ final class WriteCoordinator {
             ledger.reopen(known);
             new WriteAttempt(this, command, hash, timeout, known, done).replicateAgain(known);
         }
+    }
+
+    /** The datacenter may have gained or lost an owner since the command was checked. */
+    private WriteCommand underPresentRow(WriteCommand command, KeyHash hash) {
+        return command.withW(local.rules()
+                .localQuorum(datacenter
+                        .near(local.ownership().owners(command.key(), hash))
+                        .size()));
+    }
+
+    WriteQuorum quorumFor(WriteCommand command, List<NodeId> owners) {
+        int counted = command.localQuorum()
+                ? local.rules().positionsOfLocalQuorum(datacenter.positions(owners))
+                : WriteQuorum.ANYWHERE;
+        return new WriteQuorum(owners.size(), counted, local.rules().acknowledgementsFor(command.w()), command.pw());
+    }
+
+    /**
+     * Whether enough nodes hold the write for this command: another attempt may have required fewer, or counted fallbacks or other datacenters.
+     */
+    private boolean reaches(WriteAnswer answer, WriteCommand command) {
+        List<NodeId> holders = answer.report().acknowledged();
+        int far = command.localQuorum() ? datacenter.far(holders).size() : 0;
+        int owners = command.mode() == Mode.STRICT ? Math.max(command.w(), command.pw()) : command.pw();
+        return far == 0 && holders.size() >= command.w() && answer.report().primaries() >= owners;
     }
 
     private Result<WriteAnswer> unknown(Failure.Kind kind, String cause) {
@@ -135,7 +172,7 @@ final class WriteCoordinator {
             if (!ended) {
                 ended = true;
                 timer.cancel();
-                boolean tooFew = result.match(answer -> !WriteAttempt.reaches(answer, command), failure -> false);
+                boolean tooFew = result.match(answer -> !reaches(answer, command), failure -> false);
                 done.accept(
                         tooFew
                                 ? unknown(Failure.Kind.QUORUM_NOT_MET, "an earlier attempt required fewer replicas")

@@ -158,7 +158,7 @@ final class WriteFanOut {
         int best = -1;
         for (int position = 0; position < owners.size(); position++) {
             NodeId owner = owners.get(position);
-            if (keeper.hasRoomFor(owner) && (best < 0 || !node.reachable(owner))) {
+            if (quorum.counts(position) && keeper.hasRoomFor(owner) && (best < 0 || !node.reachable(owner))) {
                 best = position;
                 if (!node.reachable(owner)) {
                     break;
@@ -175,7 +175,9 @@ final class WriteFanOut {
         }
         int found = 0;
         for (NodeId other : coordinator.fallbacks.of(hash, owners.size(), owners.get(0))) {
-            if (found < most && node.reachable(other)) {
+            if (found < most
+                    && node.reachable(other)
+                    && (!quorum.isLocal() || coordinator.datacenter.contains(other))) {
                 found++;
             }
         }
@@ -281,7 +283,7 @@ final class WriteFanOut {
         }
         for (NodeId other : coordinator.fallbacks.of(hash, owners.size(), owners.get(position))) {
             boolean used = asked != null && asked.contains(other);
-            if (!used && !other.equals(node.self()) && node.reachable(other)) {
+            if (!used && !other.equals(node.self()) && node.reachable(other) && mayStandAt(position, other)) {
                 if (asked == null) {
                     asked = new ArrayList<>(4);
                 }
@@ -296,7 +298,16 @@ final class WriteFanOut {
     private boolean mayCountAt(int position, NodeId owner) {
         boolean elsewhere = owners.contains(owner) && owners.indexOf(owner) != position;
         boolean wasFallback = asked != null && asked.contains(owner);
-        return !elsewhere && !wasFallback && !owner.equals(node.self()) && node.reachable(owner);
+        return !elsewhere
+                && !wasFallback
+                && !owner.equals(node.self())
+                && node.reachable(owner)
+                && (!quorum.counts(position) || mayStandAt(position, owner));
+    }
+
+    /** In a local quorum only near nodes count, and none of them is spent on a position that does not count. */
+    private boolean mayStandAt(int position, NodeId other) {
+        return !quorum.isLocal() || quorum.counts(position) == coordinator.datacenter.contains(other);
     }
 
     private void tell(WriteQuorum.WriteDecision decision) {

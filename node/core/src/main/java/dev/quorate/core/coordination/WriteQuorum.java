@@ -18,7 +18,11 @@ final class WriteQuorum {
         OUT_OF_REACH
     }
 
+    /** For a quorum to which all datacenters count. */
+    static final int ANYWHERE = -1;
+
     private final int positions;
+    private final int counted;
     private final int required;
     private final int ownersRequired;
     private final List<NodeId> acknowledged;
@@ -30,6 +34,12 @@ final class WriteQuorum {
     private boolean settled;
 
     WriteQuorum(int positions, int required, int ownersRequired) {
+        this(positions, ANYWHERE, required, ownersRequired);
+    }
+
+    /** @param counted for a local quorum, a bit for each position in the coordinator's datacenter */
+    WriteQuorum(int positions, int counted, int required, int ownersRequired) {
+        this.counted = counted;
         this.positions = positions;
         this.required = required;
         this.ownersRequired = ownersRequired;
@@ -39,7 +49,7 @@ final class WriteQuorum {
     /** @param asOwner false for a fallback */
     WriteDecision acknowledged(int position, NodeId node, boolean asOwner) {
         // The network may deliver twice; a node counts once.
-        if (!acknowledged.contains(node)) {
+        if (counts(position) && !acknowledged.contains(node)) {
             acknowledged.add(node);
         }
         Check.state(position >= 0 && position < positions, "an acknowledgement for no position of the row");
@@ -63,6 +73,18 @@ final class WriteQuorum {
         return decide();
     }
 
+    boolean isLocal() {
+        return counted != ANYWHERE;
+    }
+
+    boolean counts(int position) {
+        return (counted & 1 << position) != 0;
+    }
+
+    private int count(int bits) {
+        return Integer.bitCount(bits & counted & (1 << positions) - 1);
+    }
+
     boolean isHeld(int position) {
         return (held & 1 << position) != 0;
     }
@@ -76,16 +98,15 @@ final class WriteQuorum {
     }
 
     int primaries() {
-        return Integer.bitCount(heldByOwner);
+        return count(heldByOwner);
     }
 
     private WriteDecision decide() {
         if (settled) {
             return WriteDecision.WAIT;
         }
-        boolean met = Integer.bitCount(held) >= required && primaries() >= ownersRequired;
-        boolean outOfReach = positions - Integer.bitCount(lost & ~held) < required
-                || positions - Integer.bitCount(ownerFailed & ~heldByOwner) < ownersRequired;
+        boolean met = count(held) >= required && primaries() >= ownersRequired;
+        boolean outOfReach = count(~lost | held) < required || count(~ownerFailed | heldByOwner) < ownersRequired;
         if (!met && !outOfReach) {
             return WriteDecision.WAIT;
         }

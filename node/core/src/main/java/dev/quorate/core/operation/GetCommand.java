@@ -6,8 +6,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A read to coordinate: {@code r} answers, {@code pr} of them from owners. Already checked against the bucket's limits.
+ *
+ * @param localQuorum whether only nodes of the coordinator's datacenter count; the coordinator then takes {@code r} from its own ring
  */
-public record GetCommand(Key key, int r, int pr, Mode mode) {
+public record GetCommand(Key key, int r, int pr, Mode mode, boolean localQuorum) {
+    /** For a quorum among all replicas. */
+    public GetCommand(Key key, int r, int pr, Mode mode) {
+        this(key, r, pr, mode, false);
+    }
+
     /**
      * A read that reached its quorum.
      *

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param seen what the client has read; null for a blind write, for which the bucket's policy decides
  * @param requestId identifies the client's write across its attempts; empty if the client gave none
  * @param attempt 1 for the first attempt
+ * @param localQuorum whether only nodes of the coordinator's datacenter count; the coordinator then takes {@code w} from its own ring
  */
 public record WriteCommand(
         Key key,
@@ -27,7 +28,18 @@ public record WriteCommand(
         boolean returnSiblings,
         Bytes requestId,
         int attempt,
-        Mode mode) {
+        Mode mode,
+        boolean localQuorum) {
+    public WriteCommand withW(int required) {
+        return new WriteCommand(
+                key, kind, value, seen, required, pw, ifAbsent, returnSiblings, requestId, attempt, mode, localQuorum);
+    }
+
+    public WriteCommand withRequestId(Bytes id) {
+        return new WriteCommand(
+                key, kind, value, seen, w, pw, ifAbsent, returnSiblings, id, attempt, mode, localQuorum);
+    }
+
     public boolean isDelete() {
         return kind == Sibling.Content.TOMBSTONE;
     }

@@ -2,8 +2,11 @@ package dev.quorate.core.replica;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.node.LoopRules;
+import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Mode;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.storage.ObjectDigest;
 import dev.quorate.core.version.CausalContext;
@@ -134,6 +137,21 @@ public class SafetyRules {
     /** Whether fallbacks may take the place of unreachable owners. */
     public boolean usesFallbacks(Mode mode) {
         return mode == Mode.SLOPPY;
+    }
+
+    /** Whether all nodes can bear the feature (rules.md U1). */
+    public boolean allows(RingState ring, Feature feature) {
+        return ring.allows(feature);
+    }
+
+    /** R and W of a local quorum, for so many owners in the datacenter: any two such quorums overlap (rules.md D3). */
+    public int localQuorum(int owners) {
+        return Consistency.LOCAL_QUORUM.of(owners, 0);
+    }
+
+    /** The positions of a row that count for a local quorum, as bits, given those of the coordinator's datacenter. */
+    public int positionsOfLocalQuorum(int near) {
+        return near;
     }
 
     /** Whether the answer of a node counts as an owner's. */

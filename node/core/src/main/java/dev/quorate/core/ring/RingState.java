@@ -80,6 +80,11 @@ public final class RingState {
 
     /** The same with further nodes that have been admitted to join. */
     public static RingState of(SlotTable table, List<Member> joining) {
+        return of(table, joining, Feature.FIRST_LEVEL);
+    }
+
+    /** The same at any level. */
+    public static RingState of(SlotTable table, List<Member> joining, int level) {
         SortedMap<NodeId, NodeEntry> nodes = new TreeMap<>();
         for (Member member : table.members()) {
             nodes.put(member.id(), new NodeEntry(member, "", "", "", "", NodeStatus.NORMAL));
@@ -87,7 +92,7 @@ public final class RingState {
         for (Member member : joining) {
             nodes.put(member.id(), new NodeEntry(member, "", "", "", "", NodeStatus.JOINING));
         }
-        return RingEdit.of(table, nodes, table.width()).build();
+        return RingEdit.of(table, nodes, table.width(), level).build();
     }
 
     /** Begins a change of this state: {@link RingEdit#build} has the next epoch. */

@@ -300,7 +300,7 @@ final class Changes {
 
     /**
      * Chooses the voters of this ring: their number depends on the size of the cluster. They are neither joining nor
-     * leaving, and stand in as many racks as possible. Present voters are preferred where that makes no difference,
+     * leaving, and stand in as many datacenters and racks as possible. Present voters are preferred where that makes no difference,
      * since each change of voters is a risk.
      *
      * @param eligible which nodes may be chosen
@@ -316,7 +316,9 @@ final class Changes {
                 }
             }
         }
-        return members.isEmpty() ? List.of() : RingEdit.votersAmong(members, ring.voters(), wanted);
+        return members.isEmpty()
+                ? List.of()
+                : RingEdit.votersAmong(members, ring.voters(), wanted, ring.allows(Feature.DATACENTERS_APART));
     }
 
     static boolean isSameSet(List<NodeId> a, List<NodeId> b) {

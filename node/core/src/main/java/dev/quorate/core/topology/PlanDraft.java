@@ -1,6 +1,7 @@
 package dev.quorate.core.topology;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeEntry;
@@ -40,6 +41,8 @@ final class PlanDraft {
     final List<Move> pinned = new ArrayList<>();
     final List<Move> dropped = new ArrayList<>();
     final List<DraftStep> steps = new ArrayList<>();
+    /** The owners of each slot once all moves are complete, each in the position that it will have. */
+    final List<List<NodeId>> rowsAfter = new ArrayList<>();
     /** By dead node: slots with too few other owners. */
     final SortedMap<NodeId, Integer> shortOfSurvivors = new TreeMap<>();
 
@@ -207,7 +210,12 @@ final class PlanDraft {
         SlotPlan plan;
         try {
             SlotTable start = SlotTable.of(table.epoch(), table.log2Slots(), allMembers(), wanted);
-            plan = SlotAllocator.plan(start, members(NodeStatus.NORMAL, NodeStatus.DRAINING), draining, table.width());
+            plan = SlotAllocator.plan(
+                    start,
+                    members(NodeStatus.NORMAL, NodeStatus.DRAINING),
+                    draining,
+                    table.width(),
+                    ring.allows(Feature.DATACENTERS_APART));
         } catch (IllegalArgumentException contradiction) {
             return impossible(String.valueOf(contradiction.getMessage()));
         }
@@ -218,6 +226,7 @@ final class PlanDraft {
             }
         }
         target = plan;
+        rowsAfter.addAll(wanted);
         addSteps(base, wanted);
         if (steps.isEmpty() && ring.staged().isEmpty()) {
             return Rejection.of(Rejection.Reason.NOTHING_STAGED);

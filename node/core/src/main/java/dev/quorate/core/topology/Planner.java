@@ -1,6 +1,7 @@
 package dev.quorate.core.topology;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeEntry;
@@ -91,7 +92,7 @@ final class Planner {
     }
 
     /** Computes the numbers of one plan. */
-    private static final class Account {
+    private final class Account {
         private final PlanDraft draft;
         private final RingState ring;
         private final IntToLongFunction slotBytes;
@@ -246,11 +247,20 @@ final class Planner {
             }
             String others = othersChanges();
             if (slotsBefore != target) {
-                return share + (others.isEmpty() ? ", to match weights, racks and hosts" : ", since " + others);
+                return share + (others.isEmpty() ? ", to match weights, " + domains() : ", since " + others);
             }
             return "its share stays " + target
-                    + " slots, but some are exchanged to keep replicas on different racks and hosts"
+                    + " slots, but some are exchanged to keep replicas on different " + domains()
                     + (others.isEmpty() ? "" : " when " + others);
+        }
+
+        private String domains() {
+            boolean several = draft.members(NodeStatus.NORMAL).stream()
+                            .map(Member::datacenter)
+                            .distinct()
+                            .count()
+                    > 1;
+            return (several && ring.allows(Feature.DATACENTERS_APART) ? "datacenters, " : "") + "racks and hosts";
         }
 
         private String othersChanges() {
@@ -293,6 +303,7 @@ final class Planner {
                         .with("hosts", PlanDraft.hosts(owners)));
             }
             warnAboutShares(warnings, owners, width);
+            warnings.addAll(DatacenterWarnings.of(draft, buckets));
             draft.shortOfSurvivors.forEach(
                     (node, slots) -> warnings.add(RingPlan.Warning.of(RingPlan.Warning.Concern.TOO_FEW_SURVIVORS)
                             .with("node", node)

@@ -89,7 +89,7 @@ public record RingPlan(
             FEWER_OWNERS_THAN_WANTED,
             /** Some racks hold more than an even share of a row's owners, since the other racks have too few hosts. */
             RACKS_SHARED,
-            /** Racks of unequal size: nodes of small racks hold more than their weight says. */
+            /** Racks or datacenters of unequal size: nodes of small ones hold more than their weight says. */
             RACKS_UNEVEN,
             /** A node would hold noticeably more or less than its weight says. */
             SHARE_OFF_WEIGHT,
@@ -102,7 +102,13 @@ public record RingPlan(
             /** Transfers are paused until an operator resumes them. */
             PAUSED,
             /** More slots would distribute the data more evenly: see split. */
-            FEW_SLOTS_PER_NODE
+            FEW_SLOTS_PER_NODE,
+            /** Nodes stand in several datacenters, but the ring's level does not yet allow keeping these apart. */
+            DATACENTERS_IGNORED,
+            /** A local quorum may miss earlier writes until the replicas have been compared (rules.md D3). */
+            REPLICAS_CHANGE_DATACENTER,
+            /** A bucket has only the first owners of each row, and in some rows they share a datacenter (rules.md D4). */
+            BUCKET_IN_ONE_DATACENTER
         }
 
         public Warning {

@@ -8,11 +8,17 @@ import java.util.Random;
 /** Members with various labels: even or not, one node per host or several, in one rack or many. */
 final class AnyRing {
     private final Random random;
+    private final int datacenters;
     private final int racks;
     private final int maxWeight;
     private int lastNumber;
 
     AnyRing(long seed) {
+        this(seed, 1);
+    }
+
+    AnyRing(long seed, int datacenters) {
+        this.datacenters = datacenters;
         this.random = new Random(seed);
         this.racks = 1 + random.nextInt(5);
         this.maxWeight = 1 + random.nextInt(3);
@@ -68,13 +74,14 @@ final class AnyRing {
 
     private List<Member> host() {
         List<Member> nodes = new ArrayList<>();
+        String datacenter = "dc" + (datacenters == 1 ? 1 : 1 + random.nextInt(datacenters));
         String rack = "r" + random.nextInt(racks);
         String host = "h" + lastNumber;
         int nodesOnHost = random.nextInt(4) == 0 ? 2 : 1;
         for (int i = 0; i < nodesOnHost; i++) {
             lastNumber += 1 + random.nextInt(3);
             int weight = 1 + random.nextInt(maxWeight);
-            nodes.add(new Member(new NodeId(lastNumber), weight, "dc1", rack, host));
+            nodes.add(new Member(new NodeId(lastNumber), weight, datacenter, rack, host));
         }
         return nodes;
     }

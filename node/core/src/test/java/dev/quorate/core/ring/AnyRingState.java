@@ -52,7 +52,7 @@ final class AnyRingState {
     private void change(RingState ring, RingEdit edit) {
         List<NodeId> all = List.copyOf(new TreeSet<>(ring.nodes().keySet()));
         NodeId any = all.get(random.nextInt(all.size()));
-        switch (random.nextInt(9)) {
+        switch (random.nextInt(11)) {
             case 0 -> {
                 NodeId id = new NodeId(edit.nextNodeNumber);
                 Member member = new Member(id, 0.5 + random.nextDouble(), "dc1", "r" + random.nextInt(3), "hä" + id);
@@ -64,6 +64,8 @@ final class AnyRingState {
             case 4 -> edit.voters(ring.voters(), random.nextBoolean() ? List.of(any) : List.of());
             case 5, 6 -> planMove(edit);
             case 7 -> endMove(edit);
+            case 8 -> edit.level(Feature.LATEST_LEVEL);
+            case 9 -> changeLinks(edit);
             default -> prefer(edit);
         }
     }
@@ -77,6 +79,23 @@ final class AnyRingState {
             case 4 -> new StagedChange.Weight(0.1 + random.nextDouble());
             default -> new StagedChange.Relabel("dc1", "r" + random.nextInt(4), "h" + random.nextInt(1000));
         };
+    }
+
+    /** Adds a link, removes one, or forgets all. */
+    void changeLinks(RingEdit edit) {
+        List<ClusterLink> links = new ArrayList<>(edit.links);
+        int number = links.size() + 2;
+        switch (links.isEmpty() ? 0 : random.nextInt(4)) {
+            case 0, 1 ->
+                links.add(new ClusterLink(
+                        "site-" + number,
+                        "id-" + random.nextInt(),
+                        number,
+                        List.of("a:7401", "[::1]:7401", "ü:1").subList(0, 1 + random.nextInt(3))));
+            case 2 -> links.set(0, links.get(0).removed());
+            default -> links.clear();
+        }
+        edit.level(Feature.LATEST_LEVEL).links(links);
     }
 
     private void planMove(RingEdit edit) {

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.RingUpdate.RingDelta;
 import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -115,5 +117,50 @@ class RingCodecLawTest {
         RingState large = AnyRingState.evenly(300, 10, 3, 13);
         assertThat(RingCodec.encode(small).length()).isLessThan(3 * 1024 + 30 * 100);
         assertThat(RingCodec.encode(large).length()).isLessThan(2 * 3 * 8192 + 300 * 100);
+    }
+
+    @Test
+    void aDeltaHasOnlyTheSectionsThatDiffer() {
+        RingState plain = upgraded();
+        RingState linked = linked();
+        assertThat(RingCodec.between(linked, linked.edit().paused(true).build()).changes())
+                .isEqualTo(RingCodec.between(plain, plain.edit().paused(true).build())
+                        .changes());
+    }
+
+    @Test
+    void refusesUnknownRepeatedAndEmptySections() {
+        String plain = RingCodec.encode(upgraded()).hex();
+        String section = RingCodec.encode(linked()).hex().substring(plain.length());
+        assertThat(decodeHex(plain + section).links()).isEqualTo(linked().links());
+        for (String end : List.of("7f00", "0100", section + section, section + "7f00")) {
+            assertThatThrownBy(() -> decodeHex(plain + end)).as(end).isInstanceOf(IllegalArgumentException.class);
+        }
+        String firstLevel = RingCodec.encode(AnyRingState.evenly(3, 3, 3, 2)).hex();
+        assertThatThrownBy(() -> decodeHex(firstLevel + section)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void aRingOfALaterLevelAsksForANewerRelease() {
+        RingState later = upgraded().edit().level(Feature.LATEST_LEVEL + 1).build();
+        assertThatThrownBy(() -> RingCodec.decode(RingCodec.encode(later))).hasMessageContaining("install a newer one");
+    }
+
+    private static RingState upgraded() {
+        return AnyRingState.evenly(3, 3, 3, 2)
+                .edit()
+                .level(Feature.LATEST_LEVEL)
+                .build();
+    }
+
+    private static RingState linked() {
+        return upgraded()
+                .edit()
+                .links(List.of(new ClusterLink("west", "id", 2, List.of("w1:7401"))))
+                .build();
+    }
+
+    private static RingState decodeHex(String hex) {
+        return RingCodec.decode(Bytes.owning(HexFormat.of().parseHex(hex)));
     }
 }

@@ -17,7 +17,11 @@ class RingFuzzTest {
         List<RingState> rings = new ArrayList<>();
         for (int seed = 1; seed <= 8; seed++) {
             AnyRingState any = new AnyRingState(seed);
-            rings.add(any.changed(any.changed(BASE)));
+            RingEdit edit = any.changed(any.changed(BASE)).edit();
+            for (int links = seed % 3; links > 0; links--) {
+                any.changeLinks(edit);
+            }
+            rings.add(edit.build());
         }
         return rings;
     }

@@ -31,7 +31,7 @@ class SlotAllocatorLawTest {
             SlotTable table = initial(any.members(), replicas);
             assertPlaced(table, replicas);
             for (int step = 0; step < 4; step++) {
-                table = SlotAllocator.plan(table, any.changed(table.members()), Set.of(), replicas)
+                table = SlotAllocator.plan(table, any.changed(table.members()), Set.of(), replicas, true)
                         .table();
                 assertPlaced(table, replicas);
             }
@@ -58,7 +58,7 @@ class SlotAllocatorLawTest {
             int replicas = any.replicas();
             SlotTable table = initial(any.members(), replicas);
             for (int step = 0; step < 4; step++) {
-                table = SlotAllocator.plan(table, any.changed(table.members()), Set.of(), replicas)
+                table = SlotAllocator.plan(table, any.changed(table.members()), Set.of(), replicas, true)
                         .table();
                 assertShared(table, replicas, 2 * ONE_SLOT);
             }
@@ -76,7 +76,7 @@ class SlotAllocatorLawTest {
                 NodeId newcomer = members.get(count - 1).id();
                 double share = shares(members, 3, table.slots()).get(newcomer);
 
-                SlotPlan plan = SlotAllocator.plan(table, members, Set.of(), 3);
+                SlotPlan plan = SlotAllocator.plan(table, members, Set.of(), 3, true);
 
                 assertThat((double) plan.moves().size())
                         .as("moves to make %d", count)
@@ -99,7 +99,7 @@ class SlotAllocatorLawTest {
                 Member leaver = members.get(members.size() - 1);
                 members = members.subList(0, members.size() - 1);
 
-                SlotPlan plan = SlotAllocator.plan(table, members, Set.of(), 3);
+                SlotPlan plan = SlotAllocator.plan(table, members, Set.of(), 3, true);
 
                 assertThat((double) plan.moves().size())
                         .as("moves to leave %d", members.size())
@@ -121,7 +121,7 @@ class SlotAllocatorLawTest {
                 return;
             }
 
-            SlotPlan plan = SlotAllocator.plan(table, members, Set.of(leaver), replicas);
+            SlotPlan plan = SlotAllocator.plan(table, members, Set.of(leaver), replicas, true);
 
             assertThat(plan.table().contains(leaver)).isTrue();
             assertThat(plan.table().slotsOf(leaver)).isZero();
@@ -136,7 +136,7 @@ class SlotAllocatorLawTest {
             int replicas = any.replicas();
             SlotTable before = initial(any.members(), replicas);
 
-            SlotPlan plan = SlotAllocator.plan(before, any.changed(before.members()), Set.of(), replicas);
+            SlotPlan plan = SlotAllocator.plan(before, any.changed(before.members()), Set.of(), replicas, true);
 
             List<Set<NodeId>> rows = ownerSets(before);
             for (SlotMove move : plan.moves()) {
@@ -164,9 +164,9 @@ class SlotAllocatorLawTest {
             SlotTable table = initial(any.members(), replicas);
             List<Member> members = any.changed(table.members());
             SlotTable settled =
-                    SlotAllocator.plan(table, members, Set.of(), replicas).table();
+                    SlotAllocator.plan(table, members, Set.of(), replicas, true).table();
 
-            SlotPlan again = SlotAllocator.plan(settled, members, Set.of(), replicas);
+            SlotPlan again = SlotAllocator.plan(settled, members, Set.of(), replicas, true);
 
             assertThat(again.moves()).isEmpty();
             assertThat(rows(again.table())).isEqualTo(rows(settled));
@@ -181,7 +181,7 @@ class SlotAllocatorLawTest {
             SlotTable table = initial(any.members(), replicas);
             assertLedEvenly(table);
             for (int step = 0; step < 4; step++) {
-                table = SlotAllocator.plan(table, any.changed(table.members()), Set.of(), replicas)
+                table = SlotAllocator.plan(table, any.changed(table.members()), Set.of(), replicas, true)
                         .table();
                 assertLedEvenly(table);
             }
@@ -196,13 +196,13 @@ class SlotAllocatorLawTest {
             List<Member> members = any.members();
             SlotTable table = initial(members, replicas);
             List<Member> changed = any.changed(members);
-            long planned = SlotAllocator.plan(table, changed, Set.of(), replicas)
+            long planned = SlotAllocator.plan(table, changed, Set.of(), replicas, true)
                     .table()
                     .digest();
 
             assertThat(initial(shuffled(members, any.random()), replicas).digest())
                     .isEqualTo(table.digest());
-            assertThat(SlotAllocator.plan(table, shuffled(changed, any.random()), Set.of(), replicas)
+            assertThat(SlotAllocator.plan(table, shuffled(changed, any.random()), Set.of(), replicas, true)
                             .table()
                             .digest())
                     .isEqualTo(planned);

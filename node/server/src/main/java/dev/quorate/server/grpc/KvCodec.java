@@ -160,6 +160,7 @@ final class KvCodec {
             case CONSISTENCY_ONE -> dev.quorate.core.operation.Consistency.ONE;
             case CONSISTENCY_QUORUM -> dev.quorate.core.operation.Consistency.QUORUM;
             case CONSISTENCY_ALL -> dev.quorate.core.operation.Consistency.ALL;
+            case CONSISTENCY_LOCAL_QUORUM -> dev.quorate.core.operation.Consistency.LOCAL_QUORUM;
             case UNRECOGNIZED -> null;
         };
     }

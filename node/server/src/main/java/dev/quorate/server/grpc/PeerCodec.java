@@ -139,7 +139,8 @@ final class PeerCodec {
                                 key(get.getKey()),
                                 positive(get.getR()),
                                 notNegative(get.getPr()),
-                                mode(get.getSloppy())),
+                                mode(get.getSloppy()),
+                                get.getLocalQuorum()),
                         get.getRowEpoch());
             }
             case FORWARD_WRITE ->
@@ -362,7 +363,8 @@ final class PeerCodec {
                 .setKey(key(command.key()))
                 .setR(command.r())
                 .setPr(command.pr())
-                .setSloppy(command.mode() == Mode.SLOPPY);
+                .setSloppy(command.mode() == Mode.SLOPPY)
+                .setLocalQuorum(command.localQuorum());
     }
 
     private static ForwardWrite.Builder forwardWrite(WriteCommand command) {
@@ -375,6 +377,7 @@ final class PeerCodec {
                 .setRequestId(ProtoValues.wrap(command.requestId()))
                 .setAttempt(command.attempt())
                 .setSloppy(command.mode() == Mode.SLOPPY)
+                .setLocalQuorum(command.localQuorum())
                 .setCompressed(command.kind() == Sibling.Content.COMPRESSED);
         if (!command.isDelete()) {
             message.setValue(ProtoValues.wrap(command.value()));
@@ -397,7 +400,8 @@ final class PeerCodec {
                 message.getReturnSiblings(),
                 ProtoValues.copyOf(message.getRequestId()),
                 notNegative(message.getAttempt()),
-                mode(message.getSloppy()));
+                mode(message.getSloppy()),
+                message.getLocalQuorum());
     }
 
     private static Sibling.Content kind(ForwardWrite message) {

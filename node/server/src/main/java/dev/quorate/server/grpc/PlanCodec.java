@@ -121,7 +121,7 @@ final class PlanCodec {
             case FEWER_OWNERS_THAN_WANTED -> "slots have fewer owners than configured, because there are too few hosts";
             case RACKS_SHARED -> "one rack has more than an even share of a slot's owners";
             case RACKS_UNEVEN ->
-                "racks have different sizes, so nodes in small racks get more data than their weight says";
+                "racks or datacenters have different sizes, so nodes in small ones get more data than their weight says";
             case SHARE_OFF_WEIGHT -> "a node would get clearly more or less data than its weight says";
             case TOO_FEW_SURVIVORS ->
                 "too few other owners of a dead node's slots are left to guarantee that no acknowledged write is lost: commit"
@@ -129,6 +129,14 @@ final class PlanCodec {
             case UNSAFE_RECOVERY -> "acknowledged writes that only the dead node has will be lost";
             case MOVES_DROPPED ->
                 "transfers under way are cancelled; the data that they copied is copied again or deleted";
+            case DATACENTERS_IGNORED ->
+                "all replicas of a key may stand in one datacenter: run 'kvctl cluster upgrade', then plan again";
+            case REPLICAS_CHANGE_DATACENTER ->
+                "replicas move between datacenters, so local-quorum reads may miss earlier writes: run"
+                        + " 'kvctl repair start' when the moves are complete";
+            case BUCKET_IN_ONE_DATACENTER ->
+                "a bucket has fewer replicas than the ring, and some of its keys would be lost with one"
+                        + " datacenter: use a bucket whose n is the ring's number of replicas";
             case PAUSED -> "transfers are paused: nothing moves until 'kvctl cluster resume'";
             case FEW_SLOTS_PER_NODE ->
                 "nodes own so few slots that their shares cannot be equal: see 'kvctl cluster split'";

@@ -350,7 +350,8 @@ final class StatusMapping {
             case PRECONDITION_FAILED ->
                 refused("if_absent was set, and the key has " + d.or("siblings", "at least 1")
                         + " value(s). Nothing was written.");
-            case QUORUM_INVALID -> invalid("options", "The requested quorum is not valid: " + d.all() + ".");
+            case QUORUM_INVALID ->
+                invalid("options", "The requested quorum is not valid: " + d.or("cause", d.all()) + ".");
             case REQUEST_INVALID ->
                 invalid(
                         d.or("field", "request"),

@@ -221,7 +221,12 @@ class PeerCodecLawTest {
             case 4 -> new PeerRequest.AskHintCredits(1 + random.nextInt(1000), random.nextInt(1 << 30));
             case 3 ->
                 new PeerRequest.ForwardGet(
-                        new GetCommand(anyKey(random), 1 + random.nextInt(5), random.nextInt(5), anyMode(random)),
+                        new GetCommand(
+                                anyKey(random),
+                                1 + random.nextInt(5),
+                                random.nextInt(5),
+                                anyMode(random),
+                                random.nextBoolean()),
                         random.nextInt(100));
             default -> {
                 Sibling.Content kind = anyKind(random);
@@ -237,7 +242,8 @@ class PeerCodecLawTest {
                                 random.nextBoolean(),
                                 anyBytes(random, 0, 64),
                                 random.nextInt(3),
-                                anyMode(random)),
+                                anyMode(random),
+                                random.nextBoolean()),
                         random.nextInt(100));
             }
         };

@@ -370,7 +370,8 @@ class PeerGrpcServiceTest {
                         false,
                         Bytes.EMPTY,
                         1,
-                        Mode.STRICT),
+                        Mode.STRICT,
+                        false),
                 1);
         for (int id = 1; id <= 20; id++) {
             caller.out.onNext(ExchangeRequest.newBuilder()

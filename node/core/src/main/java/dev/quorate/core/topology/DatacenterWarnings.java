@@ -1,0 +1,72 @@
+package dev.quorate.core.topology;
+
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Member;
+import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.core.ring.NodeStatus;
+import dev.quorate.core.topology.RingPlan.Warning;
+import dev.quorate.core.topology.RingPlan.Warning.Concern;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/** What an operator has to know about a plan for several datacenters. Pure. */
+final class DatacenterWarnings {
+    private DatacenterWarnings() {}
+
+    static List<Warning> of(PlanDraft draft, List<Quorums> buckets) {
+        List<String> datacenters = draft.members(NodeStatus.NORMAL).stream()
+                .map(Member::datacenter)
+                .distinct()
+                .sorted()
+                .toList();
+        boolean several = datacenters.size() > 1;
+        if (!draft.ring.allows(Feature.DATACENTERS_APART)) {
+            return several
+                    ? List.of(Warning.of(Concern.DATACENTERS_IGNORED).with("datacenters", datacenters))
+                    : List.of();
+        }
+        List<Warning> warnings = new ArrayList<>();
+        long crossing = IntStream.range(0, draft.rowsAfter.size())
+                .filter(slot -> changesDatacenter(draft, slot))
+                .count();
+        if (crossing > 0) {
+            warnings.add(Warning.of(Concern.REPLICAS_CHANGE_DATACENTER).with("slots", crossing));
+        }
+        int width = draft.ring.table().width();
+        for (Quorums bucket : buckets) {
+            long together = several && bucket.n() < width ? slotsInOneDatacenter(draft, bucket.n()) : 0;
+            if (together > 0) {
+                warnings.add(Warning.of(Concern.BUCKET_IN_ONE_DATACENTER)
+                        .with("bucket", bucket.bucket())
+                        .with("n", bucket.n())
+                        .with("replicas", width)
+                        .with("slots", together));
+            }
+        }
+        return warnings;
+    }
+
+    /** By a move, or because an owner gets another label. */
+    private static boolean changesDatacenter(PlanDraft draft, int slot) {
+        return !datacenters(draft.ring.table().owners(slot), draft.ring.nodes())
+                .equals(datacenters(draft.rowsAfter.get(slot), draft.after));
+    }
+
+    private static long slotsInOneDatacenter(PlanDraft draft, int owners) {
+        return draft.rowsAfter.stream()
+                .filter(row -> new TreeSet<>(datacenters(row.subList(0, owners), draft.after)).size() == 1)
+                .count();
+    }
+
+    private static List<String> datacenters(List<NodeId> row, SortedMap<NodeId, NodeEntry> nodes) {
+        return row.stream()
+                .map(owner ->
+                        Objects.requireNonNull(nodes.get(owner)).placement().datacenter())
+                .toList();
+    }
+}
