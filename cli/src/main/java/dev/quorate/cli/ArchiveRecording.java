@@ -1,6 +1,7 @@
 package dev.quorate.cli;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.cli.connect.NetworkThread;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.ProcessIdentity;
@@ -70,6 +71,7 @@ final class ArchiveRecording {
                 new String[] {"ping", "cluster status", "dev status", "get", "get hello -e localhost:1"}) {
             Kvctl.run(silent, command.split(" "));
         }
+        NetworkThread.stop();
         server.shutdownNow();
         System.exit(failures == 0 ? 0 : 1);
     }

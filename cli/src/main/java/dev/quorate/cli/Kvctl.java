@@ -2,6 +2,7 @@ package dev.quorate.cli;
 
 import dev.quorate.cli.cluster.ClusterGroup;
 import dev.quorate.cli.cluster.PingCommand;
+import dev.quorate.cli.connect.NetworkThread;
 import dev.quorate.cli.dev.DevGroup;
 import dev.quorate.cli.hints.HintsGroup;
 import dev.quorate.cli.key.DelCommand;
@@ -114,6 +115,7 @@ public final class Kvctl {
                             + out.failure().get());
             exitCode = exitCode == 0 ? ExitCode.FAILURE.number() : exitCode;
         }
+        NetworkThread.stop();
         // Not a plain return: a channel's threads that linger would cost every command a second.
         System.exit(exitCode);
     }

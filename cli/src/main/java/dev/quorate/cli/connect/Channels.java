@@ -4,6 +4,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.stub.MetadataUtils;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -125,6 +126,8 @@ final class Channels implements AutoCloseable {
                 .overrideAuthority(endpoint.authority())
                 .proxyDetector(target -> null)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+                .eventLoopGroup(NetworkThread.loop())
+                .channelType(NioSocketChannel.class)
                 .usePlaintext()
                 .directExecutor()
                 .maxInboundMessageSize(LARGEST_ANSWER_BYTES);
