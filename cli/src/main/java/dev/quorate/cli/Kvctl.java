@@ -11,6 +11,7 @@ import dev.quorate.cli.key.KeyGroup;
 import dev.quorate.cli.key.MgetCommand;
 import dev.quorate.cli.key.MputCommand;
 import dev.quorate.cli.key.PutCommand;
+import dev.quorate.cli.link.LinkGroup;
 import dev.quorate.cli.repair.RepairGroup;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
@@ -62,6 +63,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             MputCommand.class,
             KeyGroup.class,
             ClusterGroup.class,
+            LinkGroup.class,
             RepairGroup.class,
             HintsGroup.class,
             PingCommand.class

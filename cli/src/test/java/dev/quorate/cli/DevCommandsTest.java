@@ -191,14 +191,14 @@ class DevCommandsTest {
         assertThat(cut.err()).contains("n1->n3 cut", "n2->n3 cut", "n3->n1 cut", "n3->n2 cut", "kvctl dev heal");
         assertThat(status().getAsJsonArray("disturbances")).hasSize(4);
         assertThat(kvctl("dev", "partition", "--one-way", "1", "2").err())
-                .contains("n1->n2 cut", "links of n3 unchanged")
+                .contains("n1->n2 cut", "connections of n3 unchanged")
                 .doesNotContain("n2->n1");
         assertThat(kvctl("dev", "status").err()).contains("n1->n2 cut", "n3->n1 cut");
 
         Run heal = kvctl("dev", "heal");
         assertThat(heal.exitCode()).isZero();
         assertThat(heal.err()).contains("n1->n3 works again (was cut)");
-        assertThat(kvctl("dev", "heal").err()).isEqualTo("all links work already\n");
+        assertThat(kvctl("dev", "heal").err()).isEqualTo("all connections work already\n");
 
         assertThat(kvctl("dev", "disturb", "--one-way", "1", "2,3", "--delay", "20ms", "--reset")
                         .err())
@@ -275,5 +275,42 @@ class DevCommandsTest {
         Run run = kvctl("get", "k");
         assertThat(run.exitCode()).isEqualTo(3);
         assertThat(run.err()).contains(address + ": connect: connection refused");
+    }
+
+    @Test
+    void namesOfLinkedClustersAreCheckedFirst() {
+        for (String names : List.of("east", "east,east", "east,../west", "a,b,c,d,e,f,g,h,i")) {
+            assertThat(kvctl("dev", "up", "--clusters", names).exitCode())
+                    .as(names)
+                    .isEqualTo(2);
+        }
+        assertThat(kvctl("dev", "up", "--cluster", "east").err()).contains("kvctl dev up --clusters east,west");
+        assertThat(folder.resolve(".quorate")).doesNotExist();
+    }
+
+    @Test
+    void aFolderHoldsOneClusterOrLinkedOnes() throws IOException {
+        nodeIs("exit 1");
+        kvctl("dev", "up", "--nodes", "1");
+        assertThat(kvctl("dev", "up", "--clusters", "east,west").err()).contains("was created without --clusters");
+        kvctl("dev", "down", "--wipe");
+        kvctl("dev", "up", "--clusters", "east,west", "--nodes", "1");
+        assertThat(kvctl("dev", "up", "--clusters", "east,north").err())
+                .contains("holds the clusters east, west, not east, north");
+        kvctl("dev", "down", "--wipe");
+        assertThat(folder.resolve(".quorate/dev")).doesNotExist();
+    }
+
+    @Test
+    void commandsOnOneOfSeveralClustersNeedItsName() throws IOException {
+        nodeIs("exit 1");
+        kvctl("dev", "up", "--clusters", "east,west", "--nodes", "1");
+        assertThat(kvctl("get", "k").err()).contains("--cluster east");
+        assertThat(kvctl("dev", "wipe", "1").exitCode()).isEqualTo(2);
+        assertThat(kvctl("get", "k", "--cluster", "north").err()).contains("its clusters are east, west");
+        assertThat(kvctl("get", "k", "--cluster", "west").err()).contains("no cluster in");
+        assertThat(kvctl("get", "k", "--cluster", "east", "-e", "127.0.0.1:1").exitCode())
+                .isEqualTo(2);
+        assertThat(kvctl("dev", "wipe", "1", "--cluster", "east").err()).contains("kvctl dev start 1 --cluster east");
     }
 }

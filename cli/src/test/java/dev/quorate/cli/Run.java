@@ -12,6 +12,15 @@ import java.util.Map;
 record Run(int exitCode, String out, String err) {
 
     static Run of(Path workingDirectory, Map<String, String> environment, String in, String... arguments) {
+        return of(workingDirectory, environment, in, false, arguments);
+    }
+
+    static Run of(
+            Path workingDirectory,
+            Map<String, String> environment,
+            String in,
+            boolean interactive,
+            String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Terminal terminal = new Terminal(
@@ -20,7 +29,7 @@ record Run(int exitCode, String out, String err) {
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 environment,
                 workingDirectory,
-                false);
+                interactive);
         int exitCode = Kvctl.run(terminal, arguments);
         return new Run(exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }

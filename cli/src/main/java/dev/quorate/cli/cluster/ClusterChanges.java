@@ -182,7 +182,7 @@ public final class ClusterChanges {
         return text.replaceFirst("\\.?0+$", "");
     }
 
-    static String bytes(long bytes) {
+    public static String bytes(long bytes) {
         if (bytes < 1 << 10) {
             return bytes + " B";
         }

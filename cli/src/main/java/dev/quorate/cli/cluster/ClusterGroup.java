@@ -26,6 +26,7 @@ import picocli.CommandLine.Command;
             ClusterThrottleCommand.class,
             DirectChangeCommand.CancelMoves.class,
             DirectChangeCommand.SplitSlots.class,
+            ClusterUpgradeCommand.class,
             ClusterRecoverCommand.class
         },
         footer = {

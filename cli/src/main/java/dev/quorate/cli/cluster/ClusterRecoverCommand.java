@@ -9,10 +9,7 @@ import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.RecoverClusterRequest;
 import dev.quorate.proto.admin.v1.RecoverClusterResponse;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -81,9 +78,7 @@ public final class ClusterRecoverCommand extends KvctlCommand {
                             + " nothing was changed",
                     "add --yes if the lost nodes cannot come back");
         }
-        say("to confirm, type: " + needed);
-        String typed = new BufferedReader(new InputStreamReader(terminal().in(), StandardCharsets.UTF_8)).readLine();
-        if (typed == null || !typed.strip().equals(needed)) {
+        if (!terminal().ask("to confirm, type: " + needed).equals(needed)) {
             throw CommandFailure.precondition("the confirmation does not match; nothing was changed", null);
         }
     }

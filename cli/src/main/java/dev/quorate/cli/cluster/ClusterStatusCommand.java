@@ -104,6 +104,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
             json.addProperty("paused", cluster.getPaused());
             json.add("voters", Json.strings(cluster.getVotersList()));
             json.add("members", Json.array(members, ClusterStatusCommand::json));
+            json.addProperty("level", Levels.of(cluster));
             printJson(json);
         } else {
             Table table = new Table("NODE", "STATE", "CLIENTS", "HOST", "OWNS", "LEADS", "UPTIME", "DISK", "PROBLEM");
@@ -144,7 +145,15 @@ public final class ClusterStatusCommand extends KvctlCommand {
             }
             printViews(members);
             say("cluster " + cluster.getClusterId() + ", epoch " + cluster.getEpoch() + ", N=" + cluster.getReplicas()
-                    + ", " + cluster.getSlots() + " slots, as " + cluster.getNode() + " sees it");
+                    + ", " + cluster.getSlots() + " slots, level " + Levels.of(cluster) + ", as " + cluster.getNode()
+                    + " sees it");
+            Levels.reminder(
+                            Levels.of(cluster),
+                            members.stream()
+                                    .filter(MemberReport::takesPart)
+                                    .map(MemberReport::member)
+                                    .toList())
+                    .ifPresent(this::say);
             long staged =
                     cluster.getMembersList().stream().filter(Member::hasStaged).count();
             if (staged > 0) {
@@ -168,8 +177,13 @@ public final class ClusterStatusCommand extends KvctlCommand {
             List<Member> views = seen.getMembersList().stream()
                     .filter(other -> !other.getId().equals(member.getId()) && ClusterChanges.takesPart(other))
                     .toList();
+            // From the member itself: a node of an earlier release does not know the levels of the others.
+            int level = seen.getMembersList().stream()
+                    .filter(self -> self.getId().equals(member.getId()))
+                    .mapToInt(Member::getLevel)
+                    .reduce(1, Math::max);
             return new MemberReport(
-                    member,
+                    member.toBuilder().setLevel(level).build(),
                     status,
                     views,
                     member.getReachable() ? "" : "peers cannot reach it: " + member.getUnreachableBecause());
@@ -255,6 +269,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
         }
         if (status != null) {
             json.addProperty("version", status.getVersion());
+            json.addProperty("level", member.getLevel());
             json.addProperty("pid", status.getPid());
             json.addProperty("uptimeSeconds", status.getUptime().getSeconds());
             json.addProperty("appendedLsn", status.getAppendedLsn());

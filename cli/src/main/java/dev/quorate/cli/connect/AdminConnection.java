@@ -7,9 +7,11 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.GlobalOptions;
 import dev.quorate.proto.kv.v1.Topology;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /** Calls administration services. It finds their addresses through the client address of any node, the only one that users need to know. */
@@ -78,6 +80,22 @@ public final class AdminConnection implements AutoCloseable {
     public <T> T callAt(String address, Call<T> call) {
         return admin.callAt(
                 Endpoint.parse(address).expecting(ExpectedNode.of(topology.getClusterId())), Effect.READS, call);
+    }
+
+    /** A node that did not answer. */
+    public record Silent(String node, String problem) {}
+
+    /** @param answers receives the id and the answer of each node that gives one */
+    public <T> List<Silent> askAll(Call<T> call, BiConsumer<String, T> answers) {
+        List<Silent> silent = new ArrayList<>();
+        for (Topology.Node node : topology.getNodesList()) {
+            try {
+                answers.accept(node.getId(), callAt(node.getAdminAddress(), call));
+            } catch (CommandFailure failure) {
+                silent.add(new Silent(node.getId(), failure.text()));
+            }
+        }
+        return silent;
     }
 
     @Override

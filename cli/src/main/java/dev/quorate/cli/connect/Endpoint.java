@@ -2,6 +2,7 @@ package dev.quorate.cli.connect;
 
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
+import dev.quorate.cli.local.LinkedFile;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.GlobalOptions;
@@ -28,6 +29,15 @@ public record Endpoint(String host, int port, @Nullable ExpectedNode expected) {
 
     /** Brackets keep the colons of an IPv6 address apart from the port's: {@code [::1]:7400}. */
     public static Endpoint parse(String text) {
+        return parse(text, DEFAULT_CLIENT_PORT);
+    }
+
+    /** For an address at which other nodes connect. */
+    public static Endpoint parsePeer(String text) {
+        return parse(text, DEFAULT_CLIENT_PORT + 1);
+    }
+
+    private static Endpoint parse(String text, int defaultPort) {
         String trimmed = text.strip();
         int colon = trimmed.lastIndexOf(':');
         boolean portGiven = colon >= 0 && trimmed.indexOf(']', colon) < 0;
@@ -40,7 +50,7 @@ public record Endpoint(String host, int port, @Nullable ExpectedNode expected) {
         if (host.isEmpty() || host.indexOf('/') >= 0) {
             throw invalid(text, "write host:port, without a scheme");
         }
-        return new Endpoint(host, portGiven ? port(text, trimmed.substring(colon + 1)) : DEFAULT_CLIENT_PORT);
+        return new Endpoint(host, portGiven ? port(text, trimmed.substring(colon + 1)) : defaultPort);
     }
 
     /** The nodes for a command, in order: as given, else those of the local cluster, else {@code localhost:7400}. */
@@ -49,10 +59,14 @@ public record Endpoint(String host, int port, @Nullable ExpectedNode expected) {
         if (!given.isEmpty()) {
             return given.stream().map(Endpoint::parse).toList();
         }
-        ClusterFolder folder = ClusterFolder.chosen(null, options.terminal());
+        ClusterFolder folder = LinkedFile.select(ClusterFolder.chosen(null, options.terminal()), options.cluster());
+        if (options.cluster().isPresent() && folder.read().isEmpty()) {
+            throw new CommandFailure(
+                    ExitCode.NOT_FOUND, "no cluster in " + folder.root(), "create it again: kvctl dev up");
+        }
         // In a folder where the user cannot write, the cluster in the home directory counts only while it runs: there
         // may be a node on this machine.
-        boolean own = folder.isOwn(null, options.terminal());
+        boolean own = options.cluster().isPresent() || folder.isOwn(null, options.terminal());
         return folder.read()
                 .filter(cluster -> own || cluster.nodes().stream().anyMatch(ClusterFile.Node::alive))
                 .map(cluster -> of(folder, cluster, cluster.nodes()))

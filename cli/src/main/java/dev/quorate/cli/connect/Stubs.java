@@ -7,6 +7,9 @@ import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
 import dev.quorate.proto.admin.v1.HintServiceGrpc;
 import dev.quorate.proto.admin.v1.InspectServiceGrpc;
+import dev.quorate.proto.admin.v1.LinkServiceGrpc;
+import dev.quorate.proto.admin.v1.ListLinksRequest;
+import dev.quorate.proto.admin.v1.ListLinksResponse;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.proto.admin.v1.RepairServiceGrpc;
 import dev.quorate.proto.kv.v1.GetTopologyRequest;
@@ -43,6 +46,14 @@ public record Stubs(ManagedChannel channel, Deadline deadline) {
 
     public RepairServiceGrpc.RepairServiceBlockingStub repair() {
         return RepairServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
+    }
+
+    public LinkServiceGrpc.LinkServiceBlockingStub links() {
+        return LinkServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
+    }
+
+    public ListLinksResponse listLinks() {
+        return links().listLinks(ListLinksRequest.getDefaultInstance());
     }
 
     public GetTopologyResponse getTopology() {

@@ -86,7 +86,7 @@ public final class DevAddCommand extends DevCommand {
                 }
                 commitAndWait(admin, movePatience);
                 for (ClusterFile.Node node : added) {
-                    say("to remove " + node.id() + " again: kvctl dev remove " + node.number());
+                    say("to remove " + node.id() + " again: " + commandOn("remove", node));
                 }
             }
             if (options().json()) {

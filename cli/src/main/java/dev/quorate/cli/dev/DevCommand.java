@@ -8,6 +8,7 @@ import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
+import dev.quorate.cli.local.LinkedFile;
 import dev.quorate.cli.local.RunningClusters;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -39,7 +41,27 @@ abstract class DevCommand extends KvctlCommand {
 
     /** The folder of the cluster that this command acts on. */
     final ClusterFolder folder() {
-        return elsewhere == null ? ClusterFolder.chosen(directory, terminal()) : elsewhere;
+        return elsewhere == null ? LinkedFile.select(top(), options().cluster()) : elsewhere;
+    }
+
+    /** The folder that holds one cluster, or the folders of linked ones. */
+    final ClusterFolder top() {
+        return ClusterFolder.chosen(directory, terminal());
+    }
+
+    final Optional<LinkedClusters> linked() {
+        return LinkedFile.read(top()).map(file -> new LinkedClusters(top(), file));
+    }
+
+    /** Whether the folder holds linked clusters, and the user has named none of them. */
+    final boolean isForAllLinked() {
+        return options().cluster().isEmpty() && linked().isPresent();
+    }
+
+    /** A command on this node, for messages. */
+    final String commandOn(String verb, ClusterFile.Node node) {
+        return "kvctl dev " + verb + " " + node.number()
+                + options().cluster().map(name -> " --cluster " + name).orElse("");
     }
 
     /** Whether the cluster is that of another folder, which {@link #findRunning} has found. */
@@ -58,7 +80,7 @@ abstract class DevCommand extends KvctlCommand {
 
     /** For commands that delete data: only in this folder or the one that the user has named, and never in the home directory instead. */
     final void requireOwn() {
-        ClusterFolder folder = folder();
+        ClusterFolder folder = top();
         if (!folder.isOwn(directory, terminal())) {
             throw CommandFailure.precondition(
                     "the cluster in " + folder.root() + " does not belong to this folder; nothing was deleted",
@@ -67,7 +89,8 @@ abstract class DevCommand extends KvctlCommand {
     }
 
     private boolean isNamed() {
-        return ClusterFolder.named(directory, terminal()).isPresent();
+        return ClusterFolder.named(directory, terminal()).isPresent()
+                || options().cluster().isPresent();
     }
 
     /** Clusters of other folders; none if the user has named a folder. */
@@ -133,7 +156,7 @@ abstract class DevCommand extends KvctlCommand {
     /** Administration, by way of nodes that run. */
     final AdminConnection admin(LocalCluster cluster, List<ClusterFile.Node> nodes) {
         List<Endpoint> endpoints = Endpoint.of(
-                folder(),
+                cluster.folder(),
                 cluster.file(),
                 nodes.stream().filter(ClusterFile.Node::alive).toList());
         if (endpoints.isEmpty()) {

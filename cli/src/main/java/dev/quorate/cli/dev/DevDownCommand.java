@@ -3,23 +3,29 @@ package dev.quorate.cli.dev;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.terminal.ExitCode;
-import java.util.Optional;
+import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
  * Stops all nodes. Only those of this folder, without a search for a cluster that runs: scripts call it to clean up, whether there is a cluster or not.
  */
-@Command(name = "down", description = "Stop all nodes of a local cluster. Their data stays, unless you add --wipe.")
+@Command(
+        name = "down",
+        description =
+                "Stop all nodes of a local cluster, or of all linked ones. Their data stays, unless you add --wipe.")
 public final class DevDownCommand extends DevCommand {
     @Option(names = "--wipe", description = "Also delete the cluster with all its data and logs.")
     private boolean wipe;
 
     @Override
     protected ExitCode run() throws Exception {
+        if (isForAllLinked()) {
+            stopLinked();
+            return ExitCode.OK;
+        }
         ClusterFolder folder = folder();
-        Optional<ClusterFile> found = folder.read();
-        if (found.isEmpty()) {
+        if (folder.read().isEmpty()) {
             say("no cluster in " + folder.root() + ": nothing to stop");
             if (!running().isEmpty()) {
                 say("next: " + nextStep());
@@ -29,24 +35,50 @@ public final class DevDownCommand extends DevCommand {
         if (wipe) {
             requireOwn();
         }
+        stop(folder, "");
+        sayWhatIsLeft(folder, "the cluster");
+        return ExitCode.OK;
+    }
+
+    private void stopLinked() throws IOException, InterruptedException {
+        if (wipe) {
+            requireOwn();
+        }
+        ClusterFolder top = top();
+        try (ClusterFolder.Lock ignored = top.lock()) {
+            LinkedClusters clusters = linked().orElseThrow();
+            for (String name : clusters.existing().keySet()) {
+                stop(top.linked(name), name + ": ");
+            }
+            clusters.stopProxy();
+            if (wipe) {
+                top.wipeRest();
+            }
+        }
+        sayWhatIsLeft(top, "the clusters");
+    }
+
+    private void stop(ClusterFolder folder, String prefix) throws IOException, InterruptedException {
         try (ClusterFolder.Lock ignored = folder.lock()) {
-            LocalCluster cluster = LocalCluster.existing(folder, found.get(), launcher(), this::say);
-            long running =
-                    found.get().nodes().stream().filter(ClusterFile.Node::alive).count();
-            cluster.stopAll();
-            say(running + (running == 1 ? " node stopped" : " nodes stopped"));
-            for (ClusterFile.Node node : found.get().nodes()) {
+            ClusterFile file = folder.read().orElseThrow();
+            long running = file.nodes().stream().filter(ClusterFile.Node::alive).count();
+            LocalCluster.existing(folder, file, launcher(), this::say).stopAll();
+            say(prefix + running + (running == 1 ? " node stopped" : " nodes stopped"));
+            for (ClusterFile.Node node : file.nodes()) {
                 folder.userOfData(node)
-                        .ifPresent(process -> say(node.id() + " still runs as process " + process
+                        .ifPresent(process -> say(prefix + node.id() + " still runs as process " + process
                                 + ", which 'kvctl dev' did not start or cannot see: stop it where it was started"));
             }
             if (wipe) {
-                folder.wipe(cluster.file());
-                say("removed " + folder.root());
-            } else {
-                say("data stays in " + folder.root() + "; 'kvctl dev up' starts the cluster again");
+                folder.wipe(file);
             }
         }
-        return ExitCode.OK;
+    }
+
+    private void sayWhatIsLeft(ClusterFolder folder, String what) {
+        say(
+                wipe
+                        ? "removed " + folder.root()
+                        : "data stays in " + folder.root() + "; 'kvctl dev up' starts " + what + " again");
     }
 }

@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 /** Commands on a local cluster. */
 @Command(
         name = "dev",
-        description = "Run a cluster of real nodes on this machine, and make its nodes and links fail.",
+        description = "Run a cluster of real nodes on this machine, and make its nodes and connections fail.",
         mixinStandardHelpOptions = true,
         subcommands = {
             DevUpCommand.class,
@@ -17,9 +17,9 @@ import picocli.CommandLine.Command;
             NodesCommand.Pause.class,
             NodesCommand.Resume.class,
             NodesCommand.Wipe.class,
-            LinksCommand.Partition.class,
-            LinksCommand.Disturb.class,
-            LinksCommand.Heal.class,
+            NetworkCommand.Partition.class,
+            NetworkCommand.Disturb.class,
+            NetworkCommand.Heal.class,
             DevDownCommand.class
         })
 public final class DevGroup {}

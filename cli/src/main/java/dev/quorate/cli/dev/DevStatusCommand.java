@@ -1,6 +1,7 @@
 package dev.quorate.cli.dev;
 
 import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
@@ -12,6 +13,7 @@ import dev.quorate.cli.terminal.Table;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 
 /** The state of the processes, seen from this machine. */
@@ -34,6 +36,9 @@ public final class DevStatusCommand extends DevCommand {
 
     @Override
     protected ExitCode run() throws IOException {
+        if (isForAllLinked()) {
+            return showLinked(linked().orElseThrow());
+        }
         findRunning();
         LocalCluster cluster = existing();
         ClusterFolder folder = folder();
@@ -42,35 +47,74 @@ public final class DevStatusCommand extends DevCommand {
         if (options().json()) {
             printJson(json(folder, cluster.file(), cluster.faults(), conditions));
         } else {
-            Table table = new Table("NODE", "STATE", "PID", "CLIENTS", "MEMORY", "LOG");
-            for (NodeCondition condition : conditions) {
-                ClusterFile.Node node = condition.node();
-                ProcessIdentity process = node.process();
-                boolean alive = node.alive();
-                table.row(
-                        node.id(),
-                        condition.state(),
-                        process == null || !alive ? "-" : process.pid(),
-                        node.clientAddress(),
-                        process == null || !alive ? "-" : residentBytes(process) / (1 << 20) + " MiB",
-                        folder.log(node));
-            }
-            print(table);
-            conditions.forEach(condition -> condition.notes().forEach(this::say));
-            cluster.file()
-                    .proxy()
-                    .filter(proxy -> !proxy.alive())
-                    .ifPresent(proxy -> say("the proxy between the nodes does not run; start it with: kvctl dev up"));
-            cluster.faults().disturbances().forEach((direction, fault) -> say(direction + " " + fault));
-            folder.original()
-                    .ifPresent(original -> say("this folder is a copy of " + original + ", whose nodes are not shown;"
-                            + " 'kvctl dev up' gives the copy an id and ports of its own"));
+            show(cluster, conditions);
         }
         if (isElsewhere()) {
             // Scripts start a cluster for this folder then.
             return ExitCode.NOT_FOUND;
         }
         return conditions.stream().allMatch(NodeCondition::sound) ? ExitCode.OK : ExitCode.UNAVAILABLE;
+    }
+
+    private void show(LocalCluster cluster, List<NodeCondition> conditions) throws IOException {
+        ClusterFolder folder = cluster.folder();
+        Table table = new Table("NODE", "STATE", "PID", "CLIENTS", "MEMORY", "LOG");
+        for (NodeCondition condition : conditions) {
+            ClusterFile.Node node = condition.node();
+            ProcessIdentity process = node.process();
+            boolean alive = node.alive();
+            table.row(
+                    node.id(),
+                    condition.state(),
+                    process == null || !alive ? "-" : process.pid(),
+                    node.clientAddress(),
+                    process == null || !alive ? "-" : residentBytes(process) / (1 << 20) + " MiB",
+                    folder.log(node));
+        }
+        print(table);
+        conditions.forEach(condition -> condition.notes().forEach(this::say));
+        cluster.file()
+                .proxy()
+                .filter(proxy -> !proxy.alive())
+                .ifPresent(proxy -> say("the proxy between the nodes does not run; start it with: kvctl dev up"));
+        cluster.faults().disturbances().forEach((direction, fault) -> say(direction + " " + fault));
+        folder.original()
+                .ifPresent(original -> say("this folder is a copy of " + original + ", whose nodes are not shown;"
+                        + " 'kvctl dev up' gives the copy an id and ports of its own"));
+    }
+
+    private ExitCode showLinked(LinkedClusters clusters) throws IOException {
+        boolean sound = clusters.proxy().alive();
+        JsonObject each = new JsonObject();
+        for (String name : clusters.names()) {
+            ClusterFolder folder = clusters.folder().linked(name);
+            ClusterFile file = folder.read().orElse(null);
+            if (file == null) {
+                sound = false;
+                say("cluster " + name + " does not exist; 'kvctl dev up' founds it anew");
+                continue;
+            }
+            LocalCluster cluster = LocalCluster.existing(folder, file, launcher(), this::say);
+            List<NodeCondition> conditions = conditions(folder, file, options().timeout());
+            sound &= conditions.stream().allMatch(NodeCondition::sound);
+            if (options().json()) {
+                each.add(name, json(folder, file, cluster.faults(), conditions));
+            } else {
+                printLine("cluster " + name);
+                show(cluster, conditions);
+            }
+        }
+        if (options().json()) {
+            printJson(json(clusters, each));
+        } else {
+            if (!clusters.proxy().alive()) {
+                say("the proxy between the clusters does not run; start it with: kvctl dev up");
+            }
+            clusters.faults()
+                    .disturbances()
+                    .forEach((direction, fault) -> say(clusters.words(direction) + " " + fault));
+        }
+        return sound ? ExitCode.OK : ExitCode.UNAVAILABLE;
     }
 
     /** @param patience for each answer */
@@ -80,6 +124,25 @@ public final class DevStatusCommand extends DevCommand {
         return cluster.nodes().stream()
                 .map(node -> NodeCondition.of(node, probe))
                 .toList();
+    }
+
+    /** @param each the status of each cluster, by its name */
+    static JsonObject json(LinkedClusters clusters, JsonObject each) throws IOException {
+        JsonObject json = new JsonObject();
+        json.addProperty("folder", clusters.folder().root().toString());
+        Optional.ofNullable(clusters.proxy().process())
+                .filter(ProcessIdentity::alive)
+                .ifPresent(process -> json.addProperty("proxyPid", process.pid()));
+        JsonArray disturbances = clusters.faults().toJson();
+        for (JsonElement element : disturbances) {
+            JsonObject entry = element.getAsJsonObject();
+            for (String end : List.of("from", "to")) {
+                entry.addProperty(end, clusters.name(entry.get(end).getAsInt()));
+            }
+        }
+        json.add("disturbances", disturbances);
+        json.add("clusters", each);
+        return json;
     }
 
     static JsonObject json(ClusterFolder folder, ClusterFile cluster, FaultPlan faults) {

@@ -2,15 +2,22 @@ package dev.quorate.cli.dev;
 
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
+import com.google.gson.JsonObject;
+import dev.quorate.cli.cluster.ClusterChanges;
+import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.RunningClusters;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Table;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,15 +29,19 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "'kvctl dev down' stops the nodes and keeps their data.",
+            "Of linked clusters, it also founds anew those that were wiped, and adds all",
+            "links that are missing.",
             "",
             "Examples:",
             "  kvctl dev up",
             "  kvctl dev up --bucket carts --bucket sessions",
             "  kvctl dev up --nodes 5 --dir /tmp/five",
-            "  kvctl dev up --nodes 5 --proxied    then: kvctl dev partition 1,2,3 4,5"
+            "  kvctl dev up --nodes 5 --proxied    then: kvctl dev partition 1,2,3 4,5",
+            "  kvctl dev up --clusters east,west   then: kvctl put a b --cluster east"
         })
 public final class DevUpCommand extends DevCommand {
     private static final int DEFAULT_NODES = 3;
+    private static final int MOST_CLUSTERS = 8;
     private static final String OTHER_CLUSTER =
             "create one in another folder with --dir; or first delete this cluster and"
                     + " its data with 'kvctl dev down --wipe'";
@@ -57,6 +68,13 @@ public final class DevUpCommand extends DevCommand {
     private boolean proxied;
 
     @Option(
+            names = "--clusters",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Create several clusters, for example east,west, and link each with each through a proxy.")
+    private List<String> names = List.of();
+
+    @Option(
             names = "--wait",
             paramLabel = "DURATION",
             defaultValue = "60s",
@@ -70,47 +88,152 @@ public final class DevUpCommand extends DevCommand {
         }
         checkHeap(heap);
         buckets.forEach(DevUpCommand::checkBucket);
-        ClusterFolder folder = folder();
+        checkNames();
+        if (names.isEmpty() && options().cluster().isPresent()) {
+            // Fails for an unknown name, before the lock creates the folder.
+            folder();
+        }
         // If another 'dev up' runs, it does the work of this one.
-        try (ClusterFolder.Lock ignored = folder.lock(patience, this::sayWaiting)) {
-            LocalCluster cluster = cluster(folder);
-            long running = cluster.file().nodes().stream()
-                    .filter(ClusterFile.Node::alive)
-                    .count();
-            int all = cluster.file().nodes().size();
-            if (running == all) {
-                say("all nodes run already");
+        try (ClusterFolder.Lock ignored = top().lock(patience, this::sayWaiting)) {
+            if (names.isEmpty() && linked().isEmpty()) {
+                upSingle();
             } else {
-                long missing = all - running;
-                say("starting " + missing + (running == 0 ? "" : " of " + all) + (all == 1 ? " node" : " nodes")
-                        + " in " + folder.root());
-            }
-            new RunningClusters(terminal()).add(folder);
-            cluster.startAll(patience);
-            Table table = new Table("NODE", "CLIENTS", "PEERS", "ADMINISTRATION", "PID");
-            for (ClusterFile.Node node : cluster.file().nodes()) {
-                table.row(
-                        node.id(),
-                        node.clientAddress(),
-                        node.peerAddress(),
-                        node.adminAddress(),
-                        node.process() == null ? "-" : node.process().pid());
-            }
-            if (options().json()) {
-                printJson(DevStatusCommand.json(folder, cluster.file(), cluster.faults()));
-            } else {
-                print(table);
-            }
-            say("next: kvctl put hello world");
-            if (cluster.file().proxy().isPresent()) {
-                say("to cut a link: kvctl dev partition 1 2; to restore it: kvctl dev heal");
+                upLinked(linkedClusters());
             }
         }
         return ExitCode.OK;
     }
 
+    private void upSingle() throws Exception {
+        LocalCluster cluster = start(top(), () -> NodeConfiguration.single(buckets));
+        if (options().json()) {
+            printJson(json(cluster));
+        }
+        say("next: kvctl put hello world");
+        if (cluster.file().proxy().isPresent()) {
+            say("to cut a connection: kvctl dev partition 1 2; to restore it: kvctl dev heal");
+        }
+    }
+
+    private void upLinked(LinkedClusters clusters) throws Exception {
+        // Those that exist first, or a new one would take their ports.
+        Set<String> chosen = new LinkedHashSet<>(clusters.existing().keySet());
+        chosen.addAll(clusters.names());
+        if (names.isEmpty()) {
+            options().cluster().ifPresent(name -> chosen.retainAll(List.of(name)));
+        }
+        JsonObject each = new JsonObject();
+        for (String name : chosen) {
+            ClusterFolder folder = top().linked(name);
+            say("cluster " + name);
+            try (ClusterFolder.Lock ignored = folder.lock(patience, this::sayWaiting)) {
+                LocalCluster cluster = start(folder, () -> clusters.nextConfiguration(name, buckets));
+                if (options().json()) {
+                    each.add(name, json(cluster));
+                }
+            }
+        }
+        clusters.startProxy();
+        Mesh mesh = new Mesh(clusters, options().timeout());
+        mesh.link(patience);
+        if (options().json()) {
+            printJson(DevStatusCommand.json(clusters, each));
+        }
+        say(
+                mesh.isWhole()
+                        ? "linked: " + String.join(", ", clusters.names())
+                        : "some clusters are down or cut off: see 'kvctl dev status'. A later 'kvctl dev up' adds their links if they are missing");
+        say("next: kvctl put hello world --cluster " + chosen.iterator().next());
+    }
+
+    private LinkedClusters linkedClusters() throws IOException {
+        if (top().read().isPresent()) {
+            throw CommandFailure.precondition(
+                    "the cluster in " + top().root() + " was created without --clusters", OTHER_CLUSTER);
+        }
+        LinkedClusters found = linked().orElse(null);
+        if (found == null) {
+            return LinkedClusters.create(top(), names);
+        }
+        if (!names.isEmpty() && !Set.copyOf(names).equals(Set.copyOf(found.names()))) {
+            throw CommandFailure.precondition(
+                    top().root() + " holds the clusters " + String.join(", ", found.names()) + ", not "
+                            + String.join(", ", names),
+                    "create them in another folder with --dir; or first delete these clusters and their data with"
+                            + " 'kvctl dev down --wipe'");
+        }
+        return found;
+    }
+
+    /** @param founding called if the folder has no cluster yet */
+    private LocalCluster start(ClusterFolder folder, Callable<NodeConfiguration> founding) throws Exception {
+        ClusterFile found = folder.read().orElse(null);
+        LocalCluster.Shape shape =
+                new LocalCluster.Shape(nodes == null ? DEFAULT_NODES : nodes, heap, proxied, buckets);
+        LocalCluster cluster = found == null
+                ? LocalCluster.create(folder, shape, founding.call(), launcher(), this::say)
+                : checked(folder, found);
+        long running =
+                cluster.file().nodes().stream().filter(ClusterFile.Node::alive).count();
+        int all = cluster.file().nodes().size();
+        if (running == all) {
+            say("all nodes run already");
+        } else {
+            long missing = all - running;
+            say("starting " + missing + (running == 0 ? "" : " of " + all) + (all == 1 ? " node" : " nodes") + " in "
+                    + folder.root());
+        }
+        new RunningClusters(terminal()).add(folder);
+        cluster.startAll(patience);
+        // Never in an existing cluster, whose user may want to go back to the earlier release.
+        if (found == null) {
+            raiseLevel(cluster);
+        }
+        if (!options().json()) {
+            print(table(cluster));
+        }
+        return cluster;
+    }
+
+    private void raiseLevel(LocalCluster cluster) throws InterruptedException {
+        try (AdminConnection admin = admin(cluster, cluster.file().nodes())) {
+            if (Levels.areKnown(ClusterChanges.cluster(admin))) {
+                Retries.within(patience, () -> Levels.raise(admin));
+            }
+        }
+    }
+
+    private static Table table(LocalCluster cluster) {
+        Table table = new Table("NODE", "CLIENTS", "PEERS", "ADMINISTRATION", "PID");
+        for (ClusterFile.Node node : cluster.file().nodes()) {
+            table.row(
+                    node.id(),
+                    node.clientAddress(),
+                    node.peerAddress(),
+                    node.adminAddress(),
+                    node.process() == null ? "-" : node.process().pid());
+        }
+        return table;
+    }
+
+    private static JsonObject json(LocalCluster cluster) throws IOException {
+        return DevStatusCommand.json(cluster.folder(), cluster.file(), cluster.faults());
+    }
+
+    private void checkNames() {
+        require(
+                names.size() != 1 && names.size() <= MOST_CLUSTERS,
+                "--clusters needs 2 to " + MOST_CLUSTERS + " names, such as east,west");
+        require(Set.copyOf(names).size() == names.size(), "--clusters has a name twice");
+        for (String name : names) {
+            require(
+                    name.matches("[a-z][a-z0-9_-]{0,31}"),
+                    "cluster name '" + name + "' is not a letter a-z and up to 31 of a-z 0-9 _ -");
+        }
+    }
+
     private void sayWaiting() {
-        say("waiting for another kvctl that is changing the cluster in " + folder().root());
+        say("waiting for another kvctl that is changing the cluster in " + top().root());
     }
 
     /** By the rules of the configuration, whose file the nodes would refuse. */
@@ -118,25 +241,20 @@ public final class DevUpCommand extends DevCommand {
         require(name.matches("[A-Za-z0-9._-]{1,64}"), "bucket name '" + name + "' is not 1 to 64 of A-Z a-z 0-9 . _ -");
     }
 
-    private LocalCluster cluster(ClusterFolder folder) throws Exception {
-        Optional<ClusterFile> found = folder.read();
-        if (found.isEmpty()) {
-            LocalCluster.Shape shape =
-                    new LocalCluster.Shape(nodes == null ? DEFAULT_NODES : nodes, heap, proxied, buckets);
-            return LocalCluster.create(folder, shape, launcher(), this::say);
-        }
-        if (proxied && found.get().proxy().isEmpty()) {
+    /** Refuses options that ask for another cluster than the one that exists. */
+    private LocalCluster checked(ClusterFolder folder, ClusterFile found) throws IOException {
+        if (proxied && found.proxy().isEmpty()) {
             throw CommandFailure.precondition(
                     "the cluster in " + folder.root() + " was created without --proxied", OTHER_CLUSTER);
         }
-        int size = found.get().nodes().size();
+        int size = found.nodes().size();
         if (nodes != null && nodes != size) {
             throw CommandFailure.precondition(
                     "the cluster in " + folder.root() + " has " + size + " nodes, not " + nodes,
                     "change their number with 'kvctl dev add' and 'kvctl dev remove'; or create a cluster in another"
                             + " folder with --dir");
         }
-        LocalCluster cluster = LocalCluster.existing(folder, found.get(), launcher(), this::say);
+        LocalCluster cluster = LocalCluster.existing(folder, found, launcher(), this::say);
         for (String bucket : buckets) {
             if (!cluster.hasBucket(bucket)) {
                 throw CommandFailure.precondition(

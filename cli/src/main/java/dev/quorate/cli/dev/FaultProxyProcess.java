@@ -5,36 +5,64 @@ import dev.quorate.cli.faults.FaultProxy;
 import dev.quorate.cli.faults.Link;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
+import dev.quorate.cli.local.LinkedFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.LongPredicate;
 
 /**
- * The proxy of a local cluster, in a process that outlives the command that started it. It applies {@code faults.json} in the cluster's folder, and ends
+ * The proxy of a local cluster or between linked ones, in a process that outlives the command that started it. It applies {@code faults.json} in the cluster's folder, and ends
  * when the folder is removed.
  */
 final class FaultProxyProcess {
     private static final long LOOK_MILLIS = 25;
+
+    /** The files of linked clusters are read once in so many looks. */
+    private static final int LOOKS_PER_READING = 20;
 
     private FaultProxyProcess() {}
 
     /** @param arguments the cluster's folder */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         ClusterFolder folder = new ClusterFolder(Path.of(arguments[0]));
-        ClusterFile cluster = folder.read().orElseThrow();
-        try (FaultProxy proxy = FaultProxy.start(links(cluster))) {
+        LinkedFile linked = LinkedFile.read(folder).orElse(null);
+        try {
+            if (linked == null) {
+                serve(
+                        folder,
+                        links(folder.read().orElseThrow()),
+                        look -> Files.exists(folder.root().resolve("cluster.json")));
+                return;
+            }
+            while (Files.exists(folder.linkedFile())) {
+                // Nodes come, go and change their ports; the addresses of a link stay.
+                List<Link> links = links(folder, linked);
+                serve(
+                        folder,
+                        links,
+                        look -> look % LOOKS_PER_READING != 0
+                                || (Files.exists(folder.linkedFile()) && links.equals(links(folder, linked))));
+            }
+        } catch (NoSuchFileException folderIsGone) {
+            System.out.println("ends: " + folderIsGone.getMessage() + " was removed");
+        }
+    }
+
+    private static void serve(ClusterFolder folder, List<Link> links, LongPredicate goesOn)
+            throws IOException, InterruptedException {
+        try (FaultProxy proxy = FaultProxy.start(links)) {
             long inForce = -1;
-            while (Files.exists(folder.root().resolve("cluster.json"))) {
+            for (long look = 1; goesOn.test(look); look++) {
                 FaultPlan plan = FaultPlan.read(folder);
                 if (plan.revision() != inForce) {
-                    proxy.disturb(plan.disturbances());
-                    for (Direction direction : plan.resets()) {
-                        proxy.reset(direction.from(), direction.to());
-                    }
+                    apply(plan, proxy);
                     inForce = plan.revision();
                     folder.replace(folder.faultsInForce(), Long.toString(inForce));
                     System.out.println("revision " + inForce + ": "
@@ -42,9 +70,28 @@ final class FaultProxyProcess {
                 }
                 Thread.sleep(LOOK_MILLIS);
             }
-        } catch (NoSuchFileException folderIsGone) {
-            System.out.println("ends: " + folderIsGone.getMessage() + " was removed");
         }
+    }
+
+    private static void apply(FaultPlan plan, FaultProxy proxy) {
+        proxy.disturb(plan.disturbances());
+        for (Direction direction : plan.resets()) {
+            proxy.reset(direction.from(), direction.to());
+        }
+    }
+
+    /** The ports towards a cluster lead to its nodes in turn. While it is wiped they lead to port 0, where nothing can listen. */
+    private static List<Link> links(ClusterFolder folder, LinkedFile linked) {
+        Map<String, ClusterFile> clusters = new LinkedClusters(folder, linked).existing();
+        List<Link> links = new ArrayList<>();
+        for (ClusterFile.ProxiedLink link : linked.proxy().links()) {
+            ClusterFile to = clusters.get(linked.name(link.to()));
+            int target = to == null
+                    ? 0
+                    : to.nodes().get(links.size() % to.nodes().size()).peerPort();
+            links.add(new Link(link.from(), link.to(), local(link.port()), local(target)));
+        }
+        return links;
     }
 
     private static List<Link> links(ClusterFile cluster) {

@@ -18,6 +18,7 @@ import java.util.function.IntPredicate;
 final class FreePorts {
     private static final int FIRST = 7400;
     private static final int FIRST_PROXIED = 8400;
+    private static final int FIRST_BETWEEN_CLUSTERS = 10_400;
     private static final int STEP = 10;
     private static final int END_EXCLUSIVE = 32_000;
 
@@ -46,6 +47,12 @@ final class FreePorts {
     /** For proxies: far from the ports of nodes, which leaves room for more nodes. */
     static List<Integer> singles(int ports) {
         return find(ports, FIRST_PROXIED, 1, FreePorts::free);
+    }
+
+    /** For the proxy between clusters: apart from the proxies within them. */
+    static int betweenClusters(Set<Integer> taken) {
+        return find(1, FIRST_BETWEEN_CLUSTERS, 1, port -> !taken.contains(port) && free(port))
+                .get(0);
     }
 
     private static List<Integer> find(int ports, int first, int step, IntPredicate free) {

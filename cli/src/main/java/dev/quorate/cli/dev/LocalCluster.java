@@ -1,15 +1,16 @@
 package dev.quorate.cli.dev;
 
+import com.google.protobuf.ByteString;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.ProcStat;
 import dev.quorate.cli.local.ProcessIdentity;
+import dev.quorate.cli.local.SecretFile;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,7 @@ import java.util.stream.IntStream;
 /**
  * Starts and stops the processes of a local cluster. They outlive the command that started them, and later commands find them by the folder.
  */
-public final class LocalCluster {
+public final class LocalCluster implements ProxiedNetwork {
     /** Variable with the folder that holds the launchers, set by the launcher of kvctl. */
     public static final String HOME_VARIABLE = "KVCTL_HOME";
 
@@ -83,6 +84,16 @@ public final class LocalCluster {
     /** Chooses ports and secrets and writes the files; starts nothing. */
     public static LocalCluster create(ClusterFolder folder, Shape shape, Path launcher, Consumer<String> progress)
             throws IOException {
+        return create(folder, shape, NodeConfiguration.single(shape.buckets()), launcher, progress);
+    }
+
+    static LocalCluster create(
+            ClusterFolder folder,
+            Shape shape,
+            NodeConfiguration configuration,
+            Path launcher,
+            Consumer<String> progress)
+            throws IOException {
         int nodes = shape.nodes();
         List<Integer> ports = FreePorts.triples(nodes);
         List<ClusterFile.Node> members = IntStream.range(0, nodes)
@@ -93,12 +104,17 @@ public final class LocalCluster {
         Optional<ClusterFile.Proxy> proxy =
                 shape.proxied() ? Optional.of(LinkProxy.between(members)) : Optional.empty();
         ClusterFile cluster = new ClusterFile(UUID.randomUUID().toString(), replicas, members, proxy);
-        NodeConfiguration configuration =
-                NodeConfiguration.random(cluster.clusterId(), replicas, shape.buckets(), new SecureRandom());
+
         folder.create();
         for (ClusterFile.Node node : members) {
             folder.createNodeFolder(node);
             folder.writeSecret(folder.configuration(node), configuration.yaml(cluster, node));
+            for (Map.Entry<String, ByteString> file :
+                    configuration.family().dictionaries().entrySet()) {
+                SecretFile.write(
+                        folder.nodeFolder(node).resolve(file.getKey()),
+                        file.getValue().toByteArray());
+            }
         }
         // Last: a folder with this file is a whole cluster.
         folder.write(cluster);
@@ -160,6 +176,10 @@ public final class LocalCluster {
      */
     public void override(String variable, String value) {
         variables.put(variable, value);
+    }
+
+    ClusterFolder folder() {
+        return folder;
     }
 
     public ClusterFile file() {
@@ -252,17 +272,33 @@ public final class LocalCluster {
         }
     }
 
+    @Override
+    public List<String> names() {
+        return cluster.nodes().stream().map(ClusterFile.Node::id).toList();
+    }
+
+    @Override
+    public int number(String name) {
+        return DevCommand.node(this, name).number();
+    }
+
+    @Override
+    public String name(int number) {
+        return "n" + number;
+    }
+
+    @Override
     public FaultPlan faults() throws IOException {
         return FaultPlan.read(folder);
     }
 
-    /** Returns when the proxy has applied the plan. */
+    @Override
     public void disturb(FaultPlan plan) throws IOException, InterruptedException {
         ClusterFile.Proxy proxy = cluster.proxy()
                 .orElseThrow(() -> new CommandFailure(
                         ExitCode.PRECONDITION,
                         "the nodes in " + folder.root()
-                                + " are connected directly, without the proxy that can cut links",
+                                + " are connected directly, without the proxy that can cut them",
                         "create a cluster with 'kvctl dev up --proxied', in another folder or after 'kvctl dev"
                                 + " down --wipe'"));
         new LinkProxy(folder).apply(proxy, plan);

@@ -1,5 +1,6 @@
 package dev.quorate.cli.dev;
 
+import dev.quorate.cli.cluster.Family;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.SecretFile;
 import java.security.SecureRandom;
@@ -13,10 +14,9 @@ import java.util.stream.Collectors;
  * The configuration files of a new local cluster. Each node gets a host label of its own, although all run on one
  * machine: two replicas of a slot are never on one host, and a development cluster wants three.
  */
-record NodeConfiguration(
-        String clusterId, String hashSeed, String clusterKey, String joinToken, int replicas, List<String> buckets) {
+record NodeConfiguration(String name, int number, Family family, String joinToken) {
     private static final String DEFAULT_BUCKET = "default";
-    private static final int HASH_SEED_BYTES = 16;
+
     private static final int SECRET_BYTES = 32;
     private static final Pattern JOIN_TOKEN = Pattern.compile("(?m)^joinToken: \"([!-~]+)\"$");
     private static final String STORAGE = "storage:\n  dir: data\n";
@@ -24,17 +24,14 @@ record NodeConfiguration(
     /** Shorter than the default, so that data that moved away soon frees its disk. */
     private static final String TRANSFER = "transfer:\n  purgeDelay: 5s\n";
 
-    static NodeConfiguration random(String clusterId, int replicas, List<String> buckets, SecureRandom random) {
-        return new NodeConfiguration(
-                clusterId,
-                SecretFile.randomHex(random, HASH_SEED_BYTES),
-                SecretFile.randomHex(random, SECRET_BYTES),
-                SecretFile.randomHex(random, SECRET_BYTES),
-                replicas,
-                buckets.stream()
-                        .distinct()
-                        .filter(name -> !name.equals(DEFAULT_BUCKET))
-                        .toList());
+    /** With a new token. */
+    static NodeConfiguration of(String name, int number, Family family) {
+        return new NodeConfiguration(name, number, family, SecretFile.randomHex(new SecureRandom(), SECRET_BYTES));
+    }
+
+    /** For a cluster without links. */
+    static NodeConfiguration single(List<String> buckets) {
+        return of("dev", 1, Family.random(buckets));
     }
 
     /** The token in the configuration of a member; empty if no node can join. */
@@ -83,22 +80,24 @@ record NodeConfiguration(
                 # Written by kvctl dev up; 'kvctl dev down --wipe' removes it.
                 cluster:
                   id: %s
-                  name: dev
+                  number: %s
+                  name: %s
                 node: %s
                 replicas: %s
                 hashSeed: "%s"
                 clusterKey: "%s"
                 joinToken: "%s"
-                """.formatted(clusterId, self.id(), replicas, hashSeed, clusterKey, joinToken);
-        StringBuilder yaml = new StringBuilder(head + STORAGE + TRANSFER);
-        if (!buckets.isEmpty()) {
-            yaml.append("buckets:\n");
-        }
-        for (String bucket : buckets) {
-            // The bucket 'default' has the id 1.
-            int id = buckets.indexOf(bucket) + 2;
-            yaml.append("  - {name: \"%s\", id: %s}\n".formatted(bucket, id));
-        }
+                """.formatted(
+                        cluster.clusterId(),
+                        number,
+                        name,
+                        self.id(),
+                        cluster.replicas(),
+                        family.hashSeed(),
+                        family.clusterKey(),
+                        joinToken);
+        StringBuilder yaml =
+                new StringBuilder(head + family.storageYaml() + TRANSFER + family.recordsYaml(cluster.replicas()));
         yaml.append("members:\n");
         for (ClusterFile.Node member : cluster.nodes()) {
             yaml.append(

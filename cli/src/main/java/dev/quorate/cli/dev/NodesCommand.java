@@ -38,7 +38,7 @@ abstract class NodesCommand extends DevCommand {
         void act(LocalCluster cluster, List<ClusterFile.Node> nodes) throws IOException, InterruptedException {
             for (ClusterFile.Node node : nodes) {
                 cluster.kill(node);
-                say(node.id() + " killed; start it again with: kvctl dev start " + node.number());
+                say(node.id() + " killed; start it again with: " + commandOn("start", node));
             }
         }
     }
@@ -73,7 +73,7 @@ abstract class NodesCommand extends DevCommand {
         void act(LocalCluster cluster, List<ClusterFile.Node> nodes) throws IOException, InterruptedException {
             for (ClusterFile.Node node : nodes) {
                 cluster.pause(node);
-                say(node.id() + " paused; continue it with: kvctl dev resume " + node.number());
+                say(node.id() + " paused; continue it with: " + commandOn("resume", node));
             }
         }
     }
@@ -99,7 +99,7 @@ abstract class NodesCommand extends DevCommand {
         void act(LocalCluster cluster, List<ClusterFile.Node> nodes) throws IOException, InterruptedException {
             for (ClusterFile.Node node : nodes) {
                 cluster.wipe(node);
-                say(node.id() + " wiped and down; start it empty with: kvctl dev start " + node.number());
+                say(node.id() + " wiped and down; start it empty with: " + commandOn("start", node));
             }
         }
 

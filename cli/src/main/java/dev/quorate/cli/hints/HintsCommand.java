@@ -24,7 +24,7 @@ abstract class HintsCommand extends KvctlCommand {
     /** Names the nodes that do not answer. */
     final <T> ExitCode askAll(ClusterConnection.Call<T> call, Consumer<T> answers) {
         try (AdminConnection admin = AdminConnection.of(options())) {
-            List<HintKeepers.Silent> silent = HintKeepers.askAll(admin, call, (node, answer) -> answers.accept(answer));
+            List<AdminConnection.Silent> silent = admin.askAll(call, (node, answer) -> answers.accept(answer));
             silent.forEach(each -> say(each.node() + ": " + each.problem()));
             return silent.isEmpty() ? ExitCode.OK : ExitCode.UNAVAILABLE;
         }

@@ -40,7 +40,7 @@ public final class HintsLsCommand extends KvctlCommand {
             if (!keepers.kept().isEmpty()) {
                 print(table);
             }
-            for (HintKeepers.Silent silent : keepers.silent()) {
+            for (AdminConnection.Silent silent : keepers.silent()) {
                 say(silent.node() + " does not answer: " + silent.problem());
             }
             say(keepers.keys() + " hints left");

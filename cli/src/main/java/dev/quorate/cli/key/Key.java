@@ -6,7 +6,7 @@ import java.util.Base64;
 import java.util.regex.Pattern;
 
 /** A key, and how it is written for people and for programs. */
-record Key(ByteString bytes) {
+public record Key(ByteString bytes) {
     private static final Pattern NEEDS_NO_QUOTES = Pattern.compile("[A-Za-z0-9_@%+=:,./-]+");
     private static final int LONGEST = 2048;
     private static final ByteString DASH = ByteString.copyFromUtf8("-");
@@ -30,7 +30,7 @@ record Key(ByteString bytes) {
     }
 
     /** The beginning of each document about this key. A key that is not UTF-8 is in {@code keyBase64}. */
-    JsonObject json(String bucket) {
+    public JsonObject json(String bucket) {
         JsonObject json = new JsonObject();
         json.addProperty("bucket", bucket);
         if (bytes.isValidUtf8()) {

@@ -148,7 +148,7 @@ public record ClusterFile(String clusterId, int replicas, List<Node> nodes, Opti
         return json;
     }
 
-    private static JsonObject toJson(Proxy proxy) {
+    static JsonObject toJson(Proxy proxy) {
         JsonObject json = new JsonObject();
         JsonArray links = new JsonArray();
         for (ProxiedLink link : proxy.links()) {
@@ -177,7 +177,7 @@ public record ClusterFile(String clusterId, int replicas, List<Node> nodes, Opti
                 : null;
     }
 
-    private static Proxy proxy(JsonObject json) {
+    static Proxy proxy(JsonObject json) {
         List<ProxiedLink> links = new ArrayList<>();
         for (JsonElement element : json.getAsJsonArray("links")) {
             JsonObject entry = element.getAsJsonObject();

@@ -152,6 +152,16 @@ public final class ClusterFolder {
         return root.resolve("ports.json");
     }
 
+    /** Exists instead of {@code cluster.json} if this folder holds linked clusters: see {@link LinkedFile}. */
+    public Path linkedFile() {
+        return root.resolve("clusters.json");
+    }
+
+    /** The folder of one of the linked clusters in this one. */
+    public ClusterFolder linked(String name) {
+        return new ClusterFolder(root.resolve(name));
+    }
+
     public Path proxyLog() {
         return root.resolve("proxy.log");
     }
@@ -187,7 +197,7 @@ public final class ClusterFolder {
         return proxy != null && strange(proxy.process(), root) ? own.with(proxy.with(null)) : own;
     }
 
-    private static boolean strange(@Nullable ProcessIdentity process, Path folder) {
+    static boolean strange(@Nullable ProcessIdentity process, Path folder) {
         return process != null && process.alive() && !process.belongsTo(folder);
     }
 
@@ -398,7 +408,12 @@ public final class ClusterFolder {
         for (ClusterFile.Node node : cluster.nodes()) {
             removeTree(nodeFolder(node));
         }
-        for (Path file : List.of(faults(), faultsInForce(), relocation(), proxyLog())) {
+        wipeRest();
+    }
+
+    /** Deletes the files that belong to no node, and the folder if it is empty then. */
+    public void wipeRest() throws IOException {
+        for (Path file : List.of(faults(), faultsInForce(), relocation(), proxyLog(), linkedFile())) {
             Files.deleteIfExists(file);
         }
         Files.deleteIfExists(root.resolve("cluster.json"));

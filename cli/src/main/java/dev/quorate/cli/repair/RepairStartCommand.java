@@ -21,6 +21,8 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Nodes also do this regularly. To see the progress: kvctl repair status",
+            "Without --peer, they also compare with linked clusters; 'kvctl link wait'",
+            "waits for the end of that.",
             "Exits with 9 if some nodes did not answer."
         })
 public final class RepairStartCommand extends KvctlCommand {

@@ -3,7 +3,10 @@ package dev.quorate.cli.repair;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.cluster.ClusterChanges;
+import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.Stubs;
+import dev.quorate.cli.link.LinkSummary;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
@@ -12,7 +15,10 @@ import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.admin.v1.GetRepairStatusRequest;
 import dev.quorate.proto.admin.v1.GetRepairStatusResponse;
 import dev.quorate.proto.admin.v1.GetRepairStatusResponse.Peer;
+import dev.quorate.proto.admin.v1.Link;
 import dev.quorate.proto.admin.v1.Member;
+import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 
 /** The progress of anti-entropy, as each node reports it. */
@@ -23,6 +29,7 @@ import picocli.CommandLine.Command;
             "",
             "RECOVERING counts the slots of which a node may have lost data. It answers no",
             "reads of them until it has compared them with the peers in its rows.",
+            "A second table shows the comparisons with linked clusters.",
             "Exits with 5 if a node does not answer, or has such slots."
         })
 public final class RepairStatusCommand extends KvctlCommand {
@@ -42,15 +49,24 @@ public final class RepairStatusCommand extends KvctlCommand {
                 "PROBLEM");
         JsonArray nodes = new JsonArray();
         boolean well = true;
+        Table comparisons = new Table("NODE", "LINK", "STATE", "LAST COMPLETE", "PROGRESS", "DIFFERED", "PROBLEM");
+        boolean linked = false;
         try (AdminConnection admin = AdminConnection.of(options())) {
+            boolean mayHaveLinks = Levels.allowLinks(ClusterChanges.cluster(admin));
             for (Member member : ClusterChanges.members(admin)) {
                 try {
                     GetRepairStatusResponse status = admin.callAt(
                             member.getAdminAddress(),
                             stubs -> stubs.repair().getRepairStatus(GetRepairStatusRequest.getDefaultInstance()));
+                    List<Link> links = mayHaveLinks
+                            ? admin.callAt(member.getAdminAddress(), Stubs::listLinks)
+                                    .getLinksList()
+                            : List.of();
+                    linked |= !links.isEmpty();
+                    links.forEach(link -> row(comparisons, member.getId(), link));
                     well &= status.getRecoveringSlots() == 0;
                     status.getPeersList().forEach(peer -> row(table, status, peer));
-                    nodes.add(json(status));
+                    nodes.add(json(status, links));
                 } catch (CommandFailure failure) {
                     well = false;
                     table.row(member.getId(), "-", "-", "NO ANSWER", "-", "-", "-", "-", "-", "-", failure.text());
@@ -61,7 +77,7 @@ public final class RepairStatusCommand extends KvctlCommand {
         if (options().json()) {
             printJson(nodes);
         } else {
-            print(table);
+            print(table + (linked ? "\n" + comparisons : ""));
         }
         return well ? ExitCode.OK : ExitCode.UNAVAILABLE;
     }
@@ -82,12 +98,24 @@ public final class RepairStatusCommand extends KvctlCommand {
                 peer.getProblem().isEmpty() ? "-" : peer.getProblem());
     }
 
+    private static void row(Table table, String node, Link link) {
+        boolean connected = new LinkSummary(Map.of(node, link)).connected();
+        table.row(
+                node,
+                link.getName(),
+                !connected ? "WAITING" : link.getComparing() ? "COMPARING" : "IDLE",
+                link.hasComparedAgo() ? duration(link.getComparedAgo().getSeconds() * 1000) + " ago" : "never",
+                link.getComparing() ? link.getComparedPercent() + " %" : "-",
+                link.hasComparedAgo() ? link.getDifferedKeys() : "-",
+                connected ? "-" : link.getReason());
+    }
+
     /** Rounded down. */
     private static String duration(long millis) {
         return ClusterChanges.duration(millis - millis % 1000);
     }
 
-    private static JsonObject json(GetRepairStatusResponse status) {
+    private static JsonObject json(GetRepairStatusResponse status, List<Link> links) {
         JsonObject json = new JsonObject();
         json.addProperty("node", status.getNode());
         json.addProperty("recoveringSlots", status.getRecoveringSlots());
@@ -95,6 +123,7 @@ public final class RepairStatusCommand extends KvctlCommand {
         json.addProperty("scrubbedLeaves", status.getScrubbedLeaves());
         json.addProperty("damagedRecords", status.getDamagedRecords());
         json.add("peers", Json.array(status.getPeersList(), RepairStatusCommand::json));
+        json.add("links", Json.array(links, link -> new LinkSummary(Map.of(status.getNode(), link)).json()));
         return json;
     }
 

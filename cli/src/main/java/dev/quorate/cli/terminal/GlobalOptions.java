@@ -2,6 +2,7 @@ package dev.quorate.cli.terminal;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -21,6 +22,13 @@ public final class GlobalOptions {
                     "Client addresses of nodes, tried in this order. Environment: KVCTL_ENDPOINTS. Default: the local"
                             + " cluster of this folder (kvctl dev up), else localhost:7400.")
     private @Nullable List<String> endpoints;
+
+    @Option(
+            names = "--cluster",
+            scope = ScopeType.INHERIT,
+            paramLabel = "NAME",
+            description = "One of the local clusters of 'kvctl dev up --clusters'. Environment: KVCTL_CLUSTER.")
+    private @Nullable String cluster;
 
     @Option(
             names = {"-o", "--output"},
@@ -59,11 +67,20 @@ public final class GlobalOptions {
 
     /** As given by flag or variable; empty when the default applies. */
     public List<String> endpoints() {
+        if (cluster != null) {
+            CommandFailure.require(endpoints == null, "--cluster and --endpoints both name the nodes: use one of them");
+            return List.of();
+        }
         if (endpoints != null) {
             return endpoints;
         }
         String variable = variable("KVCTL_ENDPOINTS");
         return variable == null ? List.of() : List.of(variable.split(","));
+    }
+
+    /** Which of several local clusters the command is for. */
+    public Optional<String> cluster() {
+        return Optional.ofNullable(cluster == null ? variable("KVCTL_CLUSTER") : cluster);
     }
 
     private OutputFormat output() {

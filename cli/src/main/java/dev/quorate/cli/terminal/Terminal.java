@@ -1,8 +1,11 @@
 package dev.quorate.cli.terminal;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -24,6 +27,13 @@ public record Terminal(
     /** Text that the terminal cuts at its edge and does not wrap, so that a command can overwrite it: it has as many rows as lines. */
     public static String unwrapped(String text) {
         return "\u001b[?7l" + text + "\u001b[?7h";
+    }
+
+    /** Prints a question, and reads one line; empty at the end of the input. */
+    public String ask(String question) throws IOException {
+        err.println(question);
+        String typed = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();
+        return typed == null ? "" : typed.strip();
     }
 
     public static Terminal ofProcess(StandardOutput out) {

@@ -4,7 +4,6 @@ import static dev.quorate.cli.terminal.CommandFailure.require;
 
 import dev.quorate.cli.faults.Direction;
 import dev.quorate.cli.faults.Disturbance;
-import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -21,9 +20,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Commands that change the links between the nodes of a local cluster. */
-abstract class LinksCommand extends DevCommand {
-    abstract void act(LocalCluster cluster) throws IOException, InterruptedException;
+/** Commands that disturb the network between the nodes of a local cluster, or between linked clusters. */
+abstract class NetworkCommand extends DevCommand {
+    abstract void act(ProxiedNetwork network) throws IOException, InterruptedException;
 
     /** Checks the arguments, before the cluster is looked for. */
     void check() {}
@@ -31,8 +30,9 @@ abstract class LinksCommand extends DevCommand {
     @Override
     protected final ExitCode run() throws Exception {
         check();
-        try (ClusterFolder.Lock ignored = lockExisting()) {
-            act(existing());
+        boolean betweenClusters = isForAllLinked();
+        try (ClusterFolder.Lock ignored = betweenClusters ? top().lock() : lockExisting()) {
+            act(betweenClusters ? linked().orElseThrow() : existing());
         }
         return ExitCode.OK;
     }
@@ -40,18 +40,19 @@ abstract class LinksCommand extends DevCommand {
     /** Cuts links without closing their connections, like a broken network. */
     @Command(
             name = "partition",
-            description = "Cut the links between groups of nodes.",
+            description = "Cut the network between groups of nodes, or of linked clusters.",
             footer = {
                 "",
                 "It needs a cluster from 'kvctl dev up --proxied'. Connections stay open, but",
-                "nothing arrives. Nodes that you do not name keep all their links, and clients",
+                "nothing arrives. Nodes that you do not name stay connected, and clients",
                 "reach every node. Cuts add up until 'kvctl dev heal' ends them.",
                 "",
                 "Examples:",
                 "  kvctl dev partition 1,2 3           cuts n3 off",
-                "  kvctl dev partition --one-way 1 2   n2 receives nothing from n1"
+                "  kvctl dev partition --one-way 1 2   n2 receives nothing from n1",
+                "  kvctl dev partition east west       after 'kvctl dev up --clusters east,west'"
             })
-    static final class Partition extends LinksCommand {
+    static final class Partition extends NetworkCommand {
         @Parameters(
                 arity = "2..*",
                 paramLabel = "NODES",
@@ -62,8 +63,8 @@ abstract class LinksCommand extends DevCommand {
         private boolean oneWay;
 
         @Override
-        void act(LocalCluster cluster) throws IOException, InterruptedException {
-            List<NodeGroup> sides = NodeGroup.parse(groups, cluster);
+        void act(ProxiedNetwork network) throws IOException, InterruptedException {
+            List<NodeGroup> sides = NodeGroup.parse(groups, network);
             SortedMap<Direction, Disturbance> cuts = new TreeMap<>();
             for (NodeGroup side : oneWay ? sides.subList(0, 1) : sides) {
                 for (NodeGroup other : sides) {
@@ -72,24 +73,28 @@ abstract class LinksCommand extends DevCommand {
                     }
                 }
             }
-            cluster.disturb(cluster.faults().and(cuts));
-            cuts.keySet().forEach(direction -> say(direction + " cut"));
-            List<String> others = cluster.file().nodes().stream()
-                    .filter(node ->
-                            sides.stream().noneMatch(side -> side.numbers().contains(node.number())))
-                    .map(ClusterFile.Node::id)
+            network.disturb(network.faults().and(cuts));
+            cuts.keySet().forEach(direction -> say(network.words(direction) + " cut"));
+            List<String> others = network.names().stream()
+                    .filter(name ->
+                            sides.stream().noneMatch(side -> side.numbers().contains(network.number(name))))
                     .toList();
             if (!others.isEmpty()) {
-                say("links of " + String.join(", ", others) + " unchanged");
+                say("connections of " + String.join(", ", others) + " unchanged");
             }
-            say("next: 'kvctl cluster status' shows which nodes reach each other; 'kvctl dev heal' restores the links");
+            say("next: "
+                    + (network instanceof LinkedClusters
+                            ? ""
+                            : "'kvctl cluster status' shows which nodes reach each other; ")
+                    + "'kvctl dev heal' ends the cut");
         }
     }
 
     /** Makes links slow or unreliable, where {@code partition} cuts them. */
     @Command(
             name = "disturb",
-            description = "Delay, slow down or break the links between two groups of nodes.",
+            description =
+                    "Delay, slow down or break the connections between two groups of nodes, or of linked clusters.",
             footer = {
                 "",
                 "It needs a cluster from 'kvctl dev up --proxied'.",
@@ -97,10 +102,11 @@ abstract class LinksCommand extends DevCommand {
                 "",
                 "Examples:",
                 "  kvctl dev disturb 1 2,3 --delay 50ms",
+                "  kvctl dev disturb east west --delay 40ms    after 'kvctl dev up --clusters'",
                 "  kvctl dev disturb --one-way 1 2 --bytes-per-second 100000",
                 "  kvctl dev disturb 1 2 --reset         breaks the open connections once"
             })
-    static final class Disturb extends LinksCommand {
+    static final class Disturb extends NetworkCommand {
         @Parameters(index = "0", paramLabel = "NODES", description = "First group of nodes, for example 1 or 1,2.")
         private String ones;
 
@@ -130,18 +136,18 @@ abstract class LinksCommand extends DevCommand {
         }
 
         @Override
-        void act(LocalCluster cluster) throws IOException, InterruptedException {
+        void act(ProxiedNetwork network) throws IOException, InterruptedException {
             boolean lasting = delay != null || bytesPerSecond > 0;
-            List<NodeGroup> sides = NodeGroup.parse(List.of(ones, others), cluster);
+            List<NodeGroup> sides = NodeGroup.parse(List.of(ones, others), network);
             Disturbance disturbance = new Disturbance(false, delay == null ? Duration.ZERO : delay, bytesPerSecond);
             SortedMap<Direction, Disturbance> links = new TreeMap<>(sides.get(0).towards(sides.get(1), disturbance));
             if (!oneWay) {
                 links.putAll(sides.get(1).towards(sides.get(0), disturbance));
             }
-            FaultPlan plan = lasting ? cluster.faults().and(links) : cluster.faults();
-            cluster.disturb(reset ? plan.withResets(new ArrayList<>(links.keySet())) : plan);
+            FaultPlan plan = lasting ? network.faults().and(links) : network.faults();
+            network.disturb(reset ? plan.withResets(new ArrayList<>(links.keySet())) : plan);
             for (Direction direction : links.keySet()) {
-                say(direction + " " + (reset ? "connections broken" : "")
+                say(network.words(direction) + " " + (reset ? "connections broken" : "")
                         + (reset && lasting ? ", " : "")
                         + (lasting ? disturbance : ""));
             }
@@ -152,18 +158,34 @@ abstract class LinksCommand extends DevCommand {
     }
 
     /** Ends all cuts and disturbances. */
-    @Command(name = "heal", description = "Restore all links that 'dev partition' and 'dev disturb' changed.")
-    static final class Heal extends LinksCommand {
+    @Command(name = "heal", description = "Restore all connections that 'dev partition' and 'dev disturb' changed.")
+    static final class Heal extends NetworkCommand {
+        private static final Duration CATCH_UP = Duration.ofSeconds(30);
+
         @Override
-        void act(LocalCluster cluster) throws IOException, InterruptedException {
-            FaultPlan faults = cluster.faults();
-            cluster.disturb(faults.healed());
+        void act(ProxiedNetwork network) throws IOException, InterruptedException {
+            FaultPlan faults = network.faults();
+            network.disturb(faults.healed());
             if (faults.disturbances().isEmpty()) {
-                say("all links work already");
+                say("all connections work already");
             } else {
                 faults.disturbances()
-                        .forEach((direction, disturbance) -> say(direction + " works again (was " + disturbance + ")"));
-                say("next: 'kvctl cluster status' shows when the nodes are connected again");
+                        .forEach((direction, disturbance) ->
+                                say(network.words(direction) + " works again (was " + disturbance + ")"));
+                say(
+                        network instanceof LinkedClusters clusters
+                                ? catchUp(clusters)
+                                : "next: 'kvctl cluster status' shows when the nodes are connected again");
+            }
+        }
+
+        /** Waits, so that the next read shows the writes of both sides. A long backlog is no failure of this command. */
+        private String catchUp(LinkedClusters clusters) throws IOException, InterruptedException {
+            try {
+                new Mesh(clusters, options().timeout()).awaitDelivery(CATCH_UP);
+                return "the nodes that run have exchanged their writes";
+            } catch (CommandFailure late) {
+                return late.text();
             }
         }
     }
@@ -171,16 +193,16 @@ abstract class LinksCommand extends DevCommand {
     /** Nodes on one side of a fault, as {@code 1,2} or {@code n1,n2} names them. */
     record NodeGroup(SortedSet<Integer> numbers) {
         /** Groups without a node in common. */
-        static List<NodeGroup> parse(List<String> texts, LocalCluster cluster) {
+        static List<NodeGroup> parse(List<String> texts, ProxiedNetwork network) {
             SortedSet<Integer> seen = new TreeSet<>();
             return texts.stream()
                     .map(text -> {
                         SortedSet<Integer> numbers = new TreeSet<>();
                         for (String id : text.split(",")) {
-                            ClusterFile.Node node = DevCommand.node(cluster, id.strip());
-                            numbers.add(node.number());
-                            if (!seen.add(node.number())) {
-                                throw CommandFailure.usage(node.id() + " is named twice");
+                            int number = network.number(id.strip());
+                            numbers.add(number);
+                            if (!seen.add(number)) {
+                                throw CommandFailure.usage(network.name(number) + " is named twice");
                             }
                         }
                         return new NodeGroup(numbers);

@@ -1,0 +1,48 @@
+package dev.quorate.cli.link;
+
+import dev.quorate.cli.cluster.ClusterChanges;
+import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.admin.v1.AddLinkRequest;
+import dev.quorate.proto.admin.v1.AddLinkResponse;
+import dev.quorate.proto.admin.v1.RemoveLinkRequest;
+import dev.quorate.proto.admin.v1.RemoveLinkResponse;
+import java.util.List;
+
+/** Adds and removes the links of one cluster. */
+public final class LinkChanges {
+    private LinkChanges() {}
+
+    public static AddLinkResponse add(AdminConnection admin, String name, List<String> addresses, boolean merge) {
+        AddLinkRequest request = AddLinkRequest.newBuilder()
+                .setName(name)
+                .addAllAddresses(addresses)
+                .setMerge(merge)
+                .build();
+        return change(admin, stubs -> stubs.links().addLink(request));
+    }
+
+    public static RemoveLinkResponse remove(AdminConnection admin, String name) {
+        RemoveLinkRequest request = RemoveLinkRequest.newBuilder().setName(name).build();
+        return change(admin, stubs -> stubs.links().removeLink(request));
+    }
+
+    private static <T> T change(AdminConnection admin, ClusterConnection.Call<T> call) {
+        Levels.requireKnown(ClusterChanges.cluster(admin));
+        try {
+            return admin.change(call);
+        } catch (CommandFailure failure) {
+            if (failure.exitCode() != ExitCode.DEADLINE) {
+                throw failure;
+            }
+            throw new CommandFailure(
+                    ExitCode.DEADLINE,
+                    failure.text(),
+                    "the change may or may not have been made: see 'kvctl link status'; allow more time with --timeout",
+                    failure);
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package dev.quorate.cli.link;
+
+import com.google.gson.JsonObject;
+import dev.quorate.cli.cluster.ClusterChanges;
+import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.Stubs;
+import dev.quorate.cli.key.Key;
+import dev.quorate.cli.terminal.Json;
+import dev.quorate.cli.terminal.Table;
+import dev.quorate.proto.admin.v1.Link;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/** The links of a cluster, and the nodes that did not answer and may have waiting keys too. */
+public record LinkReport(List<LinkSummary> links, List<AdminConnection.Silent> silent) {
+    public static LinkReport of(AdminConnection admin) {
+        if (!Levels.allowLinks(ClusterChanges.cluster(admin))) {
+            return new LinkReport(List.of(), List.of());
+        }
+        Map<String, Map<String, Link>> byName = new LinkedHashMap<>();
+        List<AdminConnection.Silent> silent = admin.askAll(Stubs::listLinks, (node, answer) -> {
+            for (Link link : answer.getLinksList()) {
+                byName.computeIfAbsent(link.getName(), name -> new LinkedHashMap<>())
+                        .put(node, link);
+            }
+        });
+        return new LinkReport(byName.values().stream().map(LinkSummary::new).toList(), silent);
+    }
+
+    LinkReport only(String name) {
+        return new LinkReport(
+                links.stream().filter(link -> link.name().equals(name)).toList(), silent);
+    }
+
+    JsonObject json() {
+        JsonObject json = new JsonObject();
+        json.add("links", Json.array(links, LinkSummary::json));
+        json.add("silent", Json.array(silent, node -> Json.problem(node.node(), node.problem())));
+        return json;
+    }
+
+    /** A table, and below it what is not sent or not known. */
+    String text() {
+        Table table = new Table("LINK", "STATE", "LAG", "WAITING", "SENT", "ROUND TRIP", "COMPARED", "DIFFERED");
+        List<String> notes = new ArrayList<>();
+        for (LinkSummary link : links) {
+            OptionalLong roundTrip = link.roundTripMillis();
+            OptionalLong compared = link.comparedMillisAgo();
+            table.row(
+                    link.name(),
+                    link.state(),
+                    lag(link.lagMillis()),
+                    keys(link.waitingKeys()),
+                    ClusterChanges.bytes(link.sentBytesPerSecond()) + "/s",
+                    roundTrip.isPresent() ? roundTrip.getAsLong() + " ms" : "-",
+                    link.up() && link.comparing()
+                            ? "now, " + link.comparedPercent() + " %"
+                            : compared.isPresent() ? ClusterChanges.duration(compared.getAsLong()) + " ago" : "-",
+                    compared.isPresent() ? keys(link.differedKeys()) : "-");
+            link.skippedBuckets()
+                    .forEach(bucket -> notes.add(
+                            link.name() + ": bucket " + bucket.getName() + " is not sent: " + bucket.getReason()));
+            link.stuckKeys()
+                    .forEach(key -> notes.add(link.name() + ": key " + new Key(key.getKey()) + " of bucket "
+                            + key.getBucket() + " waits: " + key.getReason()));
+        }
+        silent.forEach(
+                node -> notes.add(node.node() + " does not answer, and its keys are not counted: " + node.problem()));
+        return table + (notes.isEmpty() ? "" : "\n" + String.join("\n", notes) + "\n");
+    }
+
+    private static String lag(long millis) {
+        return millis < 60_000 ? String.format(Locale.ROOT, "%.1f s", millis / 1e3) : ClusterChanges.duration(millis);
+    }
+
+    private static String keys(long keys) {
+        return keys + (keys == 1 ? " key" : " keys");
+    }
+}

@@ -1,0 +1,73 @@
+package dev.quorate.cli.link;
+
+import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.DurationConverter;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.KvctlCommand;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** For scripts that send clients to a new cluster, or retire an old one. */
+@Command(
+        name = "wait",
+        description = "Wait until links are up, comparisons have ended, and all earlier writes have arrived.",
+        footer = {
+            "",
+            "It covers what this cluster sends; run it in the other one too.",
+            "Exits with 8 after --for, with 5 if a node does not answer by then."
+        })
+final class LinkWaitCommand extends KvctlCommand {
+    private static final long PAUSE_MILLIS = 200;
+
+    @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "Only this link. Default: all.")
+    private @Nullable String name;
+
+    @Option(
+            names = "--for",
+            paramLabel = "DURATION",
+            defaultValue = "5m",
+            description = "Time limit. Default: ${DEFAULT-VALUE}.")
+    private Duration patience;
+
+    @Override
+    protected ExitCode run() throws InterruptedException {
+        long beganNanos = System.nanoTime();
+        try (AdminConnection admin = AdminConnection.of(options())) {
+            while (true) {
+                Duration waited = Duration.ofNanos(System.nanoTime() - beganNanos);
+                LinkReport report = report(admin);
+                boolean done = report.silent().isEmpty()
+                        && report.links().stream()
+                                .allMatch(link -> link.up() && !link.comparing() && link.hasDelivered(waited));
+                if (done || waited.compareTo(patience) >= 0) {
+                    say(
+                            done
+                                    ? "all earlier writes have arrived"
+                                    : "still waiting after " + DurationConverter.text(patience) + ":\n"
+                                            + report.text().stripTrailing());
+                    if (options().json()) {
+                        printJson(report.json());
+                    }
+                    return done ? ExitCode.OK : report.silent().isEmpty() ? ExitCode.DEADLINE : ExitCode.UNAVAILABLE;
+                }
+                Thread.sleep(PAUSE_MILLIS);
+            }
+        }
+    }
+
+    private LinkReport report(AdminConnection admin) {
+        LinkReport all = LinkReport.of(admin);
+        LinkReport report = name == null ? all : all.only(name);
+        if (report.links().isEmpty()) {
+            throw new CommandFailure(
+                    ExitCode.NOT_FOUND,
+                    "this cluster has no " + (name == null ? "links" : "link " + name),
+                    "see 'kvctl link status'");
+        }
+        return report;
+    }
+}
