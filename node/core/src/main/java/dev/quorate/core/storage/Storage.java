@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Storage {
     /**
+     * The entry of {@link Table#META} that raises the storage format above 1: one byte, the level of the ring. Storage passes it on to where earlier
+     * releases look, so that they refuse the data by its format instead of failing on what they cannot read.
+     */
+    Bytes FORMAT_ENTRY = Bytes.utf8("format");
+
+    /**
      * The newest committed value, durable or not; null if absent. The stage is already complete if the value is in
      * memory, which is not guaranteed: a caller that reads to write must make later updates of the same key wait
      * (rules.md A3).

@@ -158,6 +158,9 @@ final class RingKeeper {
         }
         next = null;
         WriteBatch batch = WriteBatch.put(Table.META, KEY, RingCodec.encode(committed));
+        if (committed.level() > Feature.FIRST_LEVEL) {
+            batch.andPut(Table.META, Storage.FORMAT_ENTRY, Bytes.owning(new byte[] {(byte) committed.level()}));
+        }
         Watched.whenComplete(context.storage().commit(batch), context.loop(), (durable, failure) -> {
             // After a failed sync the process ends; until then this node keeps its present ring.
             if (failure == null) {

@@ -1,7 +1,9 @@
 package dev.quorate.server.lmdb;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.LeafDelta;
+import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Storage.Entry;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
@@ -45,7 +47,7 @@ import org.lmdbjava.Txn;
  * through {@link LmdbReader}s; closing waits for those that are under way, since LMDB unmaps its file under them otherwise.
  */
 final class LmdbTables {
-    private static final int FORMAT = 1;
+    private static final int FIRST_FORMAT = 1;
     private static final int MAX_READERS = 512;
     private static final int FILE_MODE = 0b110_000_000;
     private static final int CLOSED = Integer.MIN_VALUE;
@@ -148,11 +150,12 @@ final class LmdbTables {
             throw new CorruptStorageException(message + failure.getMessage(), failure);
         }
         DiskLogFiles.syncDirectory(directory);
-        long format = tables.fact(FORMAT_KEY, FORMAT);
-        if (format != FORMAT) {
+        long format = tables.fact(FORMAT_KEY, FIRST_FORMAT);
+        if (format < FIRST_FORMAT || format > Feature.LATEST_LEVEL) {
             tables.env.close();
             throw new CorruptStorageException(
-                    directory + " has storage format " + format + "; this version reads format " + FORMAT + " only");
+                    directory + " has storage format " + format + ", and this release reads formats up to "
+                            + Feature.LATEST_LEVEL + ". Next: install the release that wrote it");
         }
         return tables;
     }
@@ -177,7 +180,9 @@ final class LmdbTables {
         boolean isNew = run() == 0;
         growFile(0, 0);
         try (Txn<ByteBuffer> txn = env.txnWrite()) {
-            putFact(txn, FORMAT_KEY, FORMAT);
+            if (isNew) {
+                putFact(txn, FORMAT_KEY, FIRST_FORMAT);
+            }
             putFact(txn, RUN_KEY, run);
             putFact(txn, CLOSED_CLEANLY_KEY, 0);
             commitAndMeasure(txn);
@@ -230,6 +235,9 @@ final class LmdbTables {
             return;
         }
         database.put(txn, key, valueBuffer(bytes));
+        if (change.table() == Table.META && change.key().equals(Storage.FORMAT_ENTRY)) {
+            putFact(txn, FORMAT_KEY, bytes.at(0));
+        }
     }
 
     private ByteBuffer keyBuffer(Bytes bytes) {

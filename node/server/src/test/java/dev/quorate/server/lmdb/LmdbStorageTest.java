@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Storage.Durable;
 import dev.quorate.core.storage.Storage.KeyRange;
 import dev.quorate.core.storage.Storage.Page;
@@ -90,6 +92,19 @@ class LmdbStorageTest {
             mapping++;
         }
         return lines.get(mapping) + " ";
+    }
+
+    @Test
+    void dataOfALaterLevelIsRefusedByItsFormat() throws IOException, InterruptedException {
+        for (int level = Feature.LATEST_LEVEL; level <= Feature.LATEST_LEVEL + 1; level++) {
+            LmdbStorage storage = open(config());
+            WriteBatch raise =
+                    WriteBatch.put(Table.META, Storage.FORMAT_ENTRY, Bytes.owning(new byte[] {(byte) level}));
+            loop.call(() -> storage.commit(raise)).toCompletableFuture().join();
+            storage.close();
+        }
+        assertThatThrownBy(() -> open(config()))
+                .hasMessageContainingAll("has storage format " + (Feature.LATEST_LEVEL + 1), "install the release");
     }
 
     @Test
