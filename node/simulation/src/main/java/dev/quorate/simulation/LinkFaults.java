@@ -7,6 +7,7 @@ import dev.quorate.core.storage.Storage;
 import dev.quorate.core.topology.Topology;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.function.Consumer;
@@ -40,6 +41,8 @@ final class LinkFaults {
         this.clusters = clusters;
         this.lines = lines;
         kinds.addAll(EnumSet.range(LinkFault.CUT, keepMarks ? LinkFault.PRESSURE : LinkFault.UNLINK));
+        // Most plans of such small rings move nothing, or are refused.
+        kinds.addAll(Collections.nCopies(keepMarks ? 0 : 3, LinkFault.MOVE));
     }
 
     void strike() {

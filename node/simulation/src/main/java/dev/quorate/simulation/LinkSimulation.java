@@ -3,13 +3,13 @@ package dev.quorate.simulation;
 import dev.quorate.core.link.LinkStatus;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.operation.Mode;
-import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.Sibling;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -28,7 +28,7 @@ final class LinkSimulation {
     static final String DIFFERENT = "different";
     static final String ENDLESS = "endless";
 
-    static final long CHAOS_NANOS = 3_000_000_000L;
+    private static final long CHAOS_NANOS = 3_000_000_000L;
     private static final long STEP_NANOS = 250_000_000;
     private static final long REST_NANOS = 60_000_000_000L;
 
@@ -36,8 +36,8 @@ final class LinkSimulation {
     record LinkReport(
             long seed, int clusters, int writes, List<Violation> violations, Map<String, Long> counters, long trace) {}
 
-    final SimWorld world;
-    final List<LinkedCluster> clusters = new ArrayList<>();
+    private final SimWorld world;
+    private final List<LinkedCluster> clusters = new ArrayList<>();
 
     private final SimLines lines;
     private final SimMetrics metrics = new SimMetrics();
@@ -59,13 +59,11 @@ final class LinkSimulation {
         this.marksAlone = seed % 3 == 0;
         this.chain = !marksAlone && random.chance(0.4);
         for (int number = 0; number < size; number++) {
-            List<ClusterLink> links = marksAlone || random.chance(0.7)
-                    ? neighbours(number).mapToObj(LinkedSettings::linkTo).toList()
-                    : List.of();
+
             // A fallback that coordinates gives its record away, and the mark with it.
             Mode writeMode = marksAlone || random.chance(0.5) ? Mode.STRICT : Mode.SLOPPY;
-            clusters.add(new LinkedCluster(
-                    world, LinkedSettings.draw(number, random, links, writeMode), subject, metrics, lines));
+            clusters.add(
+                    new LinkedCluster(world, LinkedSettings.draw(number, random, writeMode), subject, metrics, lines));
         }
         this.faults = new LinkFaults(world, clusters, lines, marksAlone);
         this.clients = new RoamingClients(world, clusters, findings);
@@ -76,8 +74,14 @@ final class LinkSimulation {
     }
 
     LinkReport run() {
+        return run(cluster -> {});
+    }
+
+    /** @param mistake is done to the first cluster just before healing */
+    LinkReport run(Consumer<LinkedCluster> mistake) {
         try {
             chaos();
+            mistake.accept(clusters.get(0));
             faults.heal();
             // Operations and changes under way end.
             pass(6 * STEP_NANOS);
@@ -100,19 +104,30 @@ final class LinkSimulation {
     private void chaos() {
         lines.passComparisons(!marksAlone);
         clusters.forEach(LinkedCluster::heal);
+        if (marksAlone || random.chance(0.7)) {
+            await(
+                    Violation.AVAILABILITY,
+                    () -> clusters.stream()
+                            .filter(cluster -> !isLinked(cluster))
+                            .findFirst()
+                            .map(cluster -> cluster + " is not linked"));
+        }
         scatter(random.between(20, 80), () -> clients.update(faults::afterWrite));
         scatter(random.between(2, 8), faults::strike);
-        scatter(4, this::addLinks);
-        pass(2 * STEP_NANOS + CHAOS_NANOS);
+        scatter(8, this::addLinks);
+        pass(CHAOS_NANOS);
+    }
+
+    private boolean isLinked(LinkedCluster cluster) {
+        long wanted = neighbours(cluster.settings().number()).count();
+        return !cluster.serving().isEmpty()
+                && cluster.serving().stream()
+                        .allMatch(process -> process.ring().links().size() == wanted);
     }
 
     private void scatter(long times, Runnable event) {
         for (int i = 0; i < times; i++) {
-            world.after(
-                    2 * STEP_NANOS + random.between(0, CHAOS_NANOS),
-                    SimWorld.WORLD_LANE,
-                    SimWorld.EventKind.FAULT,
-                    event);
+            world.after(random.between(0, CHAOS_NANOS), SimWorld.WORLD_LANE, SimWorld.EventKind.FAULT, event);
         }
     }
 
@@ -164,8 +179,7 @@ final class LinkSimulation {
                 List<LinkStatus> links = process.core().shards().stream()
                         .flatMap(shard -> shard.links().status().stream())
                         .toList();
-                boolean rests = process.ring().links().size()
-                                == neighbours(cluster.settings().number()).count()
+                boolean rests = isLinked(cluster)
                         && process.ring().moves().isEmpty()
                         && process.storage().content(Table.MARKS).isEmpty()
                         && links.stream()

@@ -143,10 +143,14 @@ final class LinkedCluster implements SimNetwork.Paths {
         processes.keySet().forEach(other -> network.breakIfUp(other, number));
     }
 
-    /** Once in a run, and only if each acknowledged write has another copy. */
+    /** Once in a run, and only if each acknowledged write has another copy, and the other voters their memory. */
     void wipe(int number) {
+        boolean allRemember = processes.size() == machines.size()
+                && processes.values().stream()
+                        .allMatch(process -> process.serves()
+                                && !process.core().whole().topology().isForgetful());
         crash(number);
-        if (!wiped && settings.w() > 1) {
+        if (!wiped && allRemember && machines.size() > 2 && settings.w() > 1) {
             wiped = true;
             machines.get(number - 1).replaceDisk(new SimDisk());
         }

@@ -11,7 +11,6 @@ import dev.quorate.core.replica.Bucket;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.replica.ValueCompression;
 import dev.quorate.core.ring.ClusterLink;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
@@ -22,7 +21,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The configuration of one of several linked clusters. Each draws its own nodes, slots, N and W; times are a tenth of the real ones, or less.
+ * The configuration of one of several linked clusters. Each draws its own nodes, slots, N and W; times are a fifth of the real ones, or less.
  *
  * @param number of the cluster, from 0
  */
@@ -36,6 +35,10 @@ record LinkedSettings(int number, RingState genesis, List<Bucket> buckets, LinkC
     static final Bytes SECRET = Bytes.owning(new byte[16]);
     static final KeyHasher HASHER = new KeyHasher(SECRET);
 
+    private static final List<ClusterLink> LINKS = IntStream.range(0, 3)
+            .mapToObj(
+                    cluster -> new ClusterLink("c" + cluster, "id-" + cluster, cluster, List.of("c" + cluster + ":1")))
+            .toList();
     private static final AntiEntropyConfig ANTI_ENTROPY = new AntiEntropyConfig(
             true,
             Duration.ofSeconds(2),
@@ -59,8 +62,7 @@ record LinkedSettings(int number, RingState genesis, List<Bucket> buckets, LinkC
             1000,
             50L << 20);
 
-    /** @param linked the links of its first ring; without any, it begins at the first level */
-    static LinkedSettings draw(int number, SimRandom random, List<ClusterLink> linked, Mode writeMode) {
+    static LinkedSettings draw(int number, SimRandom random, Mode writeMode) {
         int nodes = random.pick(List.of(1, 2, 3, 3, 3, 4, 4));
         int n = Math.min(nodes, random.pick(List.of(2, 3, 3)));
         List<Member> members = IntStream.rangeClosed(1, nodes)
@@ -69,14 +71,12 @@ record LinkedSettings(int number, RingState genesis, List<Bucket> buckets, LinkC
         RingState ring = RingState.of(SlotAllocator.initial(members, n, 1 + random.nextInt(3)));
         return new LinkedSettings(
                 number,
-                linked.isEmpty()
-                        ? ring
-                        : ring.edit().level(Feature.LATEST_LEVEL).links(linked).build(),
+                ring,
                 List.of(bucket(SHARED, 1, n, writeMode, 0), bucket(REGIONAL, 2, n, writeMode, number)),
                 new LinkConfig(
                         random.pick(List.of(20_000, 1 << 20)),
                         random.pick(List.of(2, 8, 1000)),
-                        Duration.ofMillis(100),
+                        Duration.ofMillis(200),
                         COMPARE_INTERVAL));
     }
 
@@ -95,7 +95,7 @@ record LinkedSettings(int number, RingState genesis, List<Bucket> buckets, LinkC
     }
 
     static ClusterLink linkTo(int cluster) {
-        return new ClusterLink("c" + cluster, "id-" + cluster, cluster, List.of("c" + cluster + ":1"));
+        return LINKS.get(cluster);
     }
 
     int nodes() {

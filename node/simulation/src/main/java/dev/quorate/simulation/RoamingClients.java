@@ -54,6 +54,7 @@ final class RoamingClients {
     private final List<LinkedCluster> clusters;
     private final List<KeyNotes> keys = new ArrayList<>();
     private int writes;
+    private String lastFailure = "";
 
     RoamingClients(SimWorld world, List<LinkedCluster> clusters, Findings findings) {
         this.world = world;
@@ -142,11 +143,13 @@ final class RoamingClients {
         }));
     }
 
-    private static void ifAnswered(
+    private void ifAnswered(
             LinkedProcess process, CompletionStage<Result<ClientAnswer>> operation, Consumer<ClientAnswer> then) {
         Watched.whenComplete(operation, process.loop(), (result, failure) -> {
             if (result instanceof Result.Answered<ClientAnswer> answered) {
                 then.accept(answered.answer());
+            } else {
+                lastFailure = String.valueOf(result);
             }
         });
     }
@@ -171,7 +174,8 @@ final class RoamingClients {
             }
         }
         world.runUntil(world.now() + TIMEOUT.toNanos());
-        unanswered.forEach(place -> findings.violated(Violation.AVAILABILITY, place, "is not read after healing"));
+        unanswered.forEach(
+                place -> findings.violated(Violation.AVAILABILITY, place, "is not read after healing: " + lastFailure));
     }
 
     private void check(KeyNotes notes, String place, List<String> shown) {

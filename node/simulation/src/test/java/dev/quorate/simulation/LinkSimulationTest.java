@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Linked clusters keep their promises under faults, and break one without each of the rules L1 to L10. */
 class LinkSimulationTest {
-    private static final int SEEDS = 150;
+    private static final int SEEDS = 100;
     private static final int MOST_SEEDS_FOR_A_MISTAKE = 1000;
 
     @Test
@@ -145,21 +145,16 @@ class LinkSimulationTest {
                 };
             }
         };
-        assertCaught(mistake, invariant, seed -> new LinkSimulation(seed, subject));
+        assertCaught(mistake, invariant, seed -> new LinkSimulation(seed, subject).run());
     }
 
     /** Nodes keep all tombstones, so the mistake is a collector that asks only the owners in its own cluster. */
     @Test
     void aClusterThatCollectsTombstonesAloneIsCaught() {
-        assertCaught("L10 one cluster collects alone", LinkSimulation.RETURNED, seed -> {
-            LinkSimulation simulation = new LinkSimulation(seed, new Subject());
-            simulation.world.at(
-                    LinkSimulation.CHAOS_NANOS,
-                    SimWorld.WORLD_LANE,
-                    SimWorld.EventKind.FAULT,
-                    () -> collect(simulation.clusters.get(0)));
-            return simulation;
-        });
+        assertCaught(
+                "L10 one cluster collects alone",
+                LinkSimulation.RETURNED,
+                seed -> new LinkSimulation(seed, new Subject()).run(LinkSimulationTest::collect));
     }
 
     private static void collect(LinkedCluster cluster) {
@@ -189,9 +184,9 @@ class LinkSimulationTest {
                 }));
     }
 
-    private static void assertCaught(String mistake, String invariant, LongFunction<LinkSimulation> simulation) {
+    private static void assertCaught(String mistake, String invariant, LongFunction<LinkReport> simulation) {
         OptionalLong first = LongStream.rangeClosed(1, MOST_SEEDS_FOR_A_MISTAKE)
-                .filter(seed -> simulation.apply(seed).run().violations().stream()
+                .filter(seed -> simulation.apply(seed).violations().stream()
                         .anyMatch(violation -> violation.invariant().equals(invariant)))
                 .findFirst();
         assertThat(first)

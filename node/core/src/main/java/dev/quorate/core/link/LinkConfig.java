@@ -26,16 +26,16 @@ public record LinkConfig(long bytesPerSecond, int marksInMemory, Duration retry,
 
     /** Between two looks at the state of a link. */
     Duration tick() {
-        return retry.dividedBy(4);
+        return Duration.ofNanos(retry.toNanos() / 4);
     }
 
     /** Within this time a write normally arrives. */
     Duration settle() {
-        return retry.multipliedBy(2);
+        return Duration.ofNanos(retry.toNanos() * 2);
     }
 
     Duration callTimeout() {
-        return retry.multipliedBy(15);
+        return Duration.ofNanos(retry.toNanos() * 15);
     }
 
     /** The longest pause after failures, and the shortest time between two comparisons. */
@@ -45,6 +45,6 @@ public record LinkConfig(long bytesPerSecond, int marksInMemory, Duration retry,
 
     /** For so long a lag postpones comparisons. */
     Duration patience() {
-        return compareInterval.multipliedBy(6);
+        return Duration.ofNanos(compareInterval.toNanos() * 6);
     }
 }

@@ -304,8 +304,11 @@ final class Outbox implements LinkMarks.MarkedKeys {
     /** Whether a write has waited for longer; stuck keys do not count. */
     boolean lagsBy(Duration time) {
         long limitMillis = node.clock().wallMillis() - time.toMillis();
-        return walk.oldestMillis() < limitMillis
-                || known.values().stream()
-                        .anyMatch(each -> each.stage != Stage.STUCK && each.mark.sinceMillis() < limitMillis);
+        for (Waiting waiting : known.values()) {
+            if (waiting.stage != Stage.STUCK && waiting.mark.sinceMillis() < limitMillis) {
+                return true;
+            }
+        }
+        return walk.oldestMillis() < limitMillis;
     }
 }

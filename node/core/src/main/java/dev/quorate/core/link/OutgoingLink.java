@@ -37,7 +37,7 @@ final class OutgoingLink {
         sender.tick();
         boolean lags =
                 remote.isOpen() && sender.outbox().lagsBy(context.config().settle());
-        boolean allMark = context.local().whole().oldestRingInUse() >= ringWithLink || comparisons.hasCompleted();
+        boolean allMark = comparisons.hasCompleted() || context.local().whole().oldestRingInUse() >= ringWithLink;
         if (!wasOpen || !lags && allMark) {
             caughtUpAtNanos = nowNanos;
         }

@@ -16,19 +16,21 @@ import org.jspecify.annotations.Nullable;
 public final class Keyspace {
     private final SortedMap<Integer, Bucket> byId = new TreeMap<>();
     private final SortedMap<String, Bucket> byName = new TreeMap<>();
-    private final SortedMap<Integer, Long> digests = new TreeMap<>();
+    private final SortedMap<Integer, Long> digests;
     private final Bytes hashSeed;
     private final KeyHasher hasher;
 
     public Keyspace(List<Bucket> buckets, Bytes hashSeed) {
+        SortedMap<Integer, Long> digestById = new TreeMap<>();
         for (Bucket bucket : buckets) {
             byId.put(bucket.id(), bucket);
             byName.put(bucket.name(), bucket);
             Bytes meaning = Bytes.utf8(bucket.name() + "/").concat(bucket.dictionary());
-            digests.put(
+            digestById.put(
                     bucket.id(),
                     new SipHash(hashSeed).hash(meaning.unsafeArray()).high());
         }
+        this.digests = Collections.unmodifiableSortedMap(digestById);
         this.hashSeed = hashSeed;
         this.hasher = new KeyHasher(hashSeed);
     }
@@ -56,7 +58,7 @@ public final class Keyspace {
 
     /** By id, a digest of all that gives the stored bytes of a bucket their meaning. N, R and W are not part of it. */
     public SortedMap<Integer, Long> digests() {
-        return Collections.unmodifiableSortedMap(digests);
+        return digests;
     }
 
     Bytes hashSeed() {
