@@ -114,6 +114,21 @@ final class AgreedRing {
         return owners(latest, key);
     }
 
+    /** Whether each datacenter has always had as many owners of the key as now, and no owner was removed: D3 needs both. */
+    boolean stayedInItsDatacenters(Key key) {
+        List<String> now = datacenters(latest, key);
+        return known.values().stream()
+                .allMatch(ring -> datacenters(ring, key).equals(now)
+                        && owners(ring, key).stream().noneMatch(this::wasRemoved));
+    }
+
+    private List<String> datacenters(RingState ring, Key key) {
+        return owners(ring, key).stream()
+                .map(owner -> ring.table().member(owner).datacenter())
+                .sorted()
+                .toList();
+    }
+
     List<NodeId> owners(RingState ring, Key key) {
         List<NodeId> row = ring.table().owners(slot(ring, key));
         return row.subList(0, Math.min(replicas, row.size()));

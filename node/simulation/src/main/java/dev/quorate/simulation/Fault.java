@@ -86,6 +86,12 @@ public record Fault(
         /** A disk accepts no more data until something is deleted, or the disk is replaced by a larger one. */
         FULL_DISK,
         /** One event loop hangs while the others of its process run on. */
-        LOOP_PAUSE
+        LOOP_PAUSE,
+        /** All machines of a datacenter lose power at once, or are cut off from the others together. */
+        DATACENTER_LOST,
+        /** A machine starts again with the release that supports the latest level. */
+        NEW_RELEASE,
+        /** A machine goes back to the release that supports only the first level. */
+        FORMER_RELEASE
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorate.simulation;
 
 import dev.quorate.core.model.Key;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.Actor;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Begins and ends the faults of the plan. {@link NetworkFaults} does it for those of the network. */
@@ -42,6 +44,7 @@ final class Faults {
 
     private final SimWorld world;
     private final Setup setup;
+    private final Deployment deployment;
     private final ChaosCalendar calendar;
     private final MachineRoom room;
     private final FaultyPaths network;
@@ -64,6 +67,7 @@ final class Faults {
             Situations situations) {
         this.world = world;
         this.setup = settings.setup();
+        this.deployment = settings.deployment();
         this.calendar = calendar;
         this.room = room;
         this.network = network;
@@ -128,6 +132,9 @@ final class Faults {
             case SWAPPED_DISKS -> swapDisks(victim, fault);
             case WIPED_DISK -> startOn(machine, new SimDisk(), fault);
             case NEW_ADDRESSES -> moveTogether(fault);
+            case DATACENTER_LOST -> loseDatacenter(fault);
+            case NEW_RELEASE -> install(machine, Feature.LATEST_LEVEL, fault);
+            case FORMER_RELEASE -> install(machine, Feature.FIRST_LEVEL, fault);
             case FULL_DISK -> fillDisk(process, fault);
             case LINK_BREAK -> networkFaults.breakLinks(fault);
             case APPLIED_BUT_REPORTED_FAILED -> networkFaults.failDeliveries(fault);
@@ -316,6 +323,23 @@ final class Faults {
             }
         }
         room.move(moved, fault.pick() % 2 == 0);
+    }
+
+    private void loseDatacenter(Fault fault) {
+        List<Integer> lost = IntStream.rangeClosed(1, setup.nodes())
+                .filter(number -> deployment.datacenter(number).equals(deployment.datacenter(fault.machine())))
+                .boxed()
+                .toList();
+        if (fault.pick() % 2 == 0) {
+            networkFaults.separate(fault, lost);
+        } else {
+            lost.stream().map(room::machine).forEach(machine -> crash(machine, fault, 0, machine.freshBoot()));
+        }
+    }
+
+    private void install(SimMachine machine, int level, Fault fault) {
+        crash(machine, fault, 1, machine.freshBoot());
+        machine.install(level);
     }
 
     private void failLog(SimMachine machine, Fault fault) {

@@ -18,6 +18,9 @@ final class FaultyPaths implements SimNetwork.Paths {
         @Nullable
         SimProcess process(int machine);
 
+        /** Observes every message, also those that will be lost. */
+        default void sent(SimMessage message) {}
+
         /** The addresses of the process on that machine. */
         default NodeAddresses addresses(int machine) {
             return new NodeAddresses("", "", "");
@@ -111,6 +114,7 @@ final class FaultyPaths implements SimNetwork.Paths {
         double duplicateDraw = random.nextDouble();
         double again = random.nextDouble();
         messages++;
+        host.sent(message);
         if (direction.cut || lossDraw < direction.loss) {
             return;
         }

@@ -81,6 +81,10 @@ public final class History {
         private boolean pastKnown;
         /** How many of the acknowledging nodes own the key; the others are fallbacks. */
         private int byOwners;
+
+        private int required;
+        /** The datacenter whose owners acknowledged it as a local quorum; otherwise empty. */
+        String localQuorumIn = "";
         /** The request to which this attempt belongs; empty if unknown. */
         private String request = "";
 
@@ -96,6 +100,7 @@ public final class History {
             this.past = seen == null ? new BitSet() : (BitSet) seen.writes.clone();
             this.pastKnown = seen != null || evidence == Evidence.WHITE_BOX;
             this.byOwners = intent.w();
+            this.required = intent.w();
         }
 
         /** The value to store; unique in the history. */
@@ -156,6 +161,16 @@ public final class History {
             return returned;
         }
 
+        /** For a local quorum, whose size only the answer tells. */
+        void required(int copies) {
+            required = copies;
+            byOwners = copies;
+        }
+
+        int required() {
+            return required;
+        }
+
         int byOwners() {
             return byOwners;
         }
@@ -211,6 +226,8 @@ public final class History {
         BitSet covered;
         /** Whether it is the answer of a single replica, after all had become equal. */
         boolean settled;
+        /** The datacenter whose owners answered it as a local quorum; otherwise empty. */
+        String localQuorumIn = "";
 
         private Answer(
                 String client,

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *       they answer, a later one never shows less than an earlier one
  *   <li>I7: once all replicas are equal, each of them alone answers as all do together
  *   <li>I12: values covered by an acknowledged deletion do not come back
+ *   <li>D3: I5 holds between local quorums of one datacenter
  * </ul>
  *
  * I8 to I10 concern the inside of nodes: {@link Witness} checks them as they happen. I17 means that a healed cluster
@@ -272,7 +273,8 @@ public final class HistoryChecker {
             }
             for (Write write : key.writes) {
                 boolean before = write.outcome() == Outcome.OK && write.returned() <= answer.invoked;
-                if (!before || answer.r + ownersLeft(write, answer.returned) <= history.replicas()) {
+                boolean overlap = before && answer.r + ownersLeft(write, answer.returned) > history.replicas();
+                if (!before || !(overlap || meetLocally(write, answer))) {
                     continue;
                 }
                 if (write.isDelete()) {
@@ -284,7 +286,7 @@ public final class HistoryChecker {
                 } else if (!shown.get(write.index)
                         && !removable.get(write.index)
                         && !blindWriteMayReplace(write, answer)) {
-                    violated("I5", write + " was acknowledged before, but is not shown: " + answer);
+                    violated(overlap ? "I5" : "D3", write + " was acknowledged before, but is not shown: " + answer);
                     if (write.intent.client().equals(answer.client)) {
                         violated("I6", answer.client + " does not read its own " + write + ": " + answer);
                     }
@@ -292,9 +294,16 @@ public final class HistoryChecker {
             }
         }
 
+        /** D3. It ignores the sizes of the two quorums, since these are what the nodes have to get right. */
+        private boolean meetLocally(Write write, Answer answer) {
+            return !answer.localQuorumIn.isEmpty()
+                    && answer.localQuorumIn.equals(write.localQuorumIn)
+                    && copiesLost(write, answer.returned) == 0;
+        }
+
         /** How many of the W acknowledged copies are left, on any node. */
         private int copiesLeft(Write write, long now) {
-            return write.intent.w() - copiesLost(write, now);
+            return write.required() - copiesLost(write, now);
         }
 
         /** How many of the copies acknowledged by owners are left: strict reads depend on these. */
@@ -320,7 +329,7 @@ public final class HistoryChecker {
                 }
             }
             // With W lost copies there is no guarantee: the replicas used for restoring one may have lost theirs.
-            boolean allGone = destroyed.size() >= write.intent.w();
+            boolean allGone = destroyed.size() >= write.required();
             return (allGone ? destroyed : notMadeAgain).size();
         }
 

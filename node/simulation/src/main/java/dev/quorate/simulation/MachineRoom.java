@@ -75,6 +75,7 @@ final class MachineRoom {
             long skew = setup.skewMillis() == 0 ? 0 : random.between(-setup.skewMillis(), setup.skewMillis());
             double rate = 1 + setup.drift() * (2 * random.nextDouble() - 1);
             machines.add(new SimMachine(number, new SimClock(world, skew, rate), random));
+            machine(number).install(settings.deployment().firstSupportedLevel(number));
         }
     }
 
@@ -180,7 +181,7 @@ final class MachineRoom {
                     witness.listener(process)));
         }
         NodeCore core = new NodeCore(settings.of(process.identity()), ports, rules, subject.registerRules());
-        process.run(core, machine.disk());
+        process.run(core, machine.disk(), machine.supportedLevel());
         core.whole().ring().onChange((before, now) -> ring.adopted(process.name(), now));
         loop.execute(() -> core.start().whenComplete((ready, failure) -> {
             if (failure != null && !storage.failed()) {

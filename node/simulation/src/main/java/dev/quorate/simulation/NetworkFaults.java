@@ -28,6 +28,10 @@ final class NetworkFaults {
         cut(fault, Partition.halves(fault, machines));
     }
 
+    void separate(Fault fault, List<Integer> side) {
+        cut(fault, Partition.between(side, machines));
+    }
+
     void oneWay(Fault fault) {
         cut(fault, Partition.oneWay(fault, machines));
     }

@@ -32,6 +32,7 @@ final class NodeSettings {
 
     private final SimWorld world;
     private final Setup setup;
+    private final Deployment deployment;
     private final int mostLoops;
     private final Bytes hashSeed;
     private final Bytes clusterKey;
@@ -46,6 +47,7 @@ final class NodeSettings {
     NodeSettings(SimWorld world, Plan plan) {
         this.world = world;
         this.setup = plan.setup();
+        this.deployment = plan.deployment();
         this.mostLoops = Math.min(plan.mostLoops(), 1 << setup.log2Slots());
         this.hashSeed = bytes("hash seed", 16);
         this.clusterKey = bytes("cluster key", 32);
@@ -74,7 +76,8 @@ final class NodeSettings {
                 setup.maxSiblings(),
                 answerBytes(world.random("answers", 0)));
         this.membership = hasty(world.random("membership", 0));
-        this.antiEntropy = exchanges(!plan.changes().isEmpty());
+        this.antiEntropy =
+                exchanges(plan.changes().stream().anyMatch(change -> change.kind() != RingChange.Command.UPGRADE));
         this.transfer = handOvers();
         this.ringPatience = Duration.ofMillis(world.random("ring patience", 0).between(0, 3_000));
     }
@@ -94,6 +97,10 @@ final class NodeSettings {
                 transfer,
                 LinkConfig.DEFAULTS,
                 ringPatience);
+    }
+
+    Deployment deployment() {
+        return deployment;
     }
 
     Setup setup() {
@@ -211,8 +218,9 @@ final class NodeSettings {
         return SlotTable.of(1, setup.log2Slots(), members, rows);
     }
 
-    private static Member member(int number) {
-        return new Member(new NodeId(number), 1, "dc", "rack", "host" + number);
+    private Member member(int number) {
+        return new Member(
+                new NodeId(number), 1, deployment.datacenter(number), deployment.rack(number), "host" + number);
     }
 
     /** Nodes that may join have been admitted already: the server, not core, is responsible for admission. */
@@ -221,6 +229,6 @@ final class NodeSettings {
         for (int number = setup.founders() + 1; number <= setup.nodes(); number++) {
             joining.add(member(number));
         }
-        return RingState.of(table(), joining);
+        return RingState.of(table(), joining, deployment.level());
     }
 }

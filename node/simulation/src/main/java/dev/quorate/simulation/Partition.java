@@ -48,6 +48,11 @@ final class Partition {
         return cuts(machines, (from, to) -> victims.contains(from) || victims.contains(to));
     }
 
+    /** Both directions between these machines and the others. */
+    static List<Cut> between(List<Integer> side, int machines) {
+        return cuts(machines, (from, to) -> side.contains(from) != side.contains(to));
+    }
+
     /** All machines, in an order that depends on the fault. */
     static List<Integer> shuffled(Fault fault, int machines) {
         SimRandom random = new SimRandom(fault.pick());

@@ -4,10 +4,15 @@ import java.util.List;
 
 /** Everything that happens in a run, as data, so that a failing run can be reduced by removing parts. Each process has 1 to {@code mostLoops} event loops. */
 public record Plan(
-        Setup setup, List<ClientOp> operations, List<Fault> faults, List<RingChange> changes, int mostLoops) {
+        Setup setup,
+        List<ClientOp> operations,
+        List<Fault> faults,
+        List<RingChange> changes,
+        int mostLoops,
+        Deployment deployment) {
     /** For a ring that does not change. */
     public Plan(Setup setup, List<ClientOp> operations, List<Fault> faults) {
-        this(setup, operations, faults, List.of(), 1);
+        this(setup, operations, faults, List.of(), 1, Deployment.PLAIN);
     }
 
     public Plan {
@@ -17,15 +22,15 @@ public record Plan(
     }
 
     Plan withOperations(List<ClientOp> fewer) {
-        return new Plan(setup, fewer, faults, changes, mostLoops);
+        return new Plan(setup, fewer, faults, changes, mostLoops, deployment);
     }
 
     Plan withFaults(List<Fault> fewer) {
-        return new Plan(setup, operations, fewer, changes, mostLoops);
+        return new Plan(setup, operations, fewer, changes, mostLoops, deployment);
     }
 
     Plan withChanges(List<RingChange> fewer) {
-        return new Plan(setup, operations, faults, fewer, mostLoops);
+        return new Plan(setup, operations, faults, fewer, mostLoops, deployment);
     }
 
     /** The number of parts that can be removed. */
@@ -36,7 +41,7 @@ public record Plan(
     /** One line per part, in the order of time. */
     public String describe() {
         StringBuilder text = new StringBuilder();
-        text.append(setup).append('\n');
+        text.append(setup).append('\n').append(deployment).append('\n');
         faults.stream()
                 .sorted((a, b) -> Long.compare(a.atNanos(), b.atNanos()))
                 .forEach(fault -> text.append("  ").append(fault).append('\n'));

@@ -67,7 +67,7 @@ public final class PlanGenerator {
      * Faults that lose data of a disk: one kind at a time, and not in every seed, or too few guarantees are left to
      * check.
      */
-    private static final List<Fault.Kind> AMNESIA =
+    static final List<Fault.Kind> AMNESIA =
             List.of(Fault.Kind.RESTORED_IMAGE, Fault.Kind.SWAPPED_DISKS, Fault.Kind.WIPED_DISK);
 
     /** Faults whose duration matters. */
@@ -143,16 +143,24 @@ public final class PlanGenerator {
 
     /** For nodes with one event loop. */
     public static Plan plan(long seed) {
+        return new DeploymentGenerator(basePlan(seed)).generate();
+    }
+
+    /** The plan in one datacenter and at the first level, as it was for seeds that found a defect before there were others. */
+    static Plan basePlan(long seed) {
         return new PlanGenerator(seed, false).generate();
     }
 
     /** The same plan for processes with up to so many event loops, with pauses of single loops if there are several. */
     public static Plan plan(long seed, int mostLoops) {
-        Plan plan = plan(seed);
+        return withLoops(plan(seed), mostLoops);
+    }
+
+    static Plan withLoops(Plan plan, int mostLoops) {
         List<Fault> faults = new ArrayList<>(plan.faults());
-        SimRandom own = SimRandom.fork(seed, "loops", 0);
+        SimRandom own = SimRandom.fork(plan.setup().seed(), "loops", 0);
         add(plan.setup(), faults, Fault.Kind.LOOP_PAUSE, mostLoops == 1 ? 0 : own.nextInt(8), own);
-        return new Plan(plan.setup(), plan.operations(), faults, plan.changes(), mostLoops);
+        return new Plan(plan.setup(), plan.operations(), faults, plan.changes(), mostLoops, plan.deployment());
     }
 
     /** The plans of the first generator: seconds of faults, no lost data, no permanently lost machine. */
@@ -160,12 +168,11 @@ public final class PlanGenerator {
         return new PlanGenerator(seed, true).generate();
     }
 
-    /** All kinds, but at most one of those that lose data of a disk. */
+    /** All kinds that are not added later, but at most one of those that lose data of a disk. */
     private static Set<Fault.Kind> kinds(SimRandom swarm) {
-        Set<Fault.Kind> kinds = EnumSet.allOf(Fault.Kind.class);
+        Set<Fault.Kind> kinds = EnumSet.range(Fault.Kind.CRASH, Fault.Kind.WIPED_DISK);
         kinds.removeAll(AMNESIA);
-        kinds.removeAll(LATER_KINDS);
-        kinds.remove(Fault.Kind.LOOP_PAUSE);
+
         if (swarm.chance(0.35)) {
             kinds.add(swarm.pick(AMNESIA));
         }
@@ -206,7 +213,7 @@ public final class PlanGenerator {
                 swarm != null && swarm.chance(0.2) ? Bucket.Repair.BLOCKING : Bucket.Repair.ASYNC,
                 swarm != null && swarm.chance(0.2) ? swarm.between(50, 500) : 1 << 20,
                 founders);
-        return new Plan(setup, operations(setup), faults(setup), changes(setup), 1);
+        return new Plan(setup, operations(setup), faults(setup), changes(setup), 1, Deployment.PLAIN);
     }
 
     /** The number of machines that may join. 0 if the ring does not change. */
@@ -425,7 +432,7 @@ public final class PlanGenerator {
         add(setup, faults, own.pick(LATER_KINDS), 1 + own.nextInt(3), own);
     }
 
-    private static void add(Setup setup, List<Fault> faults, Fault.Kind kind, int count, SimRandom own) {
+    static void add(Setup setup, List<Fault> faults, Fault.Kind kind, int count, SimRandom own) {
         for (int i = 0; i < count; i++) {
             faults.add(new Fault(
                     faults.size(),

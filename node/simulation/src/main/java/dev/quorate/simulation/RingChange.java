@@ -25,6 +25,8 @@ public record RingChange(int number, Command kind, long atNanos, int asked, int 
         /** Transfers are paused for a while. */
         PAUSE,
         /** Every slot is split in two. */
-        SPLIT
+        SPLIT,
+        /** The level is raised, if all members support the next one. */
+        UPGRADE
     }
 }

@@ -8,6 +8,7 @@ import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Mode;
+import dev.quorate.core.operation.Report;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.replica.Bucket;
 import dev.quorate.core.version.CausalContext;
@@ -58,6 +59,9 @@ final class SimClient {
             this.waiter = waiter;
         }
     }
+
+    /** In place of R. */
+    private static final int LOCAL_QUORUM = 0;
 
     private final int number;
     private final SimWorld world;
@@ -163,7 +167,7 @@ final class SimClient {
                 get(
                         key,
                         operation.node(),
-                        operation.r(),
+                        readQuorum(operation),
                         operation.timeoutNanos(),
                         Occasion.USUAL,
                         token -> done(token != null));
@@ -178,6 +182,10 @@ final class SimClient {
             case SESSION_PUT -> write(operation, operation.node(), false, false, lastContexts.get(key), this::done);
             case SESSION_DELETE -> write(operation, operation.node(), true, false, lastContexts.get(key), this::done);
         }
+    }
+
+    private int readQuorum(ClientOp operation) {
+        return cluster.deployment().isLocalQuorum(operation) ? LOCAL_QUORUM : operation.r();
     }
 
     private @Nullable Token staleToken(ClientOp operation) {
@@ -199,13 +207,19 @@ final class SimClient {
 
     /** {@code end} receives whether the write was acknowledged. */
     void readAndWrite(ClientOp operation, boolean delete, Ending end) {
-        get(operation.key(), operation.node(), operation.r(), operation.timeoutNanos(), Occasion.USUAL, token -> {
-            if (token == null) {
-                end.ended(false);
-            } else {
-                write(operation, operation.otherNode(), delete, false, token, end);
-            }
-        });
+        get(
+                operation.key(),
+                operation.node(),
+                readQuorum(operation),
+                operation.timeoutNanos(),
+                Occasion.USUAL,
+                token -> {
+                    if (token == null) {
+                        end.ended(false);
+                    } else {
+                        write(operation, operation.otherNode(), delete, false, token, end);
+                    }
+                });
     }
 
     /** Reads; {@code then} receives null if that fails. */
@@ -213,11 +227,12 @@ final class SimClient {
         apiOperations++;
         long invoked = world.now();
         Key of = key(key);
+        boolean local = r == LOCAL_QUORUM;
         ClientGet get = new ClientGet(
                 Bucket.DEFAULT_NAME,
                 of.bytes(),
-                Consistency.DEFAULT,
-                OptionalInt.of(r),
+                local ? Consistency.LOCAL_QUORUM : Consistency.DEFAULT,
+                local ? OptionalInt.empty() : OptionalInt.of(r),
                 OptionalInt.empty(),
                 occasion == Occasion.USUAL ? null : Mode.STRICT);
         call(node, timeoutNanos, process -> process.router().get(get, Duration.ofNanos(timeoutNanos)), false, reply -> {
@@ -229,17 +244,23 @@ final class SimClient {
             CausalContext context = cluster.witness().dots().open(of, received.contextToken());
             List<String> values = values(received);
             boolean last = occasion == Occasion.LAST;
-            int owners = Math.min(r, received.report().primaries());
-            if (owners < r) {
+            int required = local ? received.report().required() : r;
+            int owners = Math.min(required, received.report().primaries());
+            if (owners < required) {
                 situations.happened(Situation.READ_WITH_STAND_INS);
             }
-            if (!cluster.isFenced(r)) {
+            if (!cluster.isFenced(required)) {
                 owners -= cluster.removedAmong(received.report().acknowledged());
             }
             Answer answer = received.partial()
                     // The answer does not contain all siblings, and its context must not cover the others.
                     ? history.siblings(of.bytes().utf8(), name(), invoked, world.now(), values)
                     : history.read(of.bytes().utf8(), name(), owners, invoked, world.now(), last, values);
+            if (local) {
+                String datacenter = cluster.localQuorumAnswered(of, node, received.report());
+                answer.localQuorumIn =
+                        received.report().strict() && cluster.ring().stayedInItsDatacenters(of) ? datacenter : "";
+            }
             answer.settled = occasion == Occasion.SETTLED && !received.partial();
             if (received.partial()) {
                 situations.happened(Situation.PARTIAL_ANSWER);
@@ -279,6 +300,7 @@ final class SimClient {
     /** One write with its retries. */
     private final class Attempts {
         private final ClientOp operation;
+        private final boolean local;
         private final boolean delete;
         private final boolean ifAbsent;
         private final Bytes context;
@@ -291,6 +313,7 @@ final class SimClient {
         Attempts(ClientOp operation, boolean delete, boolean ifAbsent, @Nullable Token token, Ending end) {
             this.end = end;
             this.operation = operation;
+            this.local = cluster.deployment().isLocalQuorum(operation);
             this.delete = delete;
             this.ifAbsent = ifAbsent;
             // All clients have to do this, in any language: the context of a read goes back with the write, unchanged.
@@ -315,8 +338,8 @@ final class SimClient {
                     key.bytes(),
                     delete ? null : Bytes.utf8(write.value()),
                     context,
-                    Consistency.DEFAULT,
-                    OptionalInt.of(operation.w()),
+                    local ? Consistency.LOCAL_QUORUM : Consistency.DEFAULT,
+                    local ? OptionalInt.empty() : OptionalInt.of(operation.w()),
                     OptionalInt.empty(),
                     returnSiblings,
                     ifAbsent,
@@ -330,7 +353,7 @@ final class SimClient {
                     received.result()
                             .match(
                                     answer -> {
-                                        acknowledged(write, answer, returnSiblings);
+                                        acknowledged(write, node, answer, returnSiblings);
                                         return true;
                                     },
                                     failure -> {
@@ -412,12 +435,23 @@ final class SimClient {
             world.after(random.between(1_000_000, 30_000_000), lane(), SimWorld.EventKind.CLIENT, () -> attempt(node));
         }
 
-        private void acknowledged(Write asked, ClientAnswer received, boolean returnSiblings) {
+        private void stored(Write write, Dot dot, int node, Report report) {
+            if (local) {
+                String datacenter = cluster.localQuorumAnswered(key, node, report);
+                write.required(report.required());
+                write.localQuorumIn = report.strict() ? datacenter : "";
+            }
+            cluster.witness().acknowledged(report.acknowledged(), write.required(), key, dot);
+            write.acknowledged(
+                    world.now(),
+                    report.acknowledged().stream().map(Object::toString).toList());
+            write.acknowledgedByOwners(report.primaries());
+        }
+
+        private void acknowledged(Write asked, int node, ClientAnswer received, boolean returnSiblings) {
             Witness witness = cluster.witness();
             CausalContext context = witness.dots().open(key, received.contextToken());
-            List<String> nodes = received.report().acknowledged().stream()
-                    .map(Object::toString)
-                    .toList();
+
             @Nullable Write acknowledged = null;
             if (delete) {
                 Dot dot = witness.dots()
@@ -425,9 +459,7 @@ final class SimClient {
                 if (dot != null) {
                     acknowledged = asked;
                     witness.dots().accountFor(key, dot, asked);
-                    witness.acknowledged(received.report().acknowledged(), operation.w(), key, dot);
-                    asked.acknowledged(world.now(), nodes);
-                    asked.acknowledgedByOwners(received.report().primaries());
+                    stored(asked, dot, node, received.report());
                     situations.happened(Situation.DELETE_ACKNOWLEDGED);
                 }
             } else {
@@ -438,9 +470,7 @@ final class SimClient {
                         // the answer.
                         boolean replaced = acknowledged != null && acknowledged.isAfter(attempt);
                         acknowledged = replaced ? acknowledged : attempt;
-                        witness.acknowledged(received.report().acknowledged(), operation.w(), key, dot);
-                        attempt.acknowledged(world.now(), nodes);
-                        attempt.acknowledgedByOwners(received.report().primaries());
+                        stored(attempt, dot, node, received.report());
                     }
                 }
             }

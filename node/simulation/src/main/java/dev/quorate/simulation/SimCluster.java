@@ -4,6 +4,7 @@ import dev.quorate.core.Shard;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.Report;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.storage.Table;
@@ -26,6 +27,7 @@ final class SimCluster implements FaultyPaths.Host {
     private final Witness witness;
     private final FaultyPaths network;
     private final MachineRoom room;
+    private final LevelWitness levels;
     private final Faults faults;
     private final SimOperator operator;
     private final Situations situations;
@@ -48,6 +50,7 @@ final class SimCluster implements FaultyPaths.Host {
                 ring);
         this.network = new FaultyPaths(world, this, setup, situations);
         this.room = new MachineRoom(world, settings, subject, network, ring, witness, metrics, situations);
+        this.levels = new LevelWitness(ring, room, violations::add);
         room.onCommit(this::committing);
         ChaosCalendar calendar = new ChaosCalendar(world);
         this.faults = new Faults(world, settings, calendar, room, network, ring, witness, situations);
@@ -62,7 +65,29 @@ final class SimCluster implements FaultyPaths.Host {
 
     private void committing(SimMachine machine, SimProcess process, WriteBatch batch) {
         witness.committing(process, batch);
+        levels.committing(machine.number(), batch);
         faults.committing(machine, process);
+    }
+
+    @Override
+    public void sent(SimMessage message) {
+        levels.sent(message);
+    }
+
+    Deployment deployment() {
+        return settings.deployment();
+    }
+
+    /** D3: only nodes in the datacenter of the asked node count for a local quorum. Returns that datacenter. */
+    String localQuorumAnswered(Key key, int asked, Report report) {
+        String datacenter = deployment().datacenter(asked);
+        situations.happened(Situation.LOCAL_QUORUM_ANSWERED);
+        if (!report.acknowledged().stream()
+                .allMatch(node -> deployment().datacenter(node.number()).equals(datacenter))) {
+            violations.add(new Violation(
+                    "D3", key.bytes().utf8(), "a local quorum in " + datacenter + " counted " + report.acknowledged()));
+        }
+        return datacenter;
     }
 
     List<Violation> violations() {

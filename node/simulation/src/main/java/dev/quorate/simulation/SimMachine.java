@@ -1,5 +1,6 @@
 package dev.quorate.simulation;
 
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.NodeAddresses;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,7 @@ final class SimMachine {
     private final SimRandom random;
     private SimDisk disk = new SimDisk();
     private @Nullable SimProcess process;
+    private int supportedLevel = Feature.LATEST_LEVEL;
     private boolean lostData;
     /** Whether its disk was replaced by an older one, or another, since the last start. */
     private boolean diskReplaced;
@@ -54,6 +56,15 @@ final class SimMachine {
 
     boolean hasMoved() {
         return !host.isEmpty();
+    }
+
+    /** The highest level of the installed release. */
+    int supportedLevel() {
+        return supportedLevel;
+    }
+
+    void install(int level) {
+        supportedLevel = level;
     }
 
     SimClock clock() {

@@ -4,6 +4,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.PeerTransport;
+import dev.quorate.core.ring.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -23,6 +24,11 @@ final class SimNetwork {
         /** The id that it gives as the sender of requests. */
         default NodeId identity() {
             return new NodeId(machine());
+        }
+
+        /** The level that it names in greetings. */
+        default int supportedLevel() {
+            return Feature.LATEST_LEVEL;
         }
 
         /** The first, if it has several. */
@@ -119,6 +125,12 @@ final class SimNetwork {
             @Override
             public String unreachableBecause(NodeId peer) {
                 return reachable(peer) ? "" : "no simulated link";
+            }
+
+            @Override
+            public int levelOf(NodeId peer) {
+                Link link = linkOf(caller, peer.number());
+                return link != null && runs(link.callee) ? link.callee.supportedLevel() : 0;
             }
 
             @Override

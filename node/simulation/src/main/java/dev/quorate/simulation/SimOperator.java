@@ -2,6 +2,7 @@ package dev.quorate.simulation;
 
 import dev.quorate.core.NodeState;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
@@ -35,11 +36,15 @@ final class SimOperator {
     void schedule(RingChange change) {
         calendar.at(change.atNanos(), () -> {
             SimProcess asked = room.process(change.asked());
-            if (asked != null) {
+            if (asked != null && knows(asked, change.kind())) {
                 world.note(SimWorld.WORLD_LANE, 4_000_037L + change.kind().ordinal());
                 asked.loop().run(() -> operate(asked.core().whole().topology(), change));
             }
         });
+    }
+
+    private static boolean knows(SimProcess process, RingChange.Command command) {
+        return command != RingChange.Command.UPGRADE || process.supportedLevel() > Feature.FIRST_LEVEL;
     }
 
     private void operate(Topology topology, RingChange change) {
@@ -55,6 +60,7 @@ final class SimOperator {
             case WEIGHT -> stage(topology, node, new StagedChange.Weight(0.5 + 3 * change.amount()));
             case CANCEL -> topology.cancelAll(PATIENCE, this::happened);
             case SPLIT -> topology.split(PATIENCE, this::happened);
+            case UPGRADE -> topology.upgrade(PATIENCE, outcome -> {});
             case PAUSE -> {
                 topology.pause(true, PATIENCE, this::happened);
                 calendar.after((long) (change.amount() * 3_000_000_000L), this::resumeTransfers);

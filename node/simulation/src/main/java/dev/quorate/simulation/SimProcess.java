@@ -7,6 +7,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -20,6 +21,7 @@ final class SimProcess implements SimNetwork.Endpoint {
     private final SimEventLoop loop;
     private final SimStorage storage;
     private final Witness witness;
+    private int supportedLevel = Feature.LATEST_LEVEL;
     private @Nullable NodeCore core;
     private @Nullable LoopWitness loopWitness;
 
@@ -32,7 +34,8 @@ final class SimProcess implements SimNetwork.Endpoint {
         this.witness = witness;
     }
 
-    void run(NodeCore started, SimDisk disk) {
+    void run(NodeCore started, SimDisk disk, int level) {
+        supportedLevel = level;
         core = started;
         loopWitness = started.shards().size() == 1 ? null : witness.loopsOf(this, disk);
     }
@@ -109,6 +112,11 @@ final class SimProcess implements SimNetwork.Endpoint {
     @Override
     public NodeId identity() {
         return identity;
+    }
+
+    @Override
+    public int supportedLevel() {
+        return supportedLevel;
     }
 
     boolean isImpostor() {

@@ -439,6 +439,9 @@ public final class Simulation {
         situations.add(Situation.HANDOVER_SET_BACK, metrics.total("transfers_set_back_total"));
         situations.add(Situation.STALE_RING_REFUSED, metrics.total("stale_ring_total"));
         situations.add(Situation.RECORD_CLEARED_AWAY, metrics.total("transfer_records_purged_total"));
+        situations.add(
+                Situation.LEVEL_RAISED,
+                cluster.ring().latest().level() - plan.deployment().level());
         situations.add(Situation.COLD_READ, cluster.coldReads());
         situations.add(Situation.NO_OP_WAITED_FOR_BARRIER, cluster.barriersWaited());
         if (metrics.total("dot_conflict_total") > 0) {

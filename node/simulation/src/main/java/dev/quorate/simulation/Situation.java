@@ -58,6 +58,8 @@ public enum Situation {
     STALE_RING_REFUSED("requests refused because the row had changed"),
     RECORD_CLEARED_AWAY("records deleted after their slot was transferred"),
     NODE_REPLACED("nodes removed without their cooperation"),
+    LEVEL_RAISED("clusters of two releases whose level was raised"),
+    LOCAL_QUORUM_ANSWERED("reads and writes answered by a local quorum"),
     ADDRESS_CHANGED("nodes started at another address than before"),
     MOVED_TOGETHER("times that several nodes changed their addresses at once"),
     DISK_FREED("full disks that had room again after a deletion");

@@ -8,6 +8,8 @@ import dev.quorate.core.replica.Bucket;
 import dev.quorate.core.replica.HintRules;
 import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.replica.TransferRules;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.storage.ObjectDigest;
 import dev.quorate.core.topology.RegisterRules;
@@ -390,6 +392,30 @@ enum Mutant {
             };
         }
     }),
+    U1(
+            "a feature is used too early",
+            () -> rules(versions -> new SafetyRules(versions) {
+                @Override
+                public boolean allows(RingState ring, Feature feature) {
+                    return true;
+                }
+            })),
+    D3_HALF(
+            "half of the owners in a datacenter are a local quorum",
+            () -> rules(versions -> new SafetyRules(versions) {
+                @Override
+                public int localQuorum(int owners) {
+                    return Math.max(1, owners / 2);
+                }
+            })),
+    D3_FAR(
+            "acknowledgements of other datacenters count for a local quorum",
+            () -> rules(versions -> new SafetyRules(versions) {
+                @Override
+                public int positionsOfLocalQuorum(int near) {
+                    return ~0;
+                }
+            })),
     A12_ALONE(
             "an old owner acknowledges, and later deletes, a change that the next one did not store",
             () -> transfers(new TransferRules() {
@@ -413,6 +439,13 @@ enum Mutant {
 
     String mistake() {
         return mistake;
+    }
+
+    /** Datacenters and upgrades only for the mistakes that need them, so that the same seeds keep catching the others. */
+    Plan plan(long seed) {
+        return this == U1 || this == D3_HALF || this == D3_FAR
+                ? PlanGenerator.plan(seed)
+                : PlanGenerator.basePlan(seed);
     }
 
     Subject subject() {

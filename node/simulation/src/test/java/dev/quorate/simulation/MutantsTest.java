@@ -24,7 +24,7 @@ class MutantsTest {
         System.out.printf(
                 "%-16s caught at seed %4d by %-20s %s%n",
                 mutant, seed, invariants(run(mutant, seed)), mutant.mistake());
-        assertThat(Simulation.run(seed).violations())
+        assertThat(Simulation.run(mutant.plan(seed), new Subject()).violations())
                 .as("seed %d without the mistake", seed)
                 .isEmpty();
     }
@@ -60,7 +60,7 @@ class MutantsTest {
     }
 
     private static RunReport run(Mutant mutant, long seed) {
-        return Simulation.run(PlanGenerator.plan(seed), mutant.subject());
+        return Simulation.run(mutant.plan(seed), mutant.subject());
     }
 
     /** If a mistake stops the service, this does not show that the checker finds its effect on data. */

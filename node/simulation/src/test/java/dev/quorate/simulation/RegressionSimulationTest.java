@@ -30,13 +30,13 @@ class RegressionSimulationTest {
      */
     @Test
     void aFirstAttemptThatComesLastIsTheAnswer() {
-        assertThat(Simulation.run(40981).violations()).isEmpty();
+        assertThat(run(40981).violations()).isEmpty();
     }
 
     /** A read showed a value that its only replica had not synced yet, and a power loss removed it. */
     @Test
     void valuesShownAfterABlockingRepairSurviveAPowerLoss() {
-        assertThat(Simulation.run(741).violations()).isEmpty();
+        assertThat(run(741).violations()).isEmpty();
     }
 
     /**
@@ -45,7 +45,7 @@ class RegressionSimulationTest {
      */
     @Test
     void aVoterRemembersWhileVotersAreBeingChanged() {
-        assertThat(Simulation.run(451).violations()).isEmpty();
+        assertThat(run(451).violations()).isEmpty();
     }
 
     /**
@@ -55,13 +55,13 @@ class RegressionSimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {2_000_185, 2_001_730, 2_002_363, 2_003_548})
     void noVoterIsRemovedWhileTheOthersNeedIt(long seed) {
-        assertThat(Simulation.run(seed).violations()).isEmpty();
+        assertThat(run(seed).violations()).isEmpty();
     }
 
     /** A sloppy read asked for the fallbacks of an owner that had left while the read was under way. */
     @Test
     void thereIsNoFallbackForAnOwnerThatHasLeft() {
-        assertThat(Simulation.run(2_000_101).violations()).isEmpty();
+        assertThat(run(2_000_101).violations()).isEmpty();
     }
 
     /**
@@ -70,7 +70,7 @@ class RegressionSimulationTest {
      */
     @Test
     void anUnknownShutdownAnnouncementIsNoticedWithTheSameHeartbeatToo() {
-        assertThat(Simulation.run(3_008_133).violations()).isEmpty();
+        assertThat(run(3_008_133).violations()).isEmpty();
     }
 
     /**
@@ -80,7 +80,7 @@ class RegressionSimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {3_002_436, 3_007_467})
     void writesAcknowledgedOnlyByARemovedNodeAreNotGuaranteed(long seed) {
-        assertThat(Simulation.run(seed).violations()).isEmpty();
+        assertThat(run(seed).violations()).isEmpty();
     }
 
     /**
@@ -89,7 +89,7 @@ class RegressionSimulationTest {
      */
     @Test
     void aRestoredImageDoesNotKnowThatTheNodeIsRecovering() {
-        assertThat(Simulation.run(20_216).violations()).isEmpty();
+        assertThat(run(20_216).violations()).isEmpty();
     }
 
     /**
@@ -98,7 +98,7 @@ class RegressionSimulationTest {
      */
     @Test
     void aWriteAfterAReadInPartsReplacesEarlierValuesEverywhere() {
-        assertThat(Simulation.run(921_542).violations()).isEmpty();
+        assertThat(run(921_542).violations()).isEmpty();
     }
 
     /**
@@ -108,7 +108,7 @@ class RegressionSimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {920_785, 921_566, 922_466, 922_773, 922_905})
     void membersThatMoveTogetherFindEachOther(long seed) {
-        assertThat(Simulation.run(seed).violations()).isEmpty();
+        assertThat(run(seed).violations()).isEmpty();
     }
 
     /**
@@ -117,7 +117,7 @@ class RegressionSimulationTest {
      */
     @Test
     void membersThatMoveWhileVotersAreBeingChangedFindEachOther() {
-        assertThat(Simulation.run(931_171).violations()).isEmpty();
+        assertThat(run(931_171).violations()).isEmpty();
     }
 
     private static final long MILLI = 1_000_000;
@@ -163,6 +163,10 @@ class RegressionSimulationTest {
         assertThat(report.violations()).isEmpty();
         assertThat(report.situations().count(Situation.DAMAGED_RECORD_RESCUED)).isEqualTo(1);
         assertThat(report.situations().count(Situation.RETRY_DRIVEN_AGAIN)).isPositive();
+    }
+
+    private static RunReport run(long seed) {
+        return Simulation.run(PlanGenerator.basePlan(seed), new Subject());
     }
 
     private static ClientOp blindPut(int number, long atNanos, long timeoutNanos) {
@@ -227,12 +231,12 @@ class RegressionSimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {9_005_970, 11_002_353})
     void anAnswerAfterClearingASlotDependsOnTheNextOwner(long seed) {
-        assertThat(Simulation.run(seed).violations()).isEmpty();
+        assertThat(run(seed).violations()).isEmpty();
     }
 
     /** The checker counted a lost voter, whose link was still open, towards the majority that announces new addresses. */
     @Test
     void membersThatMovedNeedAnOperatorWhileMostVotersAreCutOff() {
-        assertThat(Simulation.run(1_500_041).violations()).isEmpty();
+        assertThat(run(1_500_041).violations()).isEmpty();
     }
 }

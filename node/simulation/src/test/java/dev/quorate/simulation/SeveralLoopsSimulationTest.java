@@ -143,7 +143,7 @@ class SeveralLoopsSimulationTest {
         }
 
         boolean isCaughtBy(long seed) {
-            RunReport report = run(seed, subject.get());
+            RunReport report = runBase(seed, subject.get());
             return !report.invariants().contains(Violation.DEFECT)
                     && report.violations().stream()
                             .anyMatch(found -> found.invariant().equals(invariant)
@@ -184,9 +184,14 @@ class SeveralLoopsSimulationTest {
             assertThat(++seed).as("seeds tried for %s", mistake).isLessThanOrEqualTo(MutantsTest.MOST_SEEDS);
         }
         System.out.printf("%-16s caught at seed %4d by %s%n", mistake, seed, mistake.invariant);
-        assertThat(run(seed, new Subject()).violations())
+        assertThat(runBase(seed, new Subject()).violations())
                 .as("seed %d without the mistake", seed)
                 .isEmpty();
+    }
+
+    /** Without datacenters and upgrades, which no mistake here needs. */
+    private static RunReport runBase(long seed, Subject subject) {
+        return Simulation.run(PlanGenerator.withLoops(PlanGenerator.basePlan(seed), SimLoops.MAX), subject);
     }
 
     private static RunReport run(long seed, Subject subject) {

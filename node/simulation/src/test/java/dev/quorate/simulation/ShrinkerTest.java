@@ -10,7 +10,7 @@ class ShrinkerTest {
     @Test
     void leavesWhatTheFailureNeeds() {
         Plan failing = LongStream.rangeClosed(1, 50)
-                .mapToObj(PlanGenerator::plan)
+                .mapToObj(Mutant.A1::plan)
                 .filter(ShrinkerTest::stillFails)
                 .findFirst()
                 .orElseThrow();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Many seeds, each another cluster with other faults: no invariant fails, and every situation occurs. */
@@ -33,5 +34,13 @@ class SimulationTest {
         assertThat(sweep.faultsPerSeed()).isGreaterThanOrEqualTo(5);
         assertThat(sweep.faultKindsPerSeed()).isGreaterThanOrEqualTo(3);
         assertThat(sweep.shareOfSeedsThatLostUnsyncedData()).isGreaterThanOrEqualTo(0.5);
+    }
+
+    @Test
+    void aThirdOfThePlansMixesTwoReleases() {
+        assertThat(LongStream.rangeClosed(1, 1_500)
+                        .filter(seed -> PlanGenerator.plan(seed).deployment().formerRelease() != 0)
+                        .count())
+                .isBetween(450L, 550L);
     }
 }

@@ -1,0 +1,40 @@
+package dev.quorate.simulation;
+
+import dev.quorate.core.ring.Feature;
+import java.util.List;
+
+/**
+ * Where the machines of a run stand, and which release they run at first.
+ *
+ * @param datacenters of each machine, from 0; empty if there is only one
+ * @param level of the first ring
+ * @param formerRelease a bit per machine: these begin with a release that supports only the first level
+ * @param localPercent of the operations ask for a local quorum; below 100
+ */
+public record Deployment(List<Integer> datacenters, int level, int formerRelease, int localPercent) {
+    /** One datacenter and one release, at the first level. */
+    static final Deployment PLAIN = new Deployment(List.of(), Feature.FIRST_LEVEL, 0, 0);
+
+    public Deployment {
+        datacenters = List.copyOf(datacenters);
+    }
+
+    String datacenter(int machine) {
+        return datacenters.isEmpty() ? "dc" : "dc" + datacenters.get(machine - 1);
+    }
+
+    /** Several racks in each datacenter, so that spreading over racks alone is not enough. */
+    String rack(int machine) {
+        return datacenters.isEmpty() ? "rack" : "rack" + machine % 3;
+    }
+
+    /** The highest level that the machine's first release supports. */
+    int firstSupportedLevel(int machine) {
+        return (formerRelease >> (machine - 1) & 1) == 1 ? Feature.FIRST_LEVEL : Feature.LATEST_LEVEL;
+    }
+
+    /** Never for the checks after the faults, whose pick is 0. */
+    boolean isLocalQuorum(ClientOp operation) {
+        return operation.pick() % 100 >= 100 - localPercent;
+    }
+}

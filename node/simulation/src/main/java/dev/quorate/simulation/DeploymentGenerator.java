@@ -1,0 +1,100 @@
+package dev.quorate.simulation;
+
+import dev.quorate.core.ring.Feature;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Adds datacenters and a rolling upgrade to a plan. It has random numbers of its own, so the rest of the plan stays. */
+final class DeploymentGenerator {
+    private static final long MILLI = 1_000_000;
+
+    /** Among the plans in which no voter loses its disk; that makes a third of all. */
+    private static final double UPGRADES = 0.43;
+    /** Among the plans without an upgrade. */
+    private static final double AT_LATEST_LEVEL = 0.75;
+
+    private static final double SEVERAL_DATACENTERS = 0.35;
+    /** Most of them fail, since some node is unreachable. */
+    private static final int UPGRADE_ATTEMPTS = 5;
+
+    private final Plan base;
+    private final int machines;
+    private final long chaosNanos;
+    private final SimRandom random;
+    private final List<Fault> faults;
+    private final List<RingChange> changes;
+
+    DeploymentGenerator(Plan base) {
+        this.base = base;
+        this.machines = base.setup().nodes();
+        this.chaosNanos = base.setup().chaosNanos();
+        this.random = SimRandom.fork(base.setup().seed(), "deployment", 0);
+        this.faults = new ArrayList<>(base.faults());
+        this.changes = new ArrayList<>(base.changes());
+    }
+
+    Plan generate() {
+        boolean ringMayChange = faults.stream().noneMatch(fault -> PlanGenerator.AMNESIA.contains(fault.kind()));
+        boolean upgrades = ringMayChange && random.chance(UPGRADES);
+        boolean latest = !upgrades && random.chance(AT_LATEST_LEVEL);
+        List<Integer> datacenters = random.chance(SEVERAL_DATACENTERS) ? addDatacenters() : List.of();
+        int localPercent = latest && !datacenters.isEmpty() ? random.pick(List.of(30, 60, 95)) : upgrades ? 15 : 0;
+        Deployment deployment = new Deployment(
+                datacenters,
+                latest ? Feature.LATEST_LEVEL : Feature.FIRST_LEVEL,
+                upgrades ? addUpgrade() : 0,
+                localPercent);
+        return new Plan(base.setup(), base.operations(), faults, changes, base.mostLoops(), deployment);
+    }
+
+    private List<Integer> addDatacenters() {
+        int count = random.pick(List.of(2, 2, 3));
+        List<Integer> datacenters = new ArrayList<>();
+        for (int machine = 1; machine <= machines; machine++) {
+            datacenters.add(random.nextInt(count));
+        }
+        PlanGenerator.add(base.setup(), faults, Fault.Kind.DATACENTER_LOST, 1 + random.nextInt(2), random);
+        return datacenters;
+    }
+
+    /**
+     * One machine tries the new release and goes back, then all get it. The operator asks for the next level once too early,
+     * and then again and again. Returns the machines that begin with the former release, as bits.
+     */
+    private int addUpgrade() {
+        int pioneer = 1 + random.nextInt(machines);
+        int former = random.nextInt(1 << machines) | 1 << (pioneer - 1);
+        long installed = random.between(chaosNanos / 5, chaosNanos * 2 / 3);
+        long back = installed / 2;
+        install(Fault.Kind.NEW_RELEASE, pioneer, random.between(0, back - 1));
+        install(Fault.Kind.FORMER_RELEASE, pioneer, back);
+        for (int machine = 1; machine <= machines; machine++) {
+            if ((former >> (machine - 1) & 1) == 1) {
+                install(Fault.Kind.NEW_RELEASE, machine, random.between(back + 1, installed));
+            }
+        }
+        upgrade(random.between(back + 1, installed));
+        for (int attempt = 0; attempt < UPGRADE_ATTEMPTS; attempt++) {
+            upgrade(random.between(installed, chaosNanos));
+        }
+        return former;
+    }
+
+    private void install(Fault.Kind release, int machine, long atNanos) {
+        faults.add(new Fault(
+                faults.size(),
+                release,
+                atNanos,
+                random.betweenByMagnitude(10, 300) * MILLI,
+                machine,
+                machine,
+                0,
+                1,
+                1));
+    }
+
+    private void upgrade(long atNanos) {
+        int asked = 1 + random.nextInt(machines);
+        changes.add(new RingChange(changes.size(), RingChange.Command.UPGRADE, atNanos, asked, asked, asked, 0));
+    }
+}

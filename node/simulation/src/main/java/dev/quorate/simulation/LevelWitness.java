@@ -1,0 +1,68 @@
+package dev.quorate.simulation;
+
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.storage.Table;
+import dev.quorate.core.storage.WriteBatch;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * U1: nothing is sent or stored below its level, and the level rises only when all members support it. A machine of the
+ * former release runs today's core too, so this witness objects to what that release could not bear.
+ */
+final class LevelWitness {
+    private static final Set<Table> FIRST_TABLES = EnumSet.of(Table.DATA, Table.META, Table.MERKLE, Table.HINTS);
+
+    private final AgreedRing ring;
+    private final MachineRoom room;
+    private final Consumer<Violation> violations;
+
+    LevelWitness(AgreedRing ring, MachineRoom room, Consumer<Violation> violations) {
+        this.ring = ring;
+        this.room = room;
+        this.violations = violations;
+    }
+
+    void sent(SimMessage message) {
+        PeerRequest request = message.request();
+        if (!message.isRequest()) {
+            return;
+        }
+        if (request instanceof PeerRequest.AcceptRing accept) {
+            accept.ring().active().forEach(member -> supports(member.id().number(), accept.ring()));
+        }
+        boolean localQuorum =
+                request instanceof PeerRequest.ForwardGet get && get.command().localQuorum()
+                        || request instanceof PeerRequest.ForwardWrite write
+                                && write.command().localQuorum();
+        if (localQuorum && !ring.latest().allows(Feature.LOCAL_QUORUM)) {
+            violated(message.from() + " forwarded a local quorum at level "
+                    + ring.latest().level());
+        }
+    }
+
+    void committing(int machine, WriteBatch batch) {
+        if (ring.isActive(machine)) {
+            supports(machine, ring.latest());
+        }
+        for (WriteBatch.Mutation change : batch.changes()) {
+            if (ring.latest().level() == Feature.FIRST_LEVEL && !FIRST_TABLES.contains(change.table())) {
+                violated("n" + machine + " wrote to table " + change.table() + " at the first level");
+            }
+        }
+    }
+
+    private void supports(int machine, RingState state) {
+        if (room.machine(machine).supportedLevel() < state.level()) {
+            violated("ring " + state.version() + " has level " + state.level() + ", which n" + machine
+                    + " does not support");
+        }
+    }
+
+    private void violated(String text) {
+        violations.accept(new Violation("U1", "", text));
+    }
+}
