@@ -1,7 +1,9 @@
 package dev.quorate.integration;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
 import dev.quorate.sdk.QuorateClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +19,8 @@ import java.util.stream.Stream;
 
 /** A cluster of real processes on this machine. Closing it ends them all by force. */
 final class Cluster implements AutoCloseable {
-    private static final Duration READY_PATIENCE = Duration.ofSeconds(60);
+    /** Enough for nine JVMs that start at once on two busy cores. */
+    private static final Duration READY_PATIENCE = Duration.ofMinutes(3);
 
     private final ClusterPlan plan;
     private final List<ClusterNode> nodes;
@@ -66,6 +69,23 @@ final class Cluster implements AutoCloseable {
                 .pollInterval(Duration.ofMillis(50))
                 .until(() ->
                         nodes.stream().allMatch(node -> node.status().getState().equals("READY")));
+    }
+
+    /** Stops a node in good order, starts it with that release, and waits until all nodes reach each other. */
+    void restartWith(ClusterNode node, String release) throws IOException, InterruptedException {
+        assertThat(node.stop()).as("exit code of %s", node.id()).isZero();
+        node.install(release);
+        node.start();
+        awaitReady();
+    }
+
+    /** Raises the level, and waits until all nodes have it. */
+    void upgrade() {
+        int level = Changes.ask(node(1), stub -> stub.upgradeCluster(UpgradeClusterRequest.getDefaultInstance()))
+                .getLevel();
+        await("all nodes have level " + level)
+                .atMost(READY_PATIENCE)
+                .until(() -> nodes.stream().allMatch(node -> node.cluster().getLevel() == level));
     }
 
     /** Writes another configuration for one node. */

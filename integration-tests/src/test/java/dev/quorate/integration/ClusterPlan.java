@@ -2,10 +2,12 @@ package dev.quorate.integration;
 
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The configuration of a test cluster. Everything random follows from the seed.
@@ -13,6 +15,7 @@ import java.util.stream.Collectors;
  * @param slots a power of two
  * @param settings more lines of each node's file, such as buckets
  * @param storage more settings below {@code storage}
+ * @param datacenters of each node, which then has a rack of its own; empty for no labels
  * @param proxied which connections pass a proxy: those of peers, and perhaps those of clients that started at another node
  */
 record ClusterPlan(
@@ -24,7 +27,8 @@ record ClusterPlan(
         String clusterKey,
         String settings,
         Storage storage,
-        Set<Links.Port> proxied) {
+        Set<Links.Port> proxied,
+        List<String> datacenters) {
     /** @param directory of one node's data; relative to the node's own folder */
     record Storage(Path directory, String settings) {}
 
@@ -41,7 +45,8 @@ record ClusterPlan(
                 new Storage(
                         Path.of("data"),
                         "{dir: %s, memoryTable: 2MiB, logSegment: 4MiB, logQueue: 1MiB, flushAfter: 2s, reserve: 16MiB, reservePercent: 0}"),
-                Set.of());
+                Set.of(),
+                List.of());
     }
 
     /** Only connections between nodes pass proxies. */
@@ -55,19 +60,37 @@ record ClusterPlan(
     }
 
     private ClusterPlan withProxied(Set<Links.Port> ports) {
-        return new ClusterPlan(nodes, replicas, slots, clusterId, hashSeed, clusterKey, settings, storage, ports);
+        return new ClusterPlan(
+                nodes, replicas, slots, clusterId, hashSeed, clusterKey, settings, storage, ports, datacenters);
+    }
+
+    /** So many nodes in each of these datacenters, in the order of their numbers. */
+    ClusterPlan inDatacenters(int nodesInEach, String... names) {
+        List<String> labels = IntStream.range(0, nodes)
+                .mapToObj(node -> names[node / nodesInEach])
+                .toList();
+        return new ClusterPlan(
+                nodes, replicas, slots, clusterId, hashSeed, clusterKey, settings, storage, proxied, labels);
+    }
+
+    ClusterPlan withReplicas(int number) {
+        return new ClusterPlan(
+                nodes, number, slots, clusterId, hashSeed, clusterKey, settings, storage, proxied, datacenters);
     }
 
     ClusterPlan withSlots(int number) {
-        return new ClusterPlan(nodes, replicas, number, clusterId, hashSeed, clusterKey, settings, storage, proxied);
+        return new ClusterPlan(
+                nodes, replicas, number, clusterId, hashSeed, clusterKey, settings, storage, proxied, datacenters);
     }
 
     ClusterPlan withClusterId(String id) {
-        return new ClusterPlan(nodes, replicas, slots, id, hashSeed, clusterKey, settings, storage, proxied);
+        return new ClusterPlan(
+                nodes, replicas, slots, id, hashSeed, clusterKey, settings, storage, proxied, datacenters);
     }
 
     ClusterPlan withSettings(String lines) {
-        return new ClusterPlan(nodes, replicas, slots, clusterId, hashSeed, clusterKey, lines, storage, proxied);
+        return new ClusterPlan(
+                nodes, replicas, slots, clusterId, hashSeed, clusterKey, lines, storage, proxied, datacenters);
     }
 
     ClusterPlan withStorage(Path directory, String inline) {
@@ -80,7 +103,8 @@ record ClusterPlan(
                 clusterKey,
                 settings,
                 new Storage(directory, inline),
-                proxied);
+                proxied,
+                datacenters);
     }
 
     /** The file of one node. */
@@ -101,7 +125,18 @@ record ClusterPlan(
             yaml.append(", client: '").append(cluster.clientAddress(self, node));
             yaml.append("', peer: '").append(cluster.peerAddress(self, node));
             yaml.append("', admin: '").append(node.adminAddress());
-            yaml.append("', host: host-").append(node.id()).append("}\n");
+            yaml.append("', host: host-").append(node.id());
+            if (!datacenters.isEmpty()) {
+                yaml.append(", datacenter: ").append(datacenters.get(node.number() - 1));
+                yaml.append(", rack: rack-").append(node.id());
+                if (proxied.contains(Links.Port.PEER) && node.number() != self) {
+                    // Otherwise nodes could take the direct address from the ring, and avoid the distance.
+                    yaml.append(", via: '")
+                            .append(cluster.peerAddress(self, node))
+                            .append("'");
+                }
+            }
+            yaml.append("}\n");
         }
         return yaml.append(settings).toString();
     }

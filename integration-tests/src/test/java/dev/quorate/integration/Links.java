@@ -7,6 +7,7 @@ import dev.quorate.cli.faults.Link;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -95,6 +96,17 @@ final class Links implements AutoCloseable {
             }
         }
         proxy().disturb(disturbed);
+    }
+
+    /** Delays the links between datacenters, and heals all others. {@code datacenters} has the one of each node. */
+    void distance(Duration roundTrip, List<String> datacenters) {
+        Map<Direction, Disturbance> delayed = new TreeMap<>();
+        for (Way way : ports.keySet()) {
+            if (!datacenters.get(way.from() - 1).equals(datacenters.get(way.to() - 1))) {
+                delayed.put(new Direction(way.from(), way.to()), Disturbance.delayedBy(roundTrip.dividedBy(2)));
+            }
+        }
+        proxy().disturb(delayed);
     }
 
     void heal() {

@@ -110,6 +110,12 @@ final class Trial implements AutoCloseable {
         phases.add(new Phase(what, failuresAllowedFor, System.nanoTime(), load.operations()));
     }
 
+    /** Waits until the clients have completed so many more operations. */
+    void goOnFor(int operations) {
+        long enough = load.operations() + operations;
+        await(operations + " more operations").atMost(Duration.ofSeconds(60)).until(() -> load.operations() >= enough);
+    }
+
     void goOn(Duration duration) throws InterruptedException {
         Thread.sleep(duration.toMillis());
     }

@@ -1,0 +1,113 @@
+package dev.quorate.integration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.proto.admin.v1.StageChangeRequest;
+import dev.quorate.proto.admin.v1.StagedChange;
+import dev.quorate.sdk.Bucket;
+import dev.quorate.sdk.Consistency;
+import dev.quorate.sdk.QuorateClient;
+import dev.quorate.sdk.ReadOptions;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes of the {@link FormerRelease} are replaced one by one under load. As in a rolling restart, no request may fail. */
+@ExtendWith(NodeLogs.class)
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
+final class RollingUpgradeIT {
+    private static final int OPERATIONS = 300;
+    private static final ReadOptions LOCAL = ReadOptions.DEFAULT.withConsistency(Consistency.LOCAL_QUORUM);
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void nodesGoForwardAndBackUntilTheLevelIsRaised() throws Exception {
+        String former = FormerRelease.classPath();
+        Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(3, Trial.SEED));
+        cluster.nodes().forEach(node -> node.install(former));
+        try (Trial trial = Trial.start("upgrade", cluster, 4);
+                QuorateClient client = cluster.client()) {
+            Bucket<byte[]> bucket = client.bucket("default");
+            for (ClusterNode node : cluster.nodes()) {
+                replace(trial, node, Programs.THIS_RELEASE);
+            }
+            assertThatThrownBy(() -> bucket.get("k", LOCAL)).hasMessageContaining("kvctl cluster upgrade");
+
+            // The former release has to read a ring that this one stored, and each has to accept one of the other.
+            ClusterNode back = cluster.node(3);
+            changeRing(cluster, cluster.node(1), 2);
+            replace(trial, back, former);
+            changeRing(cluster, back, 3);
+            changeRing(cluster, cluster.node(1), 1);
+            assertThatThrownBy(cluster::upgrade).hasMessageContaining(back.id());
+            replace(trial, back, Programs.THIS_RELEASE);
+
+            trial.phase("the level is raised", Duration.ZERO);
+            cluster.upgrade();
+            assertThat(bucket.get("k", LOCAL).report().nodes()).hasSize(2);
+            trial.goOnFor(OPERATIONS);
+
+            trial.phase("the former release is refused", Duration.ZERO);
+            isRefused(cluster, back, former);
+            trial.endLoad();
+            trial.awaitEqual(Duration.ofSeconds(90));
+            trial.judge();
+        }
+    }
+
+    private static void replace(Trial trial, ClusterNode node, String release) throws Exception {
+        trial.phase(
+                node.id() + (release.equals(Programs.THIS_RELEASE) ? " gets this release" : " goes back"),
+                Duration.ZERO);
+        trial.cluster().restartWith(node, release);
+        trial.goOnFor(OPERATIONS);
+    }
+
+    private static void changeRing(Cluster cluster, ClusterNode asked, double weight) {
+        StagedChange change = Changes.weight(cluster.node(2), weight);
+        Changes.ask(
+                asked,
+                stub -> stub.stageChange(
+                        StageChangeRequest.newBuilder().setChange(change).build()));
+        await("all nodes have the change")
+                .atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(cluster.nodes())
+                        .allSatisfy(
+                                node -> assertThat(node.cluster().getMembers(1).getStaged())
+                                        .isEqualTo(change)));
+    }
+
+    /** It does not start on its own data, and the others refuse it on an empty disk. Neither attempt harms the data. */
+    private static void isRefused(Cluster cluster, ClusterNode node, String former) throws Exception {
+        node.stop();
+        node.install(former);
+        int logged = node.logText().length();
+        node.start();
+        assertThat(node.awaitEnd()).isNotZero();
+        assertThat(node.logText().substring(logged)).contains("storage format 2");
+
+        ClusterPlan plan = cluster.plan();
+        cluster.configure(
+                node.number(), plan.withStorage(Path.of("empty"), plan.storage().settings()));
+        node.start();
+        await("the refusal")
+                .atMost(Duration.ofSeconds(30))
+                .untilAsserted(
+                        () -> assertThat(node.logText().substring(logged)).contains("level 2", "install"));
+        assertThat(cluster.node(1).unreachableBecause(node.id())).isPresent();
+        node.kill();
+
+        cluster.configure(node.number(), plan);
+        node.install(Programs.THIS_RELEASE);
+        node.start();
+        cluster.awaitReady();
+    }
+}
