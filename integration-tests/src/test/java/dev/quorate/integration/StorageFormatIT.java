@@ -22,10 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Opens a local cluster of three nodes that commit 2a308ad wrote. Its node n3 was away when {@code key-2} and {@code key-3} were rewritten. Never write the
- * archive anew: a new format gets an archive of its own.
- */
+/** Opens data of each storage format. Never write an archive anew: a new format gets one of its own. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 final class StorageFormatIT {
     private static final Path REPOSITORY = Path.of(System.getProperty("repository"));
@@ -40,7 +37,8 @@ final class StorageFormatIT {
         run(KVCTL, "dev", "down");
     }
 
-    @Test
+    /** Commit 2a308ad wrote three nodes. Node n3 was away when {@code key-2} and {@code key-3} were rewritten. */
+@Test
     void readsAndChangesDataOfFormat1() throws Exception {
         run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-1.tar.gz");
         Matcher first = Pattern.compile("(?m)^n1 +(127\\S+)").matcher(run(KVCTL, "dev", "up"));
@@ -65,7 +63,20 @@ final class StorageFormatIT {
         }
     }
 
-    private String run(String... command) throws IOException, InterruptedException {
+    /** Commit e79b3bf6 wrote two linked clusters while they were cut apart. East has its marks in LMDB; west was killed, and has them in its log. */
+@Test
+void sendsTheMarkedKeysOfFormat2() throws Exception {
+run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-2.tar.gz");
+run(KVCTL, "dev", "up");
+run(KVCTL, "dev", "heal");
+for (String cluster : List.of("east", "west")) {
+assertThat(run(KVCTL, "get", "cart", "--cluster", cluster)).contains("book", "lamp");
+assertThat(run(KVCTL, "get", "before", "--cluster", cluster)).contains("the cut");
+assertThat(run(KVCTL, "link", "status", "--cluster", cluster)).as("no comparison had to find a key").containsPattern("ago +0 keys");
+}
+}
+
+private String run(String... command) throws IOException, InterruptedException {
         Map<String, String> environment =
                 Map.of("KVCTL_DEV_DIR", folder.toString(), "KVCTL_BUILD", "never", "KVNODE_BUILD", "never");
         Ended ended = Programs.run(List.of(command), environment, folder, Duration.ofMinutes(2));

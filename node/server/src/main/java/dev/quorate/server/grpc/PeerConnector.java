@@ -199,7 +199,7 @@ final class PeerConnector {
         if (outage.end()) {
             LOG.info("{} is reachable again at {} after {} s", peer, address, down.toSeconds());
         } else {
-            LOG.info("{} connected, link {}", peer, link == null ? 0 : link.number());
+            LOG.info("{} connected, connection {}", peer, link == null ? 0 : link.number());
         }
     }
 
@@ -217,7 +217,7 @@ final class PeerConnector {
         because = end.toString();
 
         if (!stopped) {
-            LOG.warn("{} lost, link {}: {}", peer, ended.number(), end);
+            LOG.warn("{} lost, connection {}: {}", peer, ended.number(), end);
         }
         downSinceNanos = context.clock().nanos();
         peer.lost(ended.number());
