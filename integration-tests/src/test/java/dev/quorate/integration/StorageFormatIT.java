@@ -38,7 +38,7 @@ final class StorageFormatIT {
     }
 
     /** Commit 2a308ad wrote three nodes. Node n3 was away when {@code key-2} and {@code key-3} were rewritten. */
-@Test
+    @Test
     void readsAndChangesDataOfFormat1() throws Exception {
         run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-1.tar.gz");
         Matcher first = Pattern.compile("(?m)^n1 +(127\\S+)").matcher(run(KVCTL, "dev", "up"));
@@ -64,19 +64,21 @@ final class StorageFormatIT {
     }
 
     /** Commit e79b3bf6 wrote two linked clusters while they were cut apart. East has its marks in LMDB; west was killed, and has them in its log. */
-@Test
-void sendsTheMarkedKeysOfFormat2() throws Exception {
-run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-2.tar.gz");
-run(KVCTL, "dev", "up");
-run(KVCTL, "dev", "heal");
-for (String cluster : List.of("east", "west")) {
-assertThat(run(KVCTL, "get", "cart", "--cluster", cluster)).contains("book", "lamp");
-assertThat(run(KVCTL, "get", "before", "--cluster", cluster)).contains("the cut");
-assertThat(run(KVCTL, "link", "status", "--cluster", cluster)).as("no comparison had to find a key").containsPattern("ago +0 keys");
-}
-}
+    @Test
+    void sendsTheMarkedKeysOfFormat2() throws Exception {
+        run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-2.tar.gz");
+        run(KVCTL, "dev", "up");
+        run(KVCTL, "dev", "heal");
+        for (String cluster : List.of("east", "west")) {
+            assertThat(run(KVCTL, "get", "cart", "--cluster", cluster)).contains("book", "lamp");
+            assertThat(run(KVCTL, "get", "before", "--cluster", cluster)).contains("the cut");
+            assertThat(run(KVCTL, "link", "status", "--cluster", cluster))
+                    .as("no comparison had to find a key")
+                    .containsPattern("ago +0 keys");
+        }
+    }
 
-private String run(String... command) throws IOException, InterruptedException {
+    private String run(String... command) throws IOException, InterruptedException {
         Map<String, String> environment =
                 Map.of("KVCTL_DEV_DIR", folder.toString(), "KVCTL_BUILD", "never", "KVNODE_BUILD", "never");
         Ended ended = Programs.run(List.of(command), environment, folder, Duration.ofMinutes(2));

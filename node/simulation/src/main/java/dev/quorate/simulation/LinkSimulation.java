@@ -180,7 +180,9 @@ final class LinkSimulation {
                         .flatMap(shard -> shard.links().status().stream())
                         .toList();
                 boolean rests = isLinked(cluster)
-                        && process.ring().moves().isEmpty() && process.core().shards().stream().allMatch(shard -> shard.replica().recovering().count() == 0)
+                        && process.ring().moves().isEmpty()
+                        && process.core().shards().stream()
+                                .allMatch(shard -> shard.replica().recovering().count() == 0)
                         && process.storage().content(Table.MARKS).isEmpty()
                         && links.stream()
                                 .allMatch(link -> link.condition() == LinkStatus.Condition.UP

@@ -18,6 +18,7 @@ import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
 import dev.quorate.core.runtime.Watched;
+import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.Sibling;
 import java.time.Duration;
@@ -154,6 +155,44 @@ class LinkedClustersTest {
         assertThat(arrivedOf(100)).isEqualTo(100);
         assertThat(status().mapToLong(link -> link.comparing().differedKeys()).sum())
                 .isEqualTo(100);
+    }
+
+    @Test
+    void aRefusedKeyHoldsUpNoComparison() {
+        linked(LinkConfig.DEFAULTS);
+        west.serving().forEach(process -> process.storage().pressure(Storage.Pressure.STORAGE_FULL));
+        put(0, "k");
+        pass(660);
+        assertThat(waiting()).isPositive();
+        assertThat(status()).allMatch(link -> link.comparing().completedAgo().toMinutes() < 2);
+    }
+
+    @Test
+    void aComparisonThatCannotEndIsPendingAndSaysWhy() {
+        linked(LinkConfig.DEFAULTS);
+        cut();
+        putKeys(0, 20);
+        pass(1);
+        east.wipe(1);
+        west.crash(2);
+        west.crash(3);
+        lines.heal();
+        pass(10);
+        assertThat(waiting()).isZero();
+        assertThat(status())
+                .anyMatch(link -> link.comparing().active()
+                        && link.reason().endsWith("c1 has replicas that are down or recovering"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aNodeThatMissedTheLinkIsAvoided(int machine) {
+        found(LinkConfig.DEFAULTS);
+        IntStream.of(0, 0, 1).forEach(here -> stepTowardsLink(here, 1 - here));
+        west.isolate(machine);
+        IntStream.range(0, 10).forEach(attempt -> stepTowardsLink(1, 0));
+        pass(400);
+        assertThat(status().map(LinkStatus::condition)).containsOnly(Condition.UP);
     }
 
     @Test

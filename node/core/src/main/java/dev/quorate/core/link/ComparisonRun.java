@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One pass of a comparison: finds the records of some spans of leaves that the other cluster lacks or holds in another version, and marks them. Leaves
@@ -52,6 +53,8 @@ final class ComparisonRun {
         void compared(LeafSpan span);
 
         void listed(int keys, int differing);
+
+        void failed(String why);
 
         void ended();
     }
@@ -101,6 +104,12 @@ final class ComparisonRun {
         advance();
     }
 
+    private void refused(@Nullable PeerReply reply) {
+        boolean busy = reply == null || reply.refusal() == PeerReply.Refusal.OVERLOADED;
+        listener.failed(remote.link().name() + (busy ? " is busy" : " has replicas that are down or recovering"));
+        makeRoom();
+    }
+
     private final class SpanComparison {
         private final LeafSpan span;
         /** The leaves that differed each time, counted from the first of the span. */
@@ -136,7 +145,7 @@ final class ComparisonRun {
             }
             remote.call(new PeerRequest.CompareLeaves(span.first, span.endExclusive, own), reply -> {
                 if (!(reply instanceof PeerReply.LeavesCompared compared)) {
-                    makeRoom();
+                    refused(reply);
                     return;
                 }
                 List<Integer> differing = compared.differing().stream()
@@ -206,7 +215,7 @@ final class ComparisonRun {
                     sizes.keySet().retainAll(new TreeSet<>(synced.wanted()));
                     mark(sizes, read);
                 } else {
-                    makeRoom();
+                    refused(reply);
                 }
             });
         }
@@ -215,6 +224,7 @@ final class ComparisonRun {
             if (!sizes.isEmpty()) {
                 // Also on a disk that is nearly full: these marks are few, and go again.
                 if (node.storage().refusal(Storage.WriteKind.BACKGROUND_DELETE) != null) {
+                    listener.failed("the storage of " + node.self() + " takes no marks");
                     makeRoom();
                     return;
                 }
@@ -231,6 +241,8 @@ final class ComparisonRun {
         private void complete() {
             if (whole) {
                 listener.compared(span);
+            } else {
+                listener.failed(node.self() + " is recovering");
             }
             makeRoom();
         }

@@ -3,6 +3,7 @@ package dev.quorate.core.link;
 import dev.quorate.core.link.ComparisonRun.LeafSpan;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.ring.SlotTable;
+import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.storage.MerkleTree;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -17,6 +18,8 @@ final class Comparisons implements ComparisonRun.RunListener {
     /** On average, with the pauses between comparisons: a bucket that only one cluster has makes leaves differ for ever. */
     private static final long NANOS_PER_LISTED_KEY = 100_000;
 
+    private static final long NANOS_PER_RECORD = 1_000_000;
+
     private final LinkContext context;
     private final NodeContext node;
     private final RemoteCluster remote;
@@ -25,6 +28,7 @@ final class Comparisons implements ComparisonRun.RunListener {
 
     private long dueAtNanos;
     private long allowedAtNanos;
+    private boolean owed = true;
     private boolean demanded;
     private boolean running;
 
@@ -34,6 +38,7 @@ final class Comparisons implements ComparisonRun.RunListener {
     private long listed;
     private long differing;
     private long begunNanos;
+    private String problem = "";
 
     // Of the last complete one.
     private @Nullable Long completedAtNanos;
@@ -51,7 +56,7 @@ final class Comparisons implements ComparisonRun.RunListener {
 
     /** Marks may have been lost: compares as soon as the pause after the last comparison is over. */
     void soon() {
-        dueAtNanos = node.clock().nanos();
+        owed = true;
         retries.reset();
     }
 
@@ -66,7 +71,7 @@ final class Comparisons implements ComparisonRun.RunListener {
             return;
         }
         long nowNanos = node.clock().nanos();
-        if (demanded || nowNanos - dueAtNanos >= 0 && nowNanos - allowedAtNanos >= 0) {
+        if (demanded || (owed || nowNanos - dueAtNanos >= 0) && nowNanos - allowedAtNanos >= 0) {
             beginAnew(nowNanos);
         } else if (left.isEmpty() || !retries.isOver()) {
             return;
@@ -77,6 +82,7 @@ final class Comparisons implements ComparisonRun.RunListener {
 
     private void beginAnew(long nowNanos) {
         demanded = false;
+        owed = false;
         begunNanos = nowNanos;
         dueAtNanos = nowNanos + context.config().compareInterval().toNanos();
         listed = 0;
@@ -120,19 +126,45 @@ final class Comparisons implements ComparisonRun.RunListener {
     }
 
     @Override
+    public void failed(String why) {
+        problem = "the comparison waits: " + why;
+    }
+
+    @Override
     public void ended() {
         running = false;
-        allowedAtNanos = begunNanos
-                + Math.max(
-                        context.config().longPause().toNanos(),
-                        listed * NANOS_PER_LISTED_KEY * context.local().range().loops());
+        allowedAtNanos = begunNanos + pauseNanos();
         if (left.isEmpty()) {
             completedAtNanos = node.clock().nanos();
             differed = differing;
+            problem = "";
             context.counters().comparisons().increment();
         } else {
             retries.begin();
         }
+    }
+
+    /** In proportion to the cost of the last comparison: its leaves, of which there is a limited number, and the keys that it listed in vain. */
+    private long pauseNanos() {
+        long records = context.local().tree().root(0, LeafSums.LEAVES).count();
+        long forLeaves = Math.min(
+                context.config().longPause().toNanos(),
+                context.config().retry().toNanos() + records * NANOS_PER_RECORD);
+        return Math.max(
+                forLeaves,
+                (listed - differing)
+                        * NANOS_PER_LISTED_KEY
+                        * context.local().range().loops());
+    }
+
+    /** Whether keys may be missing there that no lag shows: a comparison is due or under way, or its findings have not arrived. */
+    boolean isPending() {
+        return owed || demanded || running || !left.isEmpty() || outbox.hasUndated();
+    }
+
+    /** Why a part of the present comparison has failed; empty if none has. */
+    String problem() {
+        return problem;
     }
 
     boolean hasCompleted() {
@@ -144,7 +176,7 @@ final class Comparisons implements ComparisonRun.RunListener {
         boolean begun = !demanded && (completed != null || spans > 0);
         int percent = left.isEmpty() ? 100 : 100 * (spans - left.size()) / spans;
         return new LinkStatus.Comparing(
-                demanded || running || !left.isEmpty(),
+                isPending(),
                 begun ? percent : 0,
                 completed == null ? null : Duration.ofNanos(node.clock().nanos() - completed),
                 differed);

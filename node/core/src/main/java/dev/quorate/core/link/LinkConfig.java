@@ -38,7 +38,7 @@ public record LinkConfig(long bytesPerSecond, int marksInMemory, Duration retry,
         return Duration.ofNanos(retry.toNanos() * 15);
     }
 
-    /** The longest pause after failures, and the shortest time between two comparisons. */
+    /** The longest pause after failures, and the shortest one between comparisons of many keys. */
     Duration longPause() {
         return compareInterval.dividedBy(10);
     }

@@ -125,8 +125,12 @@ public final class LinkReceiver {
     private void compare(PeerRequest.SyncRange range, Consumer<PeerReply> answer) {
         for (KeyDigest key : range.held()) {
             int slot = local.ownership().slot(key.hash());
-            if (!local.ownership().owns(slot) || local.recovering().contains(slot)) {
-                // It would ask for records that the other owners have.
+            long reachable =
+                    node.table().owners(slot).stream().filter(node::reachable).count();
+            if (2 * reachable <= node.table().width()
+                    || !local.ownership().owns(slot)
+                    || local.recovering().contains(slot)) {
+                // It would ask for records that too few owners can store, or that the other owners have.
                 answer.accept(PeerReply.Refused.NOT_READY);
                 return;
             }

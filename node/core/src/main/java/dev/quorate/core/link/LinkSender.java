@@ -33,6 +33,7 @@ final class LinkSender {
     private final NodeContext node;
     private final RemoteCluster remote;
     private final Outbox outbox;
+    private final Runnable onDropped;
     private final Backoff retries;
     private final SendWindow fresh = new SendWindow(Duration.ofMillis(500));
     private final SendWindow backlog = new SendWindow(Duration.ofMillis(150));
@@ -45,7 +46,9 @@ final class LinkSender {
     private long bytesSinceTick;
     private double bytesPerSecond;
 
-    LinkSender(LinkContext context, RemoteCluster remote) {
+    /** @param onDropped is called when a mark goes because its record has gone to other nodes, or is damaged */
+    LinkSender(LinkContext context, RemoteCluster remote, Runnable onDropped) {
+        this.onDropped = onDropped;
         this.context = context;
         this.node = context.node();
         this.remote = remote;
@@ -145,12 +148,13 @@ final class LinkSender {
         }
 
         void read(Lookup lookup) {
-            if (lookup instanceof Lookup.Found found
-                    && !remote.skips(found.record().key())) {
-                send(found.record());
-            } else {
-                // A record that has gone to other nodes, or is damaged here, is left to the comparison.
+            if (!(lookup instanceof Lookup.Found found)) {
+                onDropped.run();
                 end(null);
+            } else if (remote.skips(found.record().key())) {
+                end(null);
+            } else {
+                send(found.record());
             }
         }
 
@@ -182,7 +186,12 @@ final class LinkSender {
             if (refusal == null || refusal == PeerReply.Refusal.OVERLOADED) {
                 window.reset();
                 pause(context.config().tick());
-                end(Stage.BACKLOG);
+                // Sent again at once, a record that the line cannot carry would hold up all others.
+                boolean suspect = reply == null && mark.bytes() > SendWindow.MIN_BYTES;
+                if (suspect) {
+                    name(key, "its " + mark.bytes() + " bytes got no answer", false);
+                }
+                end(suspect ? Stage.DEFERRED : Stage.BACKLOG);
                 return;
             }
             if (refusal == PeerReply.Refusal.STORAGE_FULL) {

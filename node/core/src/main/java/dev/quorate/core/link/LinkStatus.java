@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A link as one shard sees it.
  *
- * @param reason why nothing is sent; empty if records are
+ * @param reason why nothing is sent, or why the comparison does not end; else empty
  * @param roundTrip null until it is measured
  * @param skippedBuckets by name, why the bucket is not carried
  */
@@ -41,7 +41,7 @@ public record LinkStatus(
     public record StuckKey(String bucket, Bytes key, String reason) {}
 
     /**
-     * @param active whether a comparison is under way, or was requested
+     * @param active whether a comparison is due or under way, or its findings have not arrived
      * @param completedAgo null if none was completed in this process
      * @param differedKeys in that comparison
      */

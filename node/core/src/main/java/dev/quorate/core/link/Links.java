@@ -66,8 +66,8 @@ public final class Links {
             if (!before.linksEver().equals(now.linksEver())) {
                 follow(before.linksEver(), now);
             }
-            if (!before.moves().isEmpty() && now.moves().isEmpty()) {
-                // Marks do not move with their slots.
+            if (now.moves().size() < before.moves().size() || now.nextMoveId() != before.nextMoveId()) {
+                // Neither marks nor a comparison under way move with their slots.
                 links.values().forEach(link -> link.comparisons.soon());
             }
         });

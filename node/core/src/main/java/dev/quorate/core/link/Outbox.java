@@ -45,6 +45,8 @@ final class Outbox implements LinkMarks.MarkedKeys {
     private static final class Waiting {
         Mark mark;
         Stage stage;
+        /** Whether the other cluster has refused it. Then its age says nothing about the other keys. */
+        boolean refused;
         /** Set if the key was marked while it was being sent. */
         @Nullable
         Mark again;
@@ -222,6 +224,7 @@ final class Outbox implements LinkMarks.MarkedKeys {
         Waiting waiting = sent(hash);
         Mark again = waiting.again;
         waiting.again = null;
+        waiting.refused |= next != Stage.BACKLOG;
         if (again != null) {
             replace(waiting, joined(waiting.mark, again));
         }
@@ -287,9 +290,9 @@ final class Outbox implements LinkMarks.MarkedKeys {
                         .sum();
     }
 
-    /** Whether only new writes and stuck keys wait. */
-    boolean hasCaughtUp() {
-        return differing() == 0 && walk.isDone() && !lagsBy(context.config().settle());
+    /** Whether keys wait, or may wait, that the lag does not show. */
+    boolean hasUndated() {
+        return differing() > 0 || !walk.isDone();
     }
 
     Duration lag() {
@@ -301,11 +304,11 @@ final class Outbox implements LinkMarks.MarkedKeys {
         return Duration.ofMillis(oldestMillis < nowMillis ? nowMillis - oldestMillis : 0);
     }
 
-    /** Whether a write has waited for longer; stuck keys do not count. */
+    /** Whether a write has waited for longer; refused keys do not count. */
     boolean lagsBy(Duration time) {
         long limitMillis = node.clock().wallMillis() - time.toMillis();
         for (Waiting waiting : known.values()) {
-            if (waiting.stage != Stage.STUCK && waiting.mark.sinceMillis() < limitMillis) {
+            if (!waiting.refused && waiting.mark.sinceMillis() < limitMillis) {
                 return true;
             }
         }

@@ -15,40 +15,44 @@ final class OutgoingLink {
     /** Nodes with an earlier ring may write without marks, which a comparison before then would miss. */
     private final long ringWithLink;
 
-    private long caughtUpAtNanos;
+    /** For how long the link was open and comparisons had to wait, since they last need not. */
+    private long waitedNanos;
+
     private boolean behind;
     private boolean copied;
 
     OutgoingLink(LinkContext context, LinkTransport transport, ClusterLink link) {
         this.context = context;
         this.remote = new RemoteCluster(context, transport, link);
-        this.sender = new LinkSender(context, remote);
+        this.sender = new LinkSender(context, remote, this::markWasDropped);
         this.comparisons = new Comparisons(context, remote, sender.outbox());
         this.ringWithLink = context.node().ring().state().version().packed();
     }
 
+    private void markWasDropped() {
+        comparisons.soon();
+    }
+
     void tick(ClusterLink link) {
-        long nowNanos = context.node().clock().nanos();
-        boolean wasOpen = remote.isOpen();
+
         if (remote.look(link) && remote.isOpen()) {
             sender.opened();
             comparisons.soon();
         }
         sender.tick();
-        boolean lags =
-                remote.isOpen() && sender.outbox().lagsBy(context.config().settle());
-        boolean allMark = comparisons.hasCompleted() || context.local().whole().oldestRingInUse() >= ringWithLink;
-        if (!wasOpen || !lags && allMark) {
-            caughtUpAtNanos = nowNanos;
+        behind = false;
+        if (!remote.isOpen()) {
+            return;
         }
-        long waitedNanos = nowNanos - caughtUpAtNanos;
-        behind = lags && waitedNanos < context.config().patience().toNanos();
-        if (remote.isOpen()
-                && !behind
-                && (allMark || waitedNanos > context.config().longPause().toNanos())) {
+        LinkConfig config = context.config();
+        boolean lags = sender.outbox().lagsBy(config.settle());
+        boolean allMark = comparisons.hasCompleted() || context.local().whole().oldestRingInUse() >= ringWithLink;
+        waitedNanos = lags || !allMark ? waitedNanos + config.tick().toNanos() : 0;
+        behind = lags && waitedNanos < config.patience().toNanos();
+        if (!behind && (allMark || waitedNanos > config.longPause().toNanos())) {
             comparisons.tick();
         }
-        copied = copied || comparisons.hasCompleted() && sender.outbox().hasCaughtUp();
+        copied = copied || !lags && !comparisons.isPending();
     }
 
     /** Whether so many writes are on their way that a comparison would only send them twice. */
@@ -58,7 +62,7 @@ final class OutgoingLink {
 
     LinkStatus status() {
         Condition condition = copied ? Condition.UP : Condition.COPYING;
-        String reason = "";
+        String reason = comparisons.problem();
         if (remote.contact() instanceof Contact.Missing missing) {
             condition = missing.refused() ? Condition.REFUSED : Condition.CONNECTING;
             reason = missing.reason();

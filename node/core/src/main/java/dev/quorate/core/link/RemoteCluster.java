@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The cluster at the other end of a link: whether it takes records, of which buckets, and the calls to it. Confined to the event loop. */
 final class RemoteCluster {
+    /** A large record gets the time that it needs on such a line. */
+    private static final int SLOWEST_BYTES_PER_SECOND = 64 << 10;
+
     private final LinkContext context;
     private final NodeContext node;
     private final LinkTransport transport;
@@ -31,6 +34,7 @@ final class RemoteCluster {
     /** Calls that succeeded minus those that failed, since the last judgement. */
     private long balance;
 
+    private boolean wasOpen = true;
     private long judgeAtNanos;
 
     RemoteCluster(LinkContext context, LinkTransport transport, ClusterLink link) {
@@ -50,9 +54,12 @@ final class RemoteCluster {
     boolean look(ClusterLink present) {
         link = present;
         Contact before = contact;
-        contact = judge(transport.contact(link.number()));
+        Contact stream = transport.contact(link.number());
+        contact = judge(stream);
         if (isOpen()) {
             measureRoundTrip();
+        }
+        if (stream instanceof Contact.Greeted) {
             leaveUselessNode();
         }
         return !contact.equals(before);
@@ -86,15 +93,20 @@ final class RemoteCluster {
         }
     }
 
-    /** The node at the other end may answer, and yet be cut off from its own cluster. */
+    /** The node at the other end may answer, and yet be cut off from its own cluster, and so have an old ring. */
     private void leaveUselessNode() {
         long nowNanos = node.clock().nanos();
         if (nowNanos - judgeAtNanos >= 0) {
-            if (balance < 0) {
+            if (balance < 0 || !isOpen() && !wasOpen) {
                 transport.tryAnotherNode(link.number());
             }
             balance = 0;
-            judgeAtNanos = nowNanos + context.config().callTimeout().toNanos();
+            wasOpen = isOpen();
+            judgeAtNanos = nowNanos
+                    + (wasOpen
+                                    ? context.config().callTimeout()
+                                    : context.config().longPause())
+                            .toNanos();
         }
     }
 
@@ -171,7 +183,14 @@ final class RemoteCluster {
         };
         // A stream that has opened since the last look may lead to a node with other buckets.
         if (isOpen() && contact.equals(transport.contact(link.number()))) {
-            transport.call(link.number(), request, context.config().callTimeout(), waiter);
+            long bytes = request instanceof PeerRequest.Replicate record
+                    ? record.object().valueBytes()
+                    : 0;
+            transport.call(
+                    link.number(),
+                    request,
+                    context.config().callTimeout().plusSeconds(bytes / SLOWEST_BYTES_PER_SECOND),
+                    waiter);
         } else {
             waiter.failed(PeerCalls.CallFailure.NOT_SENT);
         }

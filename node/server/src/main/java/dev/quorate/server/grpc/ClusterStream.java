@@ -67,7 +67,7 @@ final class ClusterStream implements Counterpart {
         if (addresses.size() > 1) {
             Collections.rotate(addresses, -1);
             connector.moveTo(new PeerRoute(addresses, true));
-            connector.reconnect("most requests to that node fail");
+            connector.reconnect("that node takes no records; trying the next");
         }
     }
 

@@ -20,6 +20,7 @@ import dev.quorate.proto.admin.v1.RemoveLinkRequest;
 import dev.quorate.proto.admin.v1.RemoveLinkResponse;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /** Adds, removes and shows the links to other clusters. Runs on the event loop. */
@@ -46,7 +47,9 @@ public final class LinkGrpcService extends LinkServiceGrpc.LinkServiceImplBase {
             return;
         }
         Context call = Context.current();
-        transport.probe(port, unknown, contact -> {
+        // The rest of the time is for the voters.
+        Duration timeout = Answers.patience().multipliedBy(3).dividedBy(4);
+        transport.probe(port, unknown, timeout, contact -> {
             if (contact instanceof Contact.Missing missing) {
                 String because = missing.refused()
                         ? missing.reason()

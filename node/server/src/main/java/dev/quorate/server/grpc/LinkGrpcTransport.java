@@ -40,14 +40,9 @@ public final class LinkGrpcTransport implements LinkTransport {
         }
     }
 
-    /** Tries each address of a link once, to find out which cluster is there. */
-    void probe(LinkPort port, ClusterLink unknown, Consumer<Contact> found) {
-        new ClusterStream(peers, port, unknown, stream -> {
-                    Contact contact = stream.contact();
-                    stream.close("only the greeting was needed");
-                    found.accept(contact);
-                })
-                .open();
+    /** Finds out which cluster is at the addresses of a link. */
+    void probe(LinkPort port, ClusterLink unknown, Duration timeout, Consumer<Contact> found) {
+        new ClusterProbe(peers, port, unknown, timeout, found).begin();
     }
 
     public void stop() {

@@ -297,6 +297,7 @@ final class PeerConnector {
 
     void stop(String why) {
         stopped = true;
+        step++;
         cancelTimer();
         if (link != null) {
             link.close(why);

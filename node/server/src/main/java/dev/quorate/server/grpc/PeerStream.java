@@ -152,7 +152,19 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
         ClusterGreeting theirs = LinkPort.decode(greeting);
         sender = "n" + greeting.getNode() + " of cluster number " + theirs.number();
         answerGreeting(greeting, port.greeting(port.isLinkedWith(theirs)));
+        sendSignsOfLife();
         return (request, timeout, answer) -> port.onRequest(theirs, request, timeout, answer);
+    }
+
+    /** Unasked: on a slow line, the requests for them wait behind a large record. */
+    private void sendSignsOfLife() {
+        service.wheel.after(LinkLiveness.PROBE_INTERVAL, () -> {
+            if (!closed) {
+                signOfLifeDue = true;
+                scheduleDrain();
+                sendSignsOfLife();
+            }
+        });
     }
 
     private void answerGreeting(PeerGreeting theirs, PeerGreeting own) {
