@@ -123,18 +123,17 @@ record ClusterPlan(
         for (ClusterNode node : cluster.nodes()) {
             yaml.append("  - {id: ").append(node.id());
             yaml.append(", client: '").append(cluster.clientAddress(self, node));
-            yaml.append("', peer: '").append(cluster.peerAddress(self, node));
+            // With via, all files describe the same first ring, and no node avoids the proxy once the ring has changed.
+            boolean via = !datacenters.isEmpty() && proxied.contains(Links.Port.PEER) && node.number() != self;
+            yaml.append("', peer: '").append(cluster.peerAddress(via ? node.number() : self, node));
             yaml.append("', admin: '").append(node.adminAddress());
             yaml.append("', host: host-").append(node.id());
             if (!datacenters.isEmpty()) {
                 yaml.append(", datacenter: ").append(datacenters.get(node.number() - 1));
                 yaml.append(", rack: rack-").append(node.id());
-                if (proxied.contains(Links.Port.PEER) && node.number() != self) {
-                    // Otherwise nodes could take the direct address from the ring, and avoid the distance.
-                    yaml.append(", via: '")
-                            .append(cluster.peerAddress(self, node))
-                            .append("'");
-                }
+            }
+            if (via) {
+                yaml.append(", via: '").append(cluster.peerAddress(self, node)).append("'");
             }
             yaml.append("}\n");
         }

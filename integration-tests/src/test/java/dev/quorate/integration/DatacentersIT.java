@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -94,7 +95,12 @@ final class DatacentersIT {
                 Cluster.prepare(folder, ClusterPlan.of(4, 1).withSlots(16).inDatacenters(3, "east", "west"))) {
             cluster.nodes().forEach(node -> node.install(former));
             cluster.start();
-            List<String> keys = Filling.write("former datacenters", cluster, 300, "v");
+            List<String> keys =
+                    IntStream.range(0, 200).mapToObj(key -> "k" + key).toList();
+            try (QuorateClient client = cluster.client()) {
+                keys.forEach(key ->
+                        client.bucket("default", Codec.utf8()).put(Codec.utf8().encode(key), "v", WRITE));
+            }
             Changes.Ring first = Changes.ring(cluster.node(1));
 
             for (ClusterNode node : cluster.nodes()) {

@@ -15,12 +15,16 @@ class SimulationTest {
     void noSeedBreaksAnInvariantAndAllSituationsOccur() {
         Sweep sweep = new Sweep();
         List<String> broken = new ArrayList<>();
-        for (long seed = 1; seed <= SEEDS; seed++) {
-            RunReport report = Simulation.run(seed);
+        List<Plan> plans = new ArrayList<>(
+                LongStream.rangeClosed(1, SEEDS).mapToObj(PlanGenerator::plan).toList());
+        // HINT_DROPPED_BY_A_MEMBER occurs only once in some hundred seeds.
+        plans.add(PlanGenerator.basePlan(267));
+        for (Plan plan : plans) {
+            RunReport report = Simulation.run(plan, new Subject());
             sweep.add(report);
             if (report.failed()) {
-                broken.add("seed " + seed + ": " + report.violations().get(0) + "\n  replay: "
-                        + SimCommand.replay(report.plan()));
+                broken.add("seed " + plan.setup().seed() + ": "
+                        + report.violations().get(0) + "\n  replay: " + SimCommand.replay(report.plan()));
             }
         }
 
