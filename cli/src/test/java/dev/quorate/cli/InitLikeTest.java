@@ -24,7 +24,7 @@ class InitLikeTest {
             clusterKey: {file: cluster.key}
             joinToken: the-token-of-the-east
             slots: 64
-            storage: {dir: /disk, logSegment: 128MiB}
+            storage: {dir: /disk, logSegment: 128MiB, logQueue: 2MiB}
             replication: {maxRecord: 1MiB, timeout: 9s}
             buckets:
               - {name: carts, id: 5, n: 3, w: 3, blindWrites: sibling}
@@ -72,7 +72,7 @@ class InitLikeTest {
                 .doesNotContain("3f0c1d1e", "the-token", "/disk", "timeout");
         assertThat(folder.resolve("west/bucket-9.dict")).hasSameBinaryContentAs(folder.resolve("east/pages.dict"));
         assertThat(Files.readString(folder.resolve("west/kvnode-join.yaml")))
-                .contains("128MiB")
+                .contains("128MiB", "logQueue")
                 .doesNotContain(KEY);
     }
 

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * The settings that clusters share so that they can be linked: keys hash alike, contexts are valid in all, and each has room for the records of the others.
  *
  * @param replication the limits of records, as written below {@code replication}
- * @param storage the settings below {@code storage} that limit the size of a record
+ * @param storage the settings below {@code storage} of the commit log, which limits the size of a record
  */
 public record Family(
         String hashSeed,

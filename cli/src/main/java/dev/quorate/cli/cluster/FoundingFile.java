@@ -41,7 +41,7 @@ public record FoundingFile(Family family, int number, int replicas, int slots) {
                         key,
                         buckets,
                         root.section("replication").texts(List.of("maxRecord", "maxSiblings")),
-                        root.section("storage").texts(List.of("logSegment"))),
+                        root.section("storage").texts(List.of("logSegment", "logQueue"))),
                 root.section("cluster").number("number").orElse(1),
                 root.number("replicas").orElse(DEFAULT_REPLICAS),
                 root.number("slots").orElse(DEFAULT_SLOTS));
