@@ -97,6 +97,7 @@ class InitLikeTest {
             delimiter = '|',
             value = {
                 "slots: 64 | join: {} | the file of a node that joins",
+                "slots: 64 | slots:\u00a064 | line 5 has a no-break space",
                 "hashSeed | seed | hashSeed is missing",
                 "0123 | 01234 | n1.yaml:2: hashSeed must be 16 bytes",
                 "0123 | 0123: x | n1.yaml:2: not valid YAML",

@@ -60,20 +60,30 @@ final class SettingsSection {
     }
 
     static SettingsSection read(Path file, Map<String, String> environment) {
+        String text = textOf(file);
         try {
             return new SettingsSection(
                     file,
                     "",
                     new Compose(LoadSettings.builder().build())
-                            .composeString(textOf(file))
+                            .composeString(text)
                             .orElse(null),
                     environment);
         } catch (MarkedYamlEngineException bad) {
             // Not its message, which quotes the line: that may hold a secret.
-            throw invalid(file + line(bad.getProblemMark()) + ": not valid YAML: " + bad.getProblem());
+            throw invalid(
+                    file + line(bad.getProblemMark()) + ": not valid YAML: " + bad.getProblem() + hiddenSpace(text));
         } catch (YamlEngineException bad) {
             throw invalid(file + ": not valid YAML: " + bad.getMessage());
         }
+    }
+
+    /** Text that was copied from a web page may have one. */
+    private static String hiddenSpace(String text) {
+        int at = text.indexOf('\u00a0');
+        return at < 0
+                ? ""
+                : "; line " + text.substring(0, at + 1).lines().count() + " has a no-break space instead of a space";
     }
 
     Set<String> keys() {
