@@ -24,6 +24,11 @@ public record RingVersion(int generation, long epoch) implements Comparable<Ring
         return new RingVersion((int) (packed >>> EPOCH_BITS), packed & (1L << EPOCH_BITS) - 1);
     }
 
+    /** Whether each node computes this ring from its own configuration. */
+    public boolean isFirst() {
+        return generation == 0 && epoch == 1;
+    }
+
     public RingVersion next() {
         return new RingVersion(generation, epoch + 1);
     }

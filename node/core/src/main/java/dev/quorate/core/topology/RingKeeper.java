@@ -213,6 +213,10 @@ final class RingKeeper {
     /** Cached, since most nodes ask for the same update at the same time. */
     private RingUpdate updateSince(RingState base) {
         RingState now = state();
+        if (base.version().isFirst()) {
+            // The files of the founders may differ in addresses. Changes to different rings would keep them different.
+            return new RingUpdate.Full(now);
+        }
         RingDelta last = lastDelta;
         if (last == null
                 || !last.base().equals(base.version())

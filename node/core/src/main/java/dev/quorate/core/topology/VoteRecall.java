@@ -115,7 +115,9 @@ final class VoteRecall {
             // Whatever was committed after the ring found here, with the same voters or others, was accepted by one of
             // these: while the voters change, this takes majorities of the former ones as well.
             acceptor.remember(ballot, accepted, ring, this::pause);
-        } else if (ring == null && isFirst(known.version()) && recalled.keySet().containsAll(others)) {
+        } else if (ring == null
+                && known.version().isFirst()
+                && recalled.keySet().containsAll(others)) {
             acceptor.remember(ballot, Ballot.NONE, null, this::pause);
         } else {
             acceptedElsewhere = ring;
@@ -132,10 +134,6 @@ final class VoteRecall {
             }
         }
         return null;
-    }
-
-    private static boolean isFirst(RingVersion version) {
-        return version.generation() == 0 && version.epoch() == 1;
     }
 
     private boolean isEnough(RingState known) {

@@ -7,6 +7,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Move;
+import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
@@ -68,6 +69,22 @@ class TopologyTest {
         for (int number = 1; number <= 3; number++) {
             assertThat(world.node(number).ring()).isEqualTo(first);
         }
+    }
+
+    @Test
+    void foundersWhoseFilesDifferInAddressesAgreeFromTheFirstChangeOn() {
+        TopologyWorld world = new TopologyWorld(reader -> RingState.genesis(
+                PlanWorld.evenly(5, 1, 5).active().stream()
+                        .map(founder -> founder.with(new NodeAddresses("h:1", "proxy-of-" + reader + ":2", "h:3")))
+                        .toList(),
+                3,
+                5));
+        committed(world.await(done -> world.node(1).topology().pause(true, TIMEOUT, done)));
+        world.pass(Duration.ofMillis(100));
+        assertThat(world.nodes())
+                .extracting(TopologyWorld.Node::ring)
+                .containsOnly(world.node(1).ring());
+        committed(world.await(done -> world.node(5).topology().upgrade(TIMEOUT, done)));
     }
 
     @Test

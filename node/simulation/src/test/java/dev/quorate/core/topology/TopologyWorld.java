@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Nodes that only run topology. A message takes a millisecond, and so does a sync. */
 final class TopologyWorld extends Testbed<TopologyWorld.Node> {
@@ -59,10 +60,14 @@ final class TopologyWorld extends Testbed<TopologyWorld.Node> {
     }
 
     TopologyWorld(int founders) {
+        this(id -> PlanWorld.evenly(founders, 1, 5));
+    }
+
+    /** @param genesis the first ring as each founder computes it */
+    TopologyWorld(Function<NodeId, RingState> genesis) {
         super(7);
         messagesTake(TICK, TICK);
-        RingState genesis = PlanWorld.evenly(founders, 1, 5);
-        genesis.nodes().keySet().forEach(id -> add(id, genesis));
+        genesis.apply(new NodeId(1)).nodes().keySet().forEach(id -> add(id, genesis.apply(id)));
         pass(Duration.ofSeconds(5));
     }
 
