@@ -208,6 +208,10 @@ public final class Shard {
             answer.accept(hints.grant(from, asked));
             return;
         }
+        if (request instanceof PeerRequest.AskLinkBacklog asked) {
+            answer.accept(links.backlogFor(asked.cluster()));
+            return;
+        }
         if (!(request instanceof PeerRequest.Keyed keyed)) {
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.MALFORMED));
             return;

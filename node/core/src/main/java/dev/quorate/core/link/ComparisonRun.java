@@ -64,13 +64,16 @@ final class ComparisonRun {
     private final NodeContext node;
     private final RemoteCluster remote;
     private final Outbox outbox;
+    private final MemberBacklogs members;
     private final RunListener listener;
 
     private final Deque<Runnable> waiting = new ArrayDeque<>();
     private final List<Runnable> afterSettling = new ArrayList<>();
     private int underWay;
 
-    ComparisonRun(LinkContext context, RemoteCluster remote, Outbox outbox, RunListener listener) {
+    ComparisonRun(
+            LinkContext context, RemoteCluster remote, Outbox outbox, MemberBacklogs members, RunListener listener) {
+        this.members = members;
         this.context = context;
         this.local = context.local();
         this.node = context.node();
@@ -81,7 +84,7 @@ final class ComparisonRun {
 
     void begin(Collection<LeafSpan> spans) {
         spans.forEach(span -> waiting.add(new SpanComparison(span)::compareFirst));
-        advance();
+        members.await(this::advance);
     }
 
     private void advance() {
@@ -94,7 +97,7 @@ final class ComparisonRun {
         } else if (underWay == 0) {
             waiting.addAll(afterSettling);
             afterSettling.clear();
-            node.timers().after(context.config().settle(), this::advance);
+            node.timers().after(context.config().settle(), () -> members.await(this::advance));
         }
     }
 

@@ -25,6 +25,7 @@ final class Comparisons implements ComparisonRun.RunListener {
     private final RemoteCluster remote;
     private final Outbox outbox;
     private final Backoff retries;
+    private final MemberBacklogs members;
 
     private long dueAtNanos;
     private long allowedAtNanos;
@@ -49,6 +50,7 @@ final class Comparisons implements ComparisonRun.RunListener {
         this.node = context.node();
         this.remote = remote;
         this.outbox = outbox;
+        this.members = new MemberBacklogs(context, remote.link().number());
         this.retries = new Backoff(node.clock(), context.config());
         this.dueAtNanos = node.clock().nanos();
         this.allowedAtNanos = dueAtNanos;
@@ -77,7 +79,11 @@ final class Comparisons implements ComparisonRun.RunListener {
             return;
         }
         running = true;
-        new ComparisonRun(context, remote, outbox, this).begin(left);
+        new ComparisonRun(context, remote, outbox, members, this).begin(left);
+    }
+
+    boolean waitsForMembers() {
+        return members.anyIsBehind();
     }
 
     private void beginAnew(long nowNanos) {

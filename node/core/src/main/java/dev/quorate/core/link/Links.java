@@ -4,6 +4,7 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.LinkTransport;
+import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.NodeEntry;
@@ -140,6 +141,12 @@ public final class Links {
     /** Compares with all linked clusters now. */
     public void compare() {
         links.values().forEach(link -> link.comparisons.now());
+    }
+
+    /** The answer to {@link PeerRequest.AskLinkBacklog}. */
+    public PeerReply backlogFor(int cluster) {
+        OutgoingLink link = links.get(cluster);
+        return link == null ? PeerReply.Pong.INSTANCE : link.backlog();
     }
 
     boolean isBehind(int cluster) {

@@ -3,6 +3,7 @@ package dev.quorate.core.link;
 import dev.quorate.core.link.LinkStatus.Condition;
 import dev.quorate.core.peer.LinkTransport;
 import dev.quorate.core.peer.LinkTransport.Contact;
+import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.ring.ClusterLink;
 
 /** All that one shard does to bring its records to one linked cluster. Confined to the event loop. */
@@ -55,9 +56,16 @@ final class OutgoingLink {
         copied = copied || !lags && !comparisons.isPending();
     }
 
-    /** Whether so many writes are on their way that a comparison would only send them twice. */
+    /** Whether so many writes of this cluster are on their way that a comparison would only send them twice. */
     boolean isBehind() {
-        return behind;
+        return behind || comparisons.waitsForMembers();
+    }
+
+    PeerReply backlog() {
+        if (behind) {
+            return PeerReply.Refused.OVERLOADED;
+        }
+        return !remote.isOpen() && sender.outbox().size() > 0 ? PeerReply.Refused.NOT_READY : PeerReply.Pong.INSTANCE;
     }
 
     LinkStatus status() {

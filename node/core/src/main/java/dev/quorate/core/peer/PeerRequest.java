@@ -156,6 +156,9 @@ public sealed interface PeerRequest {
     /** Return how many hints for the receiver the sender may deliver now; it has so many. */
     record AskHintCredits(int keys, long bytes) implements PeerRequest {}
 
+    /** Answer as to a ping if no old writes wait for that linked cluster. Otherwise refuse: OVERLOADED while they are sent, NOT_READY without a stream. */
+    record AskLinkBacklog(int cluster) implements PeerRequest {}
+
     /** Answer at once, in any state of the node. */
     record Ping() implements PeerRequest {
         public static final Ping INSTANCE = new Ping();

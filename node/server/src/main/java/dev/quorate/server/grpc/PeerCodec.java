@@ -20,6 +20,7 @@ import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionedObject;
 import dev.quorate.proto.peer.v1.AskHintCredits;
+import dev.quorate.proto.peer.v1.AskLinkBacklog;
 import dev.quorate.proto.peer.v1.ForwardGet;
 import dev.quorate.proto.peer.v1.ForwardWrite;
 import dev.quorate.proto.peer.v1.Forwarded;
@@ -88,6 +89,8 @@ final class PeerCodec {
         } else if (request instanceof PeerRequest.AskHintCredits asked) {
             operation.setAskHintCredits(
                     AskHintCredits.newBuilder().setKeys(asked.keys()).setBytes(asked.bytes()));
+        } else if (request instanceof PeerRequest.AskLinkBacklog asked) {
+            operation.setAskLinkBacklog(AskLinkBacklog.newBuilder().setCluster(asked.cluster()));
         } else if (request instanceof PeerRequest.Ping) {
             operation.setPing(Ping.getDefaultInstance());
         } else if (request instanceof PeerRequest.ProbeFor probe) {
@@ -151,6 +154,8 @@ final class PeerCodec {
                 new PeerRequest.AskHintCredits(
                         positive(operation.getAskHintCredits().getKeys()),
                         operation.getAskHintCredits().getBytes());
+            case ASK_LINK_BACKLOG ->
+                new PeerRequest.AskLinkBacklog(operation.getAskLinkBacklog().getCluster());
             case PING -> PeerRequest.Ping.INSTANCE;
             case PROBE_FOR ->
                 new PeerRequest.ProbeFor(new NodeId(operation.getProbeFor().getTarget()));
