@@ -114,4 +114,10 @@ class InitLikeTest {
         assertThat(run.err()).contains(message).doesNotContain(SEED, KEY);
         assertThat(folder.resolve("west")).doesNotExist();
     }
+
+    @Test
+    void warnsIfTheDefaultBucketHasFewerReplicasThanTheCluster() {
+        assertThat(init(Map.of(), ",127.0.0.1:40 --replicas 4").err())
+                .contains("'default' has 3 replicas, not 4", "{name: default, id: 1, n: 4}");
+    }
 }

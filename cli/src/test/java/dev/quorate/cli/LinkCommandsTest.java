@@ -161,4 +161,24 @@ class LinkCommandsTest {
                 """);
         assertThat(kvctl("repair status -o json").out()).contains("\"comparing\":true,\"comparedPercent\":40");
     }
+
+    @Test
+    void waitNamesTheBucketsThatAreNotSent() {
+        nodesReport(
+                up(),
+                up().addSkippedBuckets(
+                                Link.SkippedBucket.newBuilder().setName("eu").setReason("west lacks it")));
+        assertThat(kvctl("link wait"))
+                .isEqualTo(new Run(
+                        0,
+                        "",
+                        "all earlier writes have arrived, except:\nwest: bucket eu is not sent: west lacks it\n"));
+    }
+
+    @Test
+    void aComparisonThatCannotEndIsShownWithItsReason() {
+        nodesReport(up(), up().setReason("no owner answers"));
+        assertThat(kvctl("link status").out()).contains("up: no owner answers");
+        assertThat(kvctl("repair status").out()).contains("no owner answers");
+    }
 }

@@ -148,6 +148,12 @@ public final class ClusterInitCommand extends KvctlCommand {
         for (Map.Entry<Path, ByteString> file : files.entrySet()) {
             SecretFile.write(file.getKey(), file.getValue().toByteArray());
         }
+        int owners = owners(addresses);
+        if (family.replicasOfDefault() < owners) {
+            say("warning: the bucket 'default' has " + family.replicasOfDefault() + " replicas, not " + owners
+                    + ". To change that, list {name: default, id: 1, n: " + owners
+                    + "} under 'buckets' in each founding file before the first start");
+        }
         report(clusterId, clusterNumber, new ArrayList<>(files.keySet()), addresses);
         if (model != null) {
             reportLinking(family, addresses);

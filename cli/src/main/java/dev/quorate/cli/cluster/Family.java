@@ -71,6 +71,15 @@ public record Family(
                 Map.of());
     }
 
+    /** The replicas of the bucket {@code default}, in a cluster that has enough. */
+    int replicasOfDefault() {
+        return buckets.stream()
+                .filter(bucket -> bucket.name().equals("default"))
+                .map(bucket -> bucket.quorums().getOrDefault("n", DEFAULT_N))
+                .findFirst()
+                .orElse(DEFAULT_N);
+    }
+
     /** By name, the files that belong beside the configuration of a founding node. */
     public Map<String, ByteString> dictionaries() {
         return buckets.stream()

@@ -44,10 +44,10 @@ public record LinkReport(List<LinkSummary> links, List<AdminConnection.Silent> s
         return json;
     }
 
-    /** A table, and below it what is not sent or not known. */
+    /** A table, and the notes below it. */
     String text() {
         Table table = new Table("LINK", "STATE", "LAG", "WAITING", "SENT", "ROUND TRIP", "COMPARED", "DIFFERED");
-        List<String> notes = new ArrayList<>();
+
         for (LinkSummary link : links) {
             OptionalLong roundTrip = link.roundTripMillis();
             OptionalLong compared = link.comparedMillisAgo();
@@ -62,6 +62,15 @@ public record LinkReport(List<LinkSummary> links, List<AdminConnection.Silent> s
                             ? "now, " + link.comparedPercent() + " %"
                             : compared.isPresent() ? ClusterChanges.duration(compared.getAsLong()) + " ago" : "-",
                     compared.isPresent() ? keys(link.differedKeys()) : "-");
+        }
+        List<String> notes = notes();
+        return table + (notes.isEmpty() ? "" : "\n" + String.join("\n", notes) + "\n");
+    }
+
+    /** What is not sent or not known, a line for each. */
+    List<String> notes() {
+        List<String> notes = new ArrayList<>();
+        for (LinkSummary link : links) {
             link.skippedBuckets()
                     .forEach(bucket -> notes.add(
                             link.name() + ": bucket " + bucket.getName() + " is not sent: " + bucket.getReason()));
@@ -71,7 +80,7 @@ public record LinkReport(List<LinkSummary> links, List<AdminConnection.Silent> s
         }
         silent.forEach(
                 node -> notes.add(node.node() + " does not answer, and its keys are not counted: " + node.problem()));
-        return table + (notes.isEmpty() ? "" : "\n" + String.join("\n", notes) + "\n");
+        return notes;
     }
 
     private static String lag(long millis) {

@@ -19,9 +19,12 @@ public record LinkSummary(Map<String, Link> byNode) {
         return byNode.values().stream();
     }
 
-    /** States are numbered from the best to the worst. */
+    /** States are numbered from the best to the worst. Within one state, a node with a problem is worse. */
     Link worst() {
-        return reports().max(Comparator.comparingInt(Link::getStateValue)).orElseThrow();
+        return reports()
+                .max(Comparator.comparingInt(Link::getStateValue)
+                        .thenComparing(link -> !link.getReason().isEmpty()))
+                .orElseThrow();
     }
 
     public String name() {
@@ -51,16 +54,15 @@ public record LinkSummary(Map<String, Link> byNode) {
 
     /** With the progress or the reason, and the nodes if it does not apply to all. */
     public String state() {
+        String reason = worst().getReason().isEmpty() ? "" : ": " + worst().getReason();
         if (connected()) {
-            return up() ? stateName() : stateName() + ", " + comparedPercent() + " %";
+            return stateName() + (up() ? "" : ", " + comparedPercent() + " %") + reason;
         }
         List<String> nodes = byNode.entrySet().stream()
                 .filter(node -> node.getValue().getStateValue() == worst().getStateValue())
                 .map(Map.Entry::getKey)
                 .toList();
-        return stateName()
-                + (nodes.size() == byNode.size() ? "" : " (" + String.join(", ", nodes) + ")")
-                + (worst().getReason().isEmpty() ? "" : ": " + worst().getReason());
+        return stateName() + (nodes.size() == byNode.size() ? "" : " (" + String.join(", ", nodes) + ")") + reason;
     }
 
     long lagMillis() {

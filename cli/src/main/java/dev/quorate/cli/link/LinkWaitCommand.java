@@ -6,6 +6,7 @@ import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -46,7 +47,7 @@ final class LinkWaitCommand extends KvctlCommand {
                 if (done || waited.compareTo(patience) >= 0) {
                     say(
                             done
-                                    ? "all earlier writes have arrived"
+                                    ? success(report.notes())
                                     : "still waiting after " + DurationConverter.text(patience) + ":\n"
                                             + report.text().stripTrailing());
                     if (options().json()) {
@@ -69,5 +70,10 @@ final class LinkWaitCommand extends KvctlCommand {
                     "see 'kvctl link status'");
         }
         return report;
+    }
+
+    private static String success(List<String> exceptions) {
+        return "all earlier writes have arrived"
+                + (exceptions.isEmpty() ? "" : ", except:\n" + String.join("\n", exceptions));
     }
 }

@@ -107,7 +107,7 @@ public final class RepairStatusCommand extends KvctlCommand {
                 link.hasComparedAgo() ? duration(link.getComparedAgo().getSeconds() * 1000) + " ago" : "never",
                 link.getComparing() ? link.getComparedPercent() + " %" : "-",
                 link.hasComparedAgo() ? link.getDifferedKeys() : "-",
-                connected ? "-" : link.getReason());
+                link.getReason().isEmpty() ? "-" : link.getReason());
     }
 
     /** Rounded down. */
