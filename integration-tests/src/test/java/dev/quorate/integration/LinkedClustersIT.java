@@ -10,6 +10,8 @@ import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.WriteOptions;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -358,6 +360,39 @@ final class LinkedClustersIT {
             for (int i = 0; i < megabytes; i++) {
                 client.bucket("piles", Codec.utf8()).put("large", (site.name() + i).repeat(200_000), blind);
             }
+        }
+    }
+
+    @Test
+    void aSlowLineAndASilentAddressDoNotStopALink() throws Exception {
+        east = sites.found("east", 1)
+                .edit("members:", "replication: {maxRecord: 1MiB, maxSiblings: 7}\n$0")
+                .start();
+        west = sites.foundLike(east, "west", 1).start();
+        sites.link(east, west);
+        sites.awaitUp(PATIENCE);
+        // The value takes ten seconds, longer than a node waits for a peer that sends nothing.
+        sites.disturb(Disturbance.throttledTo(100_000));
+        long beganNanos = System.nanoTime();
+        List<String> keys = Filling.write(TEST, east.cluster(), 1, "v".repeat(1_000_000));
+        sites.awaitUp(PATIENCE);
+        System.out.printf(
+                "%s: 1 MB arrived over 100 kB/s after %.1f s, sent %d times%n",
+                TEST, secondsSince(beganNanos), sentRecords());
+        assertThat(east.differingFrom(west, keys)).isEmpty();
+
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            east.succeeds(
+                    "link",
+                    "add",
+                    "west",
+                    "--timeout=5s",
+                    "--at",
+                    "127.0.0.1:" + silent.getLocalPort() + ",127.0.0.1:"
+                            + west.cluster().node(1).peerPort());
+            List<String> later = fill(east, "later");
+            sites.awaitUp(PATIENCE);
+            assertThat(east.differingFrom(west, later)).isEmpty();
         }
     }
 
