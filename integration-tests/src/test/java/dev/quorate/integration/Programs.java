@@ -11,6 +11,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Runs kvctl and kvnode as users do, but from the class path of this build, with small heaps and the quick compiler, since many of them share two
@@ -20,10 +22,13 @@ final class Programs {
     static final String KVNODE = "dev.quorate.server.app.Kvnode";
     static final String KVCTL = "dev.quorate.cli.Kvctl";
 
-    /** The class path of the working tree. */
-static final String THIS_RELEASE = System.getProperty("java.class.path");
+    /** The class path of the working tree, without the tests. */
+    static final String THIS_RELEASE = Arrays.stream(
+                    System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter(entry -> !entry.endsWith("test-classes"))
+            .collect(Collectors.joining(File.pathSeparator));
 
-private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private Programs() {}
 
@@ -39,21 +44,31 @@ private static final Duration PATIENCE = Duration.ofSeconds(60);
         }
     }
 
-    static List<String> kvnode(String... arguments) { return kvnodeOf(THIS_RELEASE, arguments); }
+    static List<String> kvnode(String... arguments) {
+        return kvnodeOf(THIS_RELEASE, arguments);
+    }
 
-static List<String> kvnodeOf(String classPath, String... arguments) { return java(classPath, 
-                KVNODE,
-                "ch.qos.logback.classic.spi.LogbackServiceProvider",
-                List.of(
-                        "-Xmx160m",
-                        "-XX:MaxDirectMemorySize=160m",
-                        "--add-opens=java.base/java.nio=ALL-UNNAMED",
-                        "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"),
-                arguments);
+    static List<String> kvnodeOf(String classPath, String... arguments) {
+        return server(classPath, KVNODE, classPath.equals(THIS_RELEASE) ? ClassArchive.flags() : List.of(), arguments);
+    }
+
+    static List<String> server(String classPath, String main, List<String> moreFlags, String... arguments) {
+        List<String> flags = new ArrayList<>(List.of(
+                "-Xmx160m",
+                "-XX:MaxDirectMemorySize=160m",
+                "--add-opens=java.base/java.nio=ALL-UNNAMED",
+                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED"));
+        flags.addAll(moreFlags);
+        return java(classPath, main, "ch.qos.logback.classic.spi.LogbackServiceProvider", flags, arguments);
     }
 
     static List<String> kvctl() {
-        return java(THIS_RELEASE, KVCTL, "org.slf4j.nop.NOPServiceProvider", List.of("-Xmx128m"));
+        return java(
+                THIS_RELEASE,
+                KVCTL,
+                "org.slf4j.nop.NOPServiceProvider",
+                Stream.concat(Stream.of("-Xmx128m"), ClassArchive.flags().stream())
+                        .toList());
     }
 
     static Ended kvctl(String... arguments) throws IOException, InterruptedException {
@@ -63,7 +78,8 @@ static List<String> kvnodeOf(String classPath, String... arguments) { return jav
     }
 
     /** The class path has the logging of both programs, so each gets the name of its own configuration. */
-    private static List<String> java(String classPath, String main, String logging, List<String> flags, String... arguments) {
+    private static List<String> java(
+            String classPath, String main, String logging, List<String> flags, String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xshare:auto"));
