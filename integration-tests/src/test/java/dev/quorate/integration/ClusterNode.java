@@ -38,7 +38,7 @@ final class ClusterNode {
     private final int adminPort = FreePorts.next();
     private List<String> launcher = List.of();
     private String release = Programs.THIS_RELEASE;
-private @Nullable Process process;
+    private @Nullable Process process;
 
     ClusterNode(int number, Path folder) {
         this.number = number;
@@ -91,13 +91,16 @@ private @Nullable Process process;
     }
 
     /** Later starts run that release: {@link FormerRelease#classPath} or {@link Programs#THIS_RELEASE}. */
-void install(String classPath) { release = classPath; }
+    void install(String classPath) {
+        release = classPath;
+    }
 
-/** Starts it and does not wait. */
+    /** Starts it and does not wait. */
     void start() throws IOException {
         assertThat(alive()).as("%s runs already", id()).isFalse();
         List<String> command = new ArrayList<>(launcher);
-        command.addAll(Programs.kvnodeOf(release, "run", "--config", configuration().toString()));
+        command.addAll(
+                Programs.kvnodeOf(release, "run", "--config", configuration().toString()));
         Process started = new ProcessBuilder(command)
                 .directory(folder.toFile())
                 .redirectInput(Path.of("/dev/null").toFile())

@@ -19,7 +19,8 @@ import java.util.Map;
  * once from the repository's history, into {@code target/former-release} or {@code -Dformer.cache=FOLDER}.
  */
 final class FormerRelease {
-    private static final Path REPOSITORY = Path.of(System.getProperty("repository", "..")).toAbsolutePath();
+    private static final Path REPOSITORY =
+            Path.of(System.getProperty("repository", "..")).toAbsolutePath();
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
     private FormerRelease() {}
@@ -27,9 +28,12 @@ final class FormerRelease {
     /** For {@link ClusterNode#install}. Skips the calling test if the history lacks the commit. */
     static synchronized String classPath() throws IOException, InterruptedException {
         String commit = Files.readString(REPOSITORY.resolve("upgrade-from")).strip();
-        Path folder = REPOSITORY.resolve(System.getProperty("former.cache", "target/former-release")).resolve(commit);
+        Path folder = REPOSITORY
+                .resolve(System.getProperty("former.cache", "target/former-release"))
+                .resolve(commit);
         Path built = Files.createDirectories(folder).resolve("built.classpath");
-        try (FileChannel lock = FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        try (FileChannel lock =
+                FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             // Several builds may share the cache. Closing the file releases the lock.
             lock.lock();
             if (!isComplete(built)) {
@@ -41,32 +45,51 @@ final class FormerRelease {
 
     private static boolean isComplete(Path built) throws IOException {
         return Files.exists(built)
-                && Arrays.stream(Files.readString(built).split(File.pathSeparator)).allMatch(entry -> new File(entry).exists());
+                && Arrays.stream(Files.readString(built).split(File.pathSeparator))
+                        .allMatch(entry -> new File(entry).exists());
     }
 
     private static String build(String commit, Path folder) throws IOException, InterruptedException {
-        assumeTrue(isInHistory(commit), "commit " + commit + " of the file upgrade-from is not in the history:"
-                + " this test needs git and a full clone (git fetch --unshallow)");
+        assumeTrue(
+                isInHistory(commit),
+                "commit " + commit + " of the file upgrade-from is not in the history:"
+                        + " this test needs git and a full clone (git fetch --unshallow)");
         String archive = folder.resolve("sources.tar").toString();
         run(REPOSITORY, "git", "archive", "--output", archive, commit, "--", ".", ":!*/src/test/*", ":!*.md");
         run(folder, "tar", "-xf", archive);
         // That commit passed its checks when it was made.
-        run(folder, "./mvnw", "-q", "-B", "-DskipTests", "-Dspotless.check.skip", "-Denforcer.skip",
-                "-Derrorprone.checks=-XepDisableAllChecks -XepExcludedPaths:.*", "-pl", "node/server", "-am", "package");
+        run(
+                folder,
+                "./mvnw",
+                "-q",
+                "-B",
+                "-DskipTests",
+                "-Dspotless.check.skip",
+                "-Denforcer.skip",
+                "-Derrorprone.checks=-XepDisableAllChecks -XepExcludedPaths:.*",
+                "-pl",
+                "node/server",
+                "-am",
+                "package");
         Path server = folder.resolve("node/server/target");
-        return server.resolve("classes") + File.pathSeparator + Files.readString(server.resolve("kvnode.classpath")).strip();
+        return server.resolve("classes")
+                + File.pathSeparator
+                + Files.readString(server.resolve("kvnode.classpath")).strip();
     }
 
     private static boolean isInHistory(String commit) throws InterruptedException {
         try {
-            return Programs.run(List.of("git", "cat-file", "-e", commit), Map.of(), REPOSITORY, PATIENCE).exitCode() == 0;
+            return Programs.run(List.of("git", "cat-file", "-e", commit), Map.of(), REPOSITORY, PATIENCE)
+                            .exitCode()
+                    == 0;
         } catch (IOException noGit) {
             return false;
         }
     }
 
     private static void run(Path directory, String... command) throws IOException, InterruptedException {
-        Programs.Ended ended = Programs.run(List.of(command), Map.of("JAVA_HOME", System.getProperty("java.home")), directory, PATIENCE);
+        Programs.Ended ended = Programs.run(
+                List.of(command), Map.of("JAVA_HOME", System.getProperty("java.home")), directory, PATIENCE);
         assertThat(ended.exitCode()).as("exit code of %s", ended).isZero();
     }
 }

@@ -63,9 +63,13 @@ final class LinkedCluster implements SimNetwork.Paths {
         return settings;
     }
 
-    /** The processes that are ready, and members of the ring. */
+    /** The processes that are ready, and members of the ring. A real node that has left learns it from the next greeting at the latest. */
     List<LinkedProcess> serving() {
-        return processes.values().stream().filter(LinkedProcess::serves).toList();
+        return processes.values().stream()
+                .filter(LinkedProcess::serves)
+                .filter(process -> processes.values().stream()
+                        .allMatch(other -> other.ring().isActive(process.identity())))
+                .toList();
     }
 
     /** Does something on the loop of a random one of them, if there is one. */

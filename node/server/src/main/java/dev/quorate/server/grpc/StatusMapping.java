@@ -194,7 +194,8 @@ final class StatusMapping {
                 refused("The cluster was upgraded to a level that the release of this node does not support" + why
                         + ": install the release of the other nodes.");
             case LINK_REFUSED ->
-                refused("No link was changed: " + rejection.details().get("because") + ".");
+                refused("No link was changed: " + rejection.details().getOrDefault("because", "see 'kvctl link status'")
+                        + ".");
             case CONFIRMATION_WRONG ->
                 refused("The confirmation does not match the nodes that are given up" + why + ". Nothing was changed.");
         };
