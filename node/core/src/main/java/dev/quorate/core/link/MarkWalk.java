@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
 final class MarkWalk {
     private static final Duration BETWEEN_COUNTED_PAGES = Duration.ofMillis(20);
 
-    private enum Purpose {
+    private enum WalkKind {
         COUNT,
         LOAD
     }
 
-    private static final class Tally {
+    private static final class MarkCount {
         long keys;
         long oldestMillis = Mark.UNDATED;
 
@@ -40,14 +40,14 @@ final class MarkWalk {
     private final Backoff loads;
 
     /** Null until the first count has ended. */
-    private @Nullable Tally onDisk;
+    private @Nullable MarkCount onDisk;
 
     private long countAtNanos;
 
     // Of the walk under way, if there is one.
-    private @Nullable Purpose purpose;
+    private @Nullable WalkKind kind;
     private @Nullable KeyHash position;
-    private Tally passed = new Tally();
+    private MarkCount passed = new MarkCount();
     private boolean reading;
 
     MarkWalk(LinkContext context, MarkTable table, Predicate<KeyHash> inMemory, Consumer<Mark> loader) {
@@ -88,8 +88,8 @@ final class MarkWalk {
 
     /** Corrects the estimate, if that is due. */
     void count() {
-        if (!isDone() && purpose != Purpose.COUNT && !reading && node.clock().nanos() - countAtNanos >= 0) {
-            begin(Purpose.COUNT);
+        if (!isDone() && kind != WalkKind.COUNT && !reading && node.clock().nanos() - countAtNanos >= 0) {
+            begin(WalkKind.COUNT);
         }
     }
 
@@ -97,17 +97,17 @@ final class MarkWalk {
     void load() {
         if (onDisk == null) {
             count();
-        } else if (purpose == Purpose.LOAD && !reading) {
+        } else if (kind == WalkKind.LOAD && !reading) {
             readPage();
-        } else if (purpose == null && !isDone() && loads.isOver()) {
-            begin(Purpose.LOAD);
+        } else if (kind == null && !isDone() && loads.isOver()) {
+            begin(WalkKind.LOAD);
         }
     }
 
-    private void begin(Purpose next) {
-        purpose = next;
+    private void begin(WalkKind next) {
+        kind = next;
         position = null;
-        passed = new Tally();
+        passed = new MarkCount();
         readPage();
     }
 
@@ -116,7 +116,7 @@ final class MarkWalk {
         Watched.whenComplete(table.page(position), node.loop(), (page, failure) -> {
             reading = false;
             if (page == null) {
-                purpose = null;
+                kind = null;
                 return;
             }
             page.marks().stream()
@@ -126,14 +126,14 @@ final class MarkWalk {
             position = page.last();
             if (position == null) {
                 end();
-            } else if (purpose == Purpose.COUNT) {
+            } else if (kind == WalkKind.COUNT) {
                 node.timers().after(BETWEEN_COUNTED_PAGES, this::readPage);
             }
         });
     }
 
     private void found(Mark mark) {
-        if (purpose == Purpose.LOAD && onDisk != null) {
+        if (kind == WalkKind.LOAD && onDisk != null) {
             // Only the end of the walk can tell that none is left.
             onDisk.keys = Math.max(1, onDisk.keys - 1);
             loader.accept(mark);
@@ -144,14 +144,14 @@ final class MarkWalk {
 
     private void end() {
         onDisk = passed;
-        passed = new Tally();
-        if (purpose == Purpose.LOAD) {
+        passed = new MarkCount();
+        if (kind == WalkKind.LOAD) {
             loads.begin();
         }
         if (isDone()) {
             loads.reset();
         }
-        purpose = null;
+        kind = null;
         countAtNanos = node.clock().nanos() + config.compareInterval().toNanos();
     }
 }

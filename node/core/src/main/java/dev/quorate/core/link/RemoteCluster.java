@@ -163,8 +163,10 @@ final class RemoteCluster {
         PeerCalls.Waiter waiter = new PeerCalls.Waiter() {
             @Override
             public void answered(PeerReply reply) {
-                if (!(reply instanceof PeerReply.Pong)) {
-                    balance += reply.refusal() == PeerReply.Refusal.NOT_READY ? -1 : 1;
+                if (reply.refusal() == PeerReply.Refusal.NOT_READY) {
+                    balance--;
+                } else if (reply.refusal() == null && !(reply instanceof PeerReply.Pong)) {
+                    balance++;
                 }
                 end(reply);
             }
