@@ -107,9 +107,9 @@ public final class ConfigText {
               keysPerSecond: 100000
               bytesPerSecond: 50MiB
 
-            # What this node sends to each linked cluster. Releases without links refuse this section.
-            # links:
-            #   bytesPerSecond: 16MiB
+            # What this node sends to each linked cluster.
+            links:
+              bytesPerSecond: 16MiB
 
             limits:
               operations: 16384

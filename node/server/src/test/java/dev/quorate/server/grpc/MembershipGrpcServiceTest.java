@@ -7,6 +7,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.replica.Bucket;
 import dev.quorate.core.replica.ReplicationConfig;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
@@ -83,7 +84,8 @@ class MembershipGrpcServiceTest {
                 .setRack("r2")
                 .setHost("h4")
                 .setWeight(1.5)
-                .setProtocolVersion(ClusterIdentity.PROTOCOL_VERSION);
+                .setProtocolVersion(ClusterIdentity.PROTOCOL_VERSION)
+                .setLevel(Feature.LATEST_LEVEL);
     }
 
     private Heard ask(Optional<String> token, JoinRequest.Builder request) {
