@@ -75,11 +75,11 @@ public final class Router {
         return node.peers();
     }
 
-    /** The transport has given a link of this loop up; the requests over it will not be answered. */
-    public void onLinkLost(NodeId peer, long link) {
-        node.peers().onLinkLost(peer, link);
+    /** The transport has given a connection of this loop up; the requests over it will not be answered. */
+    public void onConnectionLost(NodeId peer, long connection) {
+        node.peers().onConnectionLost(peer, connection);
         if (range.loop() == Loops.FIRST) {
-            whole.topology().linkLost(peer);
+            whole.topology().connectionLost(peer);
         }
     }
 

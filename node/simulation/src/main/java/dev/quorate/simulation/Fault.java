@@ -37,15 +37,15 @@ public record Fault(
         PARTITION,
         /** Messages of one side do not reach the other, but those of the other arrive. */
         ONE_WAY_PARTITION,
-        /** Links break once. */
+        /** Connections break once. */
         LINK_BREAK,
-        /** A request is executed, and its link breaks before the answer. */
+        /** A request is executed, and its connection breaks before the answer. */
         APPLIED_BUT_REPORTED_FAILED,
         /** Messages get lost. */
         LOSS,
         /** Messages arrive twice, the second up to 0.4 s later. */
         DUPLICATION,
-        /** Messages of some links take many times as long, and arrive out of order. */
+        /** Messages of some connections take many times as long, and arrive out of order. */
         DELAY,
         /** A disk syncs and reads many times more slowly. */
         SLOW_DISK,

@@ -136,7 +136,7 @@ final class Faults {
             case NEW_RELEASE -> install(machine, Feature.LATEST_LEVEL, fault);
             case FORMER_RELEASE -> install(machine, Feature.FIRST_LEVEL, fault);
             case FULL_DISK -> fillDisk(process, fault);
-            case LINK_BREAK -> networkFaults.breakLinks(fault);
+            case LINK_BREAK -> networkFaults.breakConnections(fault);
             case APPLIED_BUT_REPORTED_FAILED -> networkFaults.failDeliveries(fault);
             case LOSS -> networkFaults.lose(fault);
             case DUPLICATION -> networkFaults.duplicate(fault);

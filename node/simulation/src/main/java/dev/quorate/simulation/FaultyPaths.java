@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The paths between the machines of a seeded run. Messages take time, arrive out of order, get lost or arrive twice;
- * each direction has its own random numbers. A link opens after a handshake, and breaks when keepalive fails.
+ * each direction has its own random numbers. A connection opens after a handshake, and breaks when keepalive fails.
  */
 final class FaultyPaths implements SimNetwork.Paths {
     /** Finds processes. Machines are numbered from 1. */
@@ -27,7 +27,7 @@ final class FaultyPaths implements SimNetwork.Paths {
         }
     }
 
-    /** The present behaviour of one direction of a link. */
+    /** The present behaviour of one direction of a connection. */
     static final class Direction {
         private final SimRandom random;
         private final long usualNanos;
@@ -137,7 +137,7 @@ final class FaultyPaths implements SimNetwork.Paths {
         }
     }
 
-    /** Call when a process starts: its links, and those of others to it, open one after the other. */
+    /** Call when a process starts: its connections, and those of others to it, open one after the other. */
     void connect(SimProcess started) {
         for (int other = 1; other <= machines; other++) {
             if (other != started.machine() || started.isImpostor()) {
@@ -185,7 +185,7 @@ final class FaultyPaths implements SimNetwork.Paths {
         return !haveAVoterInCommon(caller, callee) && ++lost[caller.machine()][callee.machine()] > EAGER_DIALS;
     }
 
-    /** From its ring, or because the callee has opened a link to it and reported its address. */
+    /** From its ring, or because the callee has opened a connection to it and reported its address. */
     private boolean knowsAddress(SimProcess caller, SimProcess callee) {
         String there = host.addresses(callee.machine()).peer();
         NodeEntry entry = caller.core().whole().ring().state().node(callee.name());
@@ -225,7 +225,7 @@ final class FaultyPaths implements SimNetwork.Paths {
             List<NodeId> voters = voter.core().whole().ring().state().voters();
             long reached = voters.stream()
                     .filter(other -> other.equals(voter.name()) || network.reaches(voter, other))
-                    // A link over a cut path stays open until its keepalive fails, but carries no vote.
+                    // A connection over a cut path stays open until its keepalive fails, but carries no vote.
                     .filter(other -> !isCut(voter.machine(), other.number()))
                     .filter(this::votes)
                     .count();
@@ -254,18 +254,18 @@ final class FaultyPaths implements SimNetwork.Paths {
     }
 
     /**
-     * A process has ended. Its own links are gone with it; the others notice this soon, or with {@code silently} only
+     * A process has ended. Its own connections are gone with it; the others notice this soon, or with {@code silently} only
      * by keepalive.
      */
     void disconnect(SimProcess ended, boolean silently) {
         for (int other = 1; other <= machines; other++) {
             network.close(ended.machine(), other);
-            SimNetwork.Link toIt = network.link(other, ended.machine());
+            SimNetwork.Connection toIt = network.connection(other, ended.machine());
             if (toIt != null && toIt.leadsTo(ended)) {
                 SimRandom random = directions[other][ended.machine()].random;
                 long noticed =
                         silently ? random.between(500_000_000, 6_000_000_000L) : random.between(100_000, 20_000_000);
-                world.after(noticed, other, SimWorld.EventKind.LINK, () -> network.breakLink(toIt));
+                world.after(noticed, other, SimWorld.EventKind.LINK, () -> network.breakConnection(toIt));
             }
         }
     }
@@ -296,7 +296,7 @@ final class FaultyPaths implements SimNetwork.Paths {
         network.breakIfUp(from, to);
     }
 
-    /** The next request over this link is executed and reported as lost. */
+    /** The next request over this connection is executed and reported as lost. */
     void failAfterNextDelivery(int from, int to) {
         network.failAfterNextDelivery(from, to);
     }
@@ -313,7 +313,7 @@ final class FaultyPaths implements SimNetwork.Paths {
         directions[from][to].slowness = factor;
     }
 
-    /** Ends all faults. Links that are down open again by themselves. */
+    /** Ends all faults. Connections that are down open again by themselves. */
     void heal() {
         for (int from = 1; from <= machines; from++) {
             for (int to = 1; to <= machines; to++) {

@@ -107,7 +107,7 @@ public final class GossipSimulation {
         for (int i = 1; i <= plan.nodes(); i++) {
             nodes.add(new Node(i, ring));
         }
-        // No link ever breaks: a machine without power sends nothing, not even the end of its connections.
+        // No connection ever breaks: a machine without power sends nothing, not even the end of its connections.
         nodes.forEach(caller -> nodes.forEach(callee -> network.open(caller, callee)));
     }
 

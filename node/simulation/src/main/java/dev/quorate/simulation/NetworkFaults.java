@@ -95,7 +95,7 @@ final class NetworkFaults {
         calendar.later(fault, () -> set(Partition.around(victims, machines), false));
     }
 
-    void breakLinks(Fault fault) {
+    void breakConnections(Fault fault) {
         network.breakIfUp(fault.machine(), fault.other());
         network.breakIfUp(fault.other(), fault.machine());
     }

@@ -89,12 +89,12 @@ public final class PartialCore implements Receiver {
     }
 
     @Override
-    public void onReply(NodeId peer, long link, long operationId, PeerReply reply) {
-        peers().onReply(peer, link, operationId, reply);
+    public void onReply(NodeId peer, long connection, long operationId, PeerReply reply) {
+        peers().onReply(peer, connection, operationId, reply);
     }
 
     @Override
-    public void onLinkLost(NodeId peer, long link) {
-        peers().onLinkLost(peer, link);
+    public void onConnectionLost(NodeId peer, long connection) {
+        peers().onConnectionLost(peer, connection);
     }
 }

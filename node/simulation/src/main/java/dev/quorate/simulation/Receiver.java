@@ -11,9 +11,9 @@ import java.util.function.Consumer;
 public interface Receiver {
     void onRequest(NodeId from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer);
 
-    void onReply(NodeId peer, long link, long operationId, PeerReply reply);
+    void onReply(NodeId peer, long connection, long operationId, PeerReply reply);
 
-    void onLinkLost(NodeId peer, long link);
+    void onConnectionLost(NodeId peer, long connection);
 
     static Receiver of(Router router) {
         return new Receiver() {
@@ -23,13 +23,13 @@ public interface Receiver {
             }
 
             @Override
-            public void onReply(NodeId peer, long link, long operationId, PeerReply reply) {
-                router.peers().onReply(peer, link, operationId, reply);
+            public void onReply(NodeId peer, long connection, long operationId, PeerReply reply) {
+                router.peers().onReply(peer, connection, operationId, reply);
             }
 
             @Override
-            public void onLinkLost(NodeId peer, long link) {
-                router.onLinkLost(peer, link);
+            public void onConnectionLost(NodeId peer, long connection) {
+                router.onConnectionLost(peer, connection);
             }
         };
     }

@@ -11,12 +11,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Links between machines, and the transport of every simulated node. A link is one stream from a caller to a peer: it
+ * Connections between machines, and the transport of every simulated node. A connection is one stream from a caller to a peer: it
  * has a number, carries the caller's requests one way and the answers back, and ends when it breaks or when one of the
  * processes ends. {@link Paths} decide whether and when a message arrives: by a seed, or as a test says.
  */
 final class SimNetwork {
-    /** One end of a link. */
+    /** One end of a connection. */
     interface Endpoint {
         /** The number by which others address it, from 1. */
         int machine();
@@ -68,11 +68,11 @@ final class SimNetwork {
             return false;
         }
 
-        /** The caller has lost its link and wants another one. */
+        /** The caller has lost its connection and wants another one. */
         default void redial(int from, int to) {}
     }
 
-    static final class Link {
+    static final class Connection {
         private final long number;
         private final Endpoint caller;
         private final Endpoint callee;
@@ -80,7 +80,7 @@ final class SimNetwork {
         /** Whether to break it as soon as the next request has arrived: applied, but reported as failed. */
         private boolean breakAfterDelivery;
 
-        private Link(long number, Endpoint caller, Endpoint callee) {
+        private Connection(long number, Endpoint caller, Endpoint callee) {
             this.number = number;
             this.caller = caller;
             this.callee = callee;
@@ -96,7 +96,7 @@ final class SimNetwork {
     }
 
     /** One request. Its answer returns to the loop that sent it. */
-    private record PeerCall(Link link, int fromLoop, int toLoop, long operationId, PeerRequest request) {}
+    private record PeerCall(Connection connection, int fromLoop, int toLoop, long operationId, PeerRequest request) {}
 
     private static final PeerReply ANSWER_TOO_LARGE = new PeerReply.Refused(PeerReply.Refusal.RECORD_TOO_LARGE);
 
@@ -104,15 +104,15 @@ final class SimNetwork {
     private final Endpoints endpoints;
     private final Paths paths;
     private final Situations situations;
-    private final @Nullable Link[][] links;
-    private long nextLink = 1;
+    private final @Nullable Connection[][] connections;
+    private long nextConnection = 1;
 
     SimNetwork(SimWorld world, int machines, Endpoints endpoints, Paths paths, Situations situations) {
         this.world = world;
         this.endpoints = endpoints;
         this.paths = paths;
         this.situations = situations;
-        this.links = new Link[machines + 1][machines + 1];
+        this.connections = new Connection[machines + 1][machines + 1];
     }
 
     PeerTransport transportOf(Endpoint caller) {
@@ -129,19 +129,19 @@ final class SimNetwork {
 
             @Override
             public int levelOf(NodeId peer) {
-                Link link = linkOf(caller, peer.number());
-                return link != null && runs(link.callee) ? link.callee.supportedLevel() : 0;
+                Connection connection = connectionOf(caller, peer.number());
+                return connection != null && runs(connection.callee) ? connection.callee.supportedLevel() : 0;
             }
 
             @Override
             public long send(NodeId peer, long operationId, PeerRequest request, Duration timeout) {
-                Link link = linkOf(caller, peer.number());
-                if (link == null) {
+                Connection connection = connectionOf(caller, peer.number());
+                if (connection == null) {
                     return NOT_SENT;
                 }
-                List<SimEventLoop> loops = link.callee.loop().siblings();
+                List<SimEventLoop> loops = connection.callee.loop().siblings();
                 PeerCall call = new PeerCall(
-                        link,
+                        connection,
                         caller.loop().current().index(),
                         caller.peerLoop(request, loops.size()),
                         operationId,
@@ -152,15 +152,15 @@ final class SimNetwork {
                 }
                 caller.sent(request);
                 paths.carry(message);
-                return link.number;
+                return connection.number;
             }
         };
     }
 
     private void receive(PeerCall call, Duration timeout) {
-        Link link = call.link;
+        Connection connection = call.connection;
         PeerRequest request = call.request;
-        Endpoint callee = link.callee;
+        Endpoint callee = connection.callee;
         if (!runs(callee)) {
             return;
         }
@@ -168,42 +168,44 @@ final class SimNetwork {
         callee.loop()
                 .siblings()
                 .get(call.toLoop)
-                .run(() -> callee.receiver().onRequest(link.caller.identity(), request, timeout, answer));
-        if (link.breakAfterDelivery && link.up) {
-            link.breakAfterDelivery = false;
+                .run(() -> callee.receiver().onRequest(connection.caller.identity(), request, timeout, answer));
+        if (connection.breakAfterDelivery && connection.up) {
+            connection.breakAfterDelivery = false;
             situations.happened(Situation.APPLIED_BUT_REPORTED_FAILED);
-            breakLink(link);
+            breakConnection(connection);
         }
     }
 
     private void reply(PeerCall call, PeerReply reply) {
-        Link link = call.link;
+        Connection connection = call.connection;
         PeerRequest request = call.request;
-        if (link.callee.loop().dead()) {
+        if (connection.callee.loop().dead()) {
             return;
         }
-        link.callee.answered(request, reply);
+        connection.callee.answered(request, reply);
         if (request instanceof PeerRequest.Ping) {
-            List<SimEventLoop> loops = link.callee.loop().siblings();
-            link.callee.answersPing(loops.get(
-                    call.fromLoop * loops.size() / link.caller.loop().siblings().size()));
+            List<SimEventLoop> loops = connection.callee.loop().siblings();
+            connection.callee.answersPing(loops.get(call.fromLoop
+                    * loops.size()
+                    / connection.caller.loop().siblings().size()));
         }
         SimMessage message = answer(call, reply);
         paths.carry(paths.isTooLarge(message) ? answer(call, ANSWER_TOO_LARGE) : message);
     }
 
     private SimMessage answer(PeerCall call, PeerReply reply) {
-        Link link = call.link;
+        Connection connection = call.connection;
         PeerRequest request = call.request;
-        NodeId peer = nameOf(link.callee);
-        return new SimMessage(peer, nameOf(link.caller), request, reply, () -> {
-            // Delivered even if the link has broken meanwhile: core has to ignore the answer by its link number.
-            if (runs(link.caller)) {
-                link.caller.loop().siblings().get(call.fromLoop).run(() -> {
-                    if (!link.up) {
+        NodeId peer = nameOf(connection.callee);
+        return new SimMessage(peer, nameOf(connection.caller), request, reply, () -> {
+            // Delivered even if the connection has broken meanwhile: core has to ignore the answer by its connection
+            // number.
+            if (runs(connection.caller)) {
+                connection.caller.loop().siblings().get(call.fromLoop).run(() -> {
+                    if (!connection.up) {
                         situations.happened(Situation.ANSWER_ON_A_DEAD_LINK);
                     }
-                    link.caller.receiver().onReply(peer, link.number, call.operationId, reply);
+                    connection.caller.receiver().onReply(peer, connection.number, call.operationId, reply);
                 });
             }
         });
@@ -217,68 +219,69 @@ final class SimNetwork {
         return new NodeId(endpoint.machine());
     }
 
-    /** The link between two machines, even if a process at its ends is gone. */
+    /** The connection between two machines, even if a process at its ends is gone. */
     @Nullable
-    Link link(int from, int to) {
-        return to >= 1 && to < links.length ? links[from][to] : null;
+    Connection connection(int from, int to) {
+        return to >= 1 && to < connections.length ? connections[from][to] : null;
     }
 
-    private @Nullable Link linkOf(Endpoint caller, int to) {
-        Link link = link(caller.machine(), to);
-        return link != null && link.caller == caller ? link : null;
+    private @Nullable Connection connectionOf(Endpoint caller, int to) {
+        Connection connection = connection(caller.machine(), to);
+        return connection != null && connection.caller == caller ? connection : null;
     }
 
-    /** Whether the caller has a link to that machine, perhaps to a process that has ended. */
+    /** Whether the caller has a connection to that machine, perhaps to a process that has ended. */
     boolean reaches(Endpoint caller, NodeId peer) {
-        return linkOf(caller, peer.number()) != null;
+        return connectionOf(caller, peer.number()) != null;
     }
 
     boolean isOpen(Endpoint caller, Endpoint callee) {
-        Link link = linkOf(caller, callee.machine());
-        return link != null && link.leadsTo(callee);
+        Connection connection = connectionOf(caller, callee.machine());
+        return connection != null && connection.leadsTo(callee);
     }
 
     void open(Endpoint caller, Endpoint callee) {
-        links[caller.machine()][callee.machine()] = new Link(nextLink++, caller, callee);
+        connections[caller.machine()][callee.machine()] = new Connection(nextConnection++, caller, callee);
     }
 
-    /** The link takes no further requests. The caller is not notified, so its calls wait for their timeouts. */
+    /** The connection takes no further requests. The caller is not notified, so its calls wait for their timeouts. */
     void close(int from, int to) {
-        links[from][to] = null;
+        connections[from][to] = null;
     }
 
-    /** Ends the link and notifies the caller. */
-    void breakLink(Link link) {
-        if (!link.up) {
+    /** Ends the connection and notifies the caller. */
+    void breakConnection(Connection connection) {
+        if (!connection.up) {
             return;
         }
-        link.up = false;
-        int from = link.caller.machine();
-        int to = link.callee.machine();
-        if (links[from][to] == link) {
+        connection.up = false;
+        int from = connection.caller.machine();
+        int to = connection.callee.machine();
+        if (connections[from][to] == connection) {
             close(from, to);
         }
-        world.note(from, 7_000 + link.number);
-        if (runs(link.caller)) {
-            for (SimEventLoop loop : link.caller.loop().siblings()) {
-                loop.run(() -> link.caller.receiver().onLinkLost(nameOf(link.callee), link.number));
+        world.note(from, 7_000 + connection.number);
+        if (runs(connection.caller)) {
+            for (SimEventLoop loop : connection.caller.loop().siblings()) {
+                loop.run(() ->
+                        connection.caller.receiver().onConnectionLost(nameOf(connection.callee), connection.number));
             }
             paths.redial(from, to);
         }
     }
 
     void breakIfUp(int from, int to) {
-        Link link = links[from][to];
-        if (link != null) {
-            breakLink(link);
+        Connection connection = connections[from][to];
+        if (connection != null) {
+            breakConnection(connection);
         }
     }
 
-    /** The next request over this link is executed and reported as lost. */
+    /** The next request over this connection is executed and reported as lost. */
     void failAfterNextDelivery(int from, int to) {
-        Link link = links[from][to];
-        if (link != null) {
-            link.breakAfterDelivery = true;
+        Connection connection = connections[from][to];
+        if (connection != null) {
+            connection.breakAfterDelivery = true;
         }
     }
 }

@@ -4,7 +4,7 @@ import dev.quorate.core.runtime.RandomSource;
 import java.util.List;
 
 /**
- * A seeded random stream (SplitMix64). Each direction of a link, each disk and each node has its own, derived from name
+ * A seeded random stream (SplitMix64). Each direction of a connection, each disk and each node has its own, derived from name
  * and number. So removing a fault from a plan does not change the random numbers of anything else, which shrinking
  * requires.
  */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class Simulation {
     private static final long SECOND = 1_000_000_000L;
 
-    /** Time after healing in which links open, timeouts pass, and operations under way end. */
+    /** Time after healing in which connections open, timeouts pass, and operations under way end. */
     private static final long REST = 4 * SECOND;
 
     /** Attempts after which a healed cluster must have answered. */
@@ -27,7 +27,7 @@ public final class Simulation {
     private static final long LAST_TIMEOUT = SECOND;
 
     /**
-     * With a quorum and no faults, a write is acknowledged within its deadline; the first attempt may meet a link that
+     * With a quorum and no faults, a write is acknowledged within its deadline; the first attempt may meet a connection that
      * is just opening.
      */
     private static final int ATTEMPTS_WITHOUT_THE_LOST = 2;

@@ -570,7 +570,7 @@ final class MoveWorld extends Testbed<MoveWorld.Node> {
         /** Crashes; half of the time the others notice it at once. */
         void fail() {
             if (chance(0.5)) {
-                breakLinks();
+                breakConnections();
             }
             crash();
             storage.sync();

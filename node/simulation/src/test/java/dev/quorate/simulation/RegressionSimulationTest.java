@@ -234,7 +234,7 @@ class RegressionSimulationTest {
         assertThat(run(seed).violations()).isEmpty();
     }
 
-    /** The checker counted a lost voter, whose link was still open, towards the majority that announces new addresses. */
+    /** The checker counted a lost voter, whose connection was still open, towards the majority that announces new addresses. */
     @Test
     void membersThatMovedNeedAnOperatorWhileMostVotersAreCutOff() {
         assertThat(run(1_500_041).violations()).isEmpty();

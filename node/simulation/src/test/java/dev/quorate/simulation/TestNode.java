@@ -85,41 +85,41 @@ public abstract class TestNode {
         return identityFile.boot() >>> 32;
     }
 
-    /** Ends the process as a loss of power does: unsynced batches are lost, and links to it seem to be open. */
+    /** Ends the process as a loss of power does: unsynced batches are lost, and connections to it seem to be open. */
     public final void kill() {
         loop.die();
         storage.crash(0);
     }
 
-    /** Ends the process, and the others have no link to it until it starts again. */
+    /** Ends the process, and the others have no connection to it until it starts again. */
     public final void crash() {
         kill();
         disconnect();
     }
 
-    /** The process runs on, but receives nothing, and the others have no link to it. */
+    /** The process runs on, but receives nothing, and the others have no connection to it. */
     public final void disconnect() {
         up = false;
-        testbed.updateLinks();
+        testbed.updateConnections();
     }
 
     /** As {@link #disconnect}, and the calls of others to it fail now instead of at their timeouts. */
-    public final void breakLinks() {
+    public final void breakConnections() {
         testbed.nodes().forEach(other -> testbed.network.breakIfUp(other.id.number(), id.number()));
         disconnect();
     }
 
     public final void reconnect() {
         up = true;
-        testbed.updateLinks();
+        testbed.updateConnections();
     }
 
-    /** Whether other nodes can have a link to it. */
+    /** Whether other nodes can have a connection to it. */
     public final boolean isUp() {
         return up;
     }
 
-    /** Suspends the process as SIGSTOP does: its links stay open, and it answers nothing. */
+    /** Suspends the process as SIGSTOP does: its connections stay open, and it answers nothing. */
     public final void pause() {
         loop.pause();
     }

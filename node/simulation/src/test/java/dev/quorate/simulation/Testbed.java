@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 
 /**
  * The simulation's clock, network and disks, with a test in the place of the seed's faults. A subclass says what its
- * nodes run. Links open at once; messages wait until the test delivers them or lets time pass.
+ * nodes run. Connections open at once; messages wait until the test delivers them or lets time pass.
  *
  * <pre>{@code
  * cluster.node(2).storage.holdSyncs();
@@ -156,17 +156,17 @@ public class Testbed<N extends TestNode> {
         held.clear();
     }
 
-    /** Loses the messages that match. Links stay up, as over a dead path: only missing answers show the loss. */
+    /** Loses the messages that match. Connections stay up, as over a dead path: only missing answers show the loss. */
     public final void lose(Predicate<SimMessage> which) {
         losing = which;
     }
 
-    // ---- Links
+    // ---- Connections
 
-    /** There is no link between the nodes whose numbers match, and there is one between all others. */
+    /** There is no connection between the nodes whose numbers match, and there is one between all others. */
     public final void separate(BiPredicate<Integer, Integer> which) {
         separated = which;
-        updateLinks();
+        updateConnections();
     }
 
     /** Separates these nodes from the others; both groups stay connected within. */
@@ -181,20 +181,20 @@ public class Testbed<N extends TestNode> {
         separate((from, to) -> false);
     }
 
-    /** The number of the link that carries the requests of one node to another. */
-    public final long link(NodeId from, NodeId to) {
-        return network.link(from.number(), to.number()).number();
+    /** The number of the connection that carries the requests of one node to another. */
+    public final long connection(NodeId from, NodeId to) {
+        return network.connection(from.number(), to.number()).number();
     }
 
     private boolean isConnected(int from, int to) {
         return from != to && node(to).isUp() && !separated.test(from, to);
     }
 
-    final void updateLinks() {
+    final void updateConnections() {
         nodes.forEach((from, caller) -> nodes.forEach((to, callee) -> {
             if (!isConnected(from, to)) {
                 network.close(from, to);
-            } else if (network.link(from, to) == null) {
+            } else if (network.connection(from, to) == null) {
                 network.open(caller.endpoint, callee.endpoint);
             }
         }));

@@ -65,7 +65,7 @@ final class Exchange {
 
     /**
      * Slots that a recovering node exchanges at a time. The exchange of a small slot is mostly waiting for answers, so
-     * many at a time save time. A few large ones are enough, and clients' requests use the same link.
+     * many at a time save time. A few large ones are enough, and clients' requests use the same connection.
      */
     private static final int SLOTS_AT_A_TIME = 32;
 

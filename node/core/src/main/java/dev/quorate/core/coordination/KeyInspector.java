@@ -82,7 +82,7 @@ final class KeyInspector {
                             Optional.of(
                                     switch (failure) {
                                         case NOT_SENT -> "not reachable";
-                                        case LINK_LOST -> "connection lost";
+                                        case CONNECTION_LOST -> "connection lost";
                                         case TIMEOUT -> "no answer in time";
                                     }));
                 }

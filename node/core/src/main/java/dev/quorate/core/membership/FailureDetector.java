@@ -19,7 +19,7 @@ import java.util.TreeSet;
 /**
  * Decides which members are alive. A member whose heartbeat stops growing is probed, directly and through other nodes.
  * A node accuses a member only after its own probes failed, and only accusations from two hosts make a member DOWN, so
- * neither a bad link nor a bad node decides alone. DOWN is computed by each node and never sent, so all nodes that know
+ * neither a bad connection nor a bad node decides alone. DOWN is computed by each node and never sent, so all nodes that know
  * the same accusations agree.
  *
  * <p>Requests do not wait for this: {@link PeerCalls} avoids a silent peer within a second, and a failed probe is
@@ -60,7 +60,7 @@ final class FailureDetector {
     private int first;
     private final Metrics.Counter probes;
     private final Metrics.Counter accusationsMade;
-    private final Metrics.Counter badLinks;
+    private final Metrics.Counter badConnections;
     private final Metrics.Counter downs;
     private final Metrics.Counter lateRounds;
 
@@ -99,7 +99,7 @@ final class FailureDetector {
         Metrics metrics = node.metrics();
         this.probes = metrics.counter("member_probes_total", "Suspected members pinged");
         this.accusationsMade = metrics.counter("member_accusations_total", "Members that answered no node");
-        this.badLinks = metrics.counter("member_links_bad_total", "Probes answered only through other nodes");
+        this.badConnections = metrics.counter("member_links_bad_total", "Probes answered only through other nodes");
         this.downs = metrics.counter("member_down_verdicts_total", "Members declared DOWN");
         this.lateRounds = metrics.counter("gossip_rounds_late_total", "Rounds late because the process was suspended");
         for (Verdict verdict : Verdict.values()) {
@@ -231,7 +231,7 @@ final class FailureDetector {
     }
 
     /**
-     * Whether to gossip with this member. This includes a member that announced its shutdown: if its link is up, it has
+     * Whether to gossip with this member. This includes a member that announced its shutdown: if its connection is up, it has
      * not stopped yet or has started again, and no node would notice otherwise.
      */
     boolean mayAnswerGossip(int index) {
@@ -428,7 +428,7 @@ final class FailureDetector {
 
         private void relayed(boolean answered) {
             if (answered) {
-                badLinks.increment();
+                badConnections.increment();
                 doubt = Math.min(MAX_DOUBT, doubt + 1);
                 end(ProbeOutcome.NOT_DIRECTLY);
                 return;

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 /**
  * Matches the answers of peers with the requests that wait for them. Confined to the event loop.
  *
- * <p>Operation ids are unique in the process, and an answer counts only on the link that carried its request (rules.md
+ * <p>Operation ids are unique in the process, and an answer counts only on the connection that carried its request (rules.md
  * A13). An answer that is duplicated, or delayed past a reconnect, is ignored.
  */
 public final class PeerCalls {
@@ -68,8 +68,8 @@ public final class PeerCalls {
     public enum CallFailure {
         /** The request did not leave this process. */
         NOT_SENT,
-        /** The link broke: the peer may or may not have handled the request. */
-        LINK_LOST,
+        /** The connection broke: the peer may or may not have handled the request. */
+        CONNECTION_LOST,
         /** No answer in time: the peer may or may not have handled the request. */
         TIMEOUT
     }
@@ -78,7 +78,7 @@ public final class PeerCalls {
         final Waiter waiter;
         final NodeId peer;
         final PeerHealth.Health health;
-        long link;
+        long connection;
         DeadlineWheel.Handle timeout = DeadlineWheel.Handle.NONE;
 
         Pending(Waiter waiter, NodeId peer, PeerHealth.Health health) {
@@ -91,7 +91,7 @@ public final class PeerCalls {
     private final PeerTransport transport;
     private final DeadlineWheel wheel;
     private final PeerHealth health;
-    // Insertion order, so that a lost link fails its calls in the same order on every run.
+    // Insertion order, so that a lost connection fails its calls in the same order on every run.
     private final Map<Long, Pending> pending = new LinkedHashMap<>();
     private final Metrics.Counter overflows;
     private final Metrics.Counter strays;
@@ -115,7 +115,7 @@ public final class PeerCalls {
     }
 
     /**
-     * Whether requests should go to the peer: a link is up, the peer is not silent, and the failure detector has no
+     * Whether requests should go to the peer: a connection is up, the peer is not silent, and the failure detector has no
      * objection.
      */
     public boolean reachable(NodeId peer) {
@@ -133,7 +133,7 @@ public final class PeerCalls {
         return verdicts.unusableBecause(peer);
     }
 
-    /** Whether a link is up, even if the peer does not answer. */
+    /** Whether a connection is up, even if the peer does not answer. */
     public boolean connected(NodeId peer) {
         return transport.reachable(peer);
     }
@@ -143,7 +143,7 @@ public final class PeerCalls {
         return transport.levelOf(peer);
     }
 
-    /** Whether a link is up and the peer is not silent: what this node knows without the failure detector. */
+    /** Whether a connection is up and the peer is not silent: what this node knows without the failure detector. */
     public boolean answering(NodeId peer) {
         return transport.reachable(peer) && !health.silent(peer);
     }
@@ -174,13 +174,13 @@ public final class PeerCalls {
         long id = ++nextOperationId;
         Pending call = new Pending(waiter, peer, health.peer(peer));
         pending.put(id, call);
-        call.link = transport.send(peer, id, request, timeout);
-        if (call.link == PeerTransport.NOT_SENT) {
+        call.connection = transport.send(peer, id, request, timeout);
+        if (call.connection == PeerTransport.NOT_SENT) {
             pending.remove(id);
             waiter.failed(CallFailure.NOT_SENT);
             return;
         }
-        if (call.link == PeerTransport.TOO_LARGE) {
+        if (call.connection == PeerTransport.TOO_LARGE) {
             // The answer that the peer would give if it could read the request.
             pending.remove(id);
             waiter.answered(new PeerReply.Refused(PeerReply.Refusal.RECORD_TOO_LARGE));
@@ -217,9 +217,9 @@ public final class PeerCalls {
     }
 
     /** The transport received an answer. */
-    public void onReply(NodeId peer, long link, long operationId, PeerReply reply) {
+    public void onReply(NodeId peer, long connection, long operationId, PeerReply reply) {
         Pending call = pending.get(operationId);
-        if (call == null || call.link != link || !call.peer.equals(peer)) {
+        if (call == null || call.connection != connection || !call.peer.equals(peer)) {
             strays.increment();
             health.heard(health.peer(peer));
             return;
@@ -230,11 +230,11 @@ public final class PeerCalls {
         call.waiter.answered(reply);
     }
 
-    /** The transport has given the link up: its unanswered calls fail. */
-    public void onLinkLost(NodeId peer, long link) {
+    /** The transport has given the connection up: its unanswered calls fail. */
+    public void onConnectionLost(NodeId peer, long connection) {
         List<Pending> lost = new ArrayList<>();
         pending.values().removeIf(call -> {
-            boolean onIt = call.link == link && call.peer.equals(peer);
+            boolean onIt = call.connection == connection && call.peer.equals(peer);
             if (onIt) {
                 lost.add(call);
             }
@@ -244,9 +244,9 @@ public final class PeerCalls {
             call.timeout.cancel();
             health.gaveUp(call.health);
         }
-        health.linkLost(peer);
+        health.connectionLost(peer);
         for (Pending call : lost) {
-            call.waiter.failed(CallFailure.LINK_LOST);
+            call.waiter.failed(CallFailure.CONNECTION_LOST);
         }
     }
 }

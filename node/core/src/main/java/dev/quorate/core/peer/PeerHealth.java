@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 /**
  * Detects silent peers, so that requests avoid a node long before membership calls it DOWN. Confined to the event loop.
  *
- * <p>A process that dies breaks its links. If it is suspended, or the network drops all packets, its links stay open,
+ * <p>A process that dies breaks its connections. If it is suspended, or the network drops all packets, its connections stay open,
  * and every request to it would wait until its deadline. So a peer that leaves requests unanswered is pinged; a busy
  * one answers that at once. If it sends nothing at all for {@link #SILENCE_NANOS}, it counts as silent until it sends
  * something.
@@ -97,7 +97,7 @@ final class PeerHealth {
         return peer != null && peer.everHeard && peer.heardAtNanos - nanos >= 0;
     }
 
-    /** Whether the peer has answered for a while, without a broken link or a silence. */
+    /** Whether the peer has answered for a while, without a broken connection or a silence. */
     boolean settled(NodeId id) {
         Health peer = peers.get(id);
         return peer != null && peer.answers && clock.nanos() - peer.answersSinceNanos >= SETTLED_NANOS;
@@ -142,10 +142,10 @@ final class PeerHealth {
     }
 
     /**
-     * Requests over a lost link cannot be answered any more. A silent peer stays silent, since its next link may be as
+     * Requests over a lost connection cannot be answered any more. A silent peer stays silent, since its next connection may be as
      * bad.
      */
-    void linkLost(NodeId id) {
+    void connectionLost(NodeId id) {
         Health peer = peers.get(id);
         if (peer != null) {
             peer.answers = false;

@@ -8,7 +8,7 @@ import java.time.Duration;
  * Sends requests to peers in batches over long-lived streams. Called on the event loop; calls back into {@link
  * PeerCalls} on it.
  *
- * <p>A link is one stream to a peer, from its opening to its end. Its number is never reused within the process.
+ * <p>A connection is one stream to a peer, from its opening to its end. Its number is never reused within the process.
  */
 public interface PeerTransport {
     /** Returned by {@link #send} if the request has not left this process and will not. */
@@ -17,13 +17,13 @@ public interface PeerTransport {
     /** Returned by {@link #send} if the message is larger than the peer can receive, and nothing left this process. */
     long TOO_LARGE = -1;
 
-    /** Whether a link to the peer is up and its greeting was accepted. */
+    /** Whether a connection to the peer is up and its greeting was accepted. */
     boolean reachable(NodeId peer);
 
     /** The reason why the peer is not reachable, in words; empty if it is. */
     String unreachableBecause(NodeId peer);
 
-    /** The highest level that the peer's release supports, by its greeting; 0 without a link. */
+    /** The highest level that the peer's release supports, by its greeting; 0 without a connection. */
     default int levelOf(NodeId peer) {
         return reachable(peer) ? Feature.LATEST_LEVEL : 0;
     }
@@ -32,7 +32,7 @@ public interface PeerTransport {
      * Sends one request. Never blocks and never throws for a peer that is down.
      *
      * @param timeout time left, which travels with the request
-     * @return the number of the link that carries it, {@link #NOT_SENT} or {@link #TOO_LARGE}
+     * @return the number of the connection that carries it, {@link #NOT_SENT} or {@link #TOO_LARGE}
      */
     long send(NodeId peer, long operationId, PeerRequest request, Duration timeout);
 }

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Members whose addresses differ from those in the ring. A node that restarts at a new address connects to its peers, and they connect back to it.
- * Over that link the node proves its identity; then a voter proposes a ring with the new addresses. Confined to the event loop.
+ * Over that connection the node proves its identity; then a voter proposes a ring with the new addresses. Confined to the event loop.
  */
 final class AddressChanges {
-    /** What a member reported over a link that this node opened to it. */
+    /** What a member reported over a connection that this node opened to it. */
     private record Sighting(String uuid, NodeAddresses addresses) {}
 
     private final RegisterRules rules;

@@ -103,16 +103,16 @@ final class RingHousekeeper {
         return List.copyOf(voters);
     }
 
-    /** A peer proved over a new link that it has these addresses, or this node reports its own. */
+    /** A peer proved over a new connection that it has these addresses, or this node reports its own. */
     void found(NodeId node, String uuid, NodeAddresses addresses) {
         addressChanges.found(node, uuid, addresses);
     }
 
     /**
-     * The link to a peer is gone. Addresses that the peer reported over it may be outdated when the next link opens,
+     * The connection to a peer is gone. Addresses that the peer reported over it may be outdated when the next connection opens,
      * which may bring no new proof.
      */
-    void linkLost(NodeId node) {
+    void connectionLost(NodeId node) {
         if (!context.peers().connected(node)) {
             addressChanges.forget(node);
         }

@@ -81,7 +81,7 @@ public final class Topology {
     }
 
     /**
-     * Reports the addresses of a member that proved its identity over a new link, or of this node. If the ring has other addresses for it, a voter
+     * Reports the addresses of a member that proved its identity over a new connection, or of this node. If the ring has other addresses for it, a voter
      * proposes these.
      *
      * @param uuid of the data directory
@@ -90,9 +90,9 @@ public final class Topology {
         housekeeper.found(node, uuid, addresses);
     }
 
-    /** The link over which {@link #found} may have been reported is gone. */
-    public void linkLost(NodeId node) {
-        housekeeper.linkLost(node);
+    /** The connection over which {@link #found} may have been reported is gone. */
+    public void connectionLost(NodeId node) {
+        housekeeper.connectionLost(node);
     }
 
     /** The latest state that this node has adopted. */

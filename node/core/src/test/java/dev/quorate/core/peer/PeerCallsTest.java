@@ -18,32 +18,32 @@ class PeerCallsTest {
     private static final PeerRequest READ = PeerRequest.Read.ofOwner(new Key(1, Bytes.utf8("k")), 1);
     private static final Duration LONG = Duration.ofSeconds(2);
 
-    private record Sent(NodeId to, long id, PeerRequest request, long link) {}
+    private record Sent(NodeId to, long id, PeerRequest request, long connection) {}
 
     private final ManualTime time = new ManualTime();
     private final List<Sent> sent = new ArrayList<>();
     private final List<Object> outcomes = new ArrayList<>();
-    private long link = 1;
-    private boolean linkUp = true;
+    private long connection = 1;
+    private boolean connectionUp = true;
 
     private final PeerTransport transport = new PeerTransport() {
         @Override
         public boolean reachable(NodeId peer) {
-            return linkUp;
+            return connectionUp;
         }
 
         @Override
         public String unreachableBecause(NodeId peer) {
-            return linkUp ? "" : "cut by the test";
+            return connectionUp ? "" : "cut by the test";
         }
 
         @Override
         public long send(NodeId peer, long operationId, PeerRequest request, Duration timeout) {
-            if (!linkUp) {
+            if (!connectionUp) {
                 return NOT_SENT;
             }
-            sent.add(new Sent(peer, operationId, request, link));
-            return link;
+            sent.add(new Sent(peer, operationId, request, connection));
+            return connection;
         }
     };
 
@@ -66,7 +66,7 @@ class PeerCallsTest {
     private void answer(Sent request) {
         PeerReply reply =
                 request.request() instanceof PeerRequest.Ping ? PeerReply.Pong.INSTANCE : new PeerReply.ReadReply(null);
-        calls.onReply(request.to(), request.link(), request.id(), reply);
+        calls.onReply(request.to(), request.connection(), request.id(), reply);
     }
 
     private Sent last() {
@@ -159,9 +159,9 @@ class PeerCallsTest {
     void aLostLinkEndsItsCallsAndAnUnconfirmedSilence() {
         ask(PEER, LONG);
         time.pass(Duration.ofMillis(500));
-        calls.onLinkLost(PEER, 1);
-        link = 2;
-        assertThat(outcomes).containsExactly(PeerCalls.CallFailure.LINK_LOST);
+        calls.onConnectionLost(PEER, 1);
+        connection = 2;
+        assertThat(outcomes).containsExactly(PeerCalls.CallFailure.CONNECTION_LOST);
         time.pass(Duration.ofSeconds(2));
         assertThat(calls.reachable(PEER)).isTrue();
     }
@@ -170,15 +170,15 @@ class PeerCallsTest {
     void aSilentPeerStaysSilentOnANewLink() {
         ask(PEER, LONG);
         time.pass(Duration.ofMillis(800));
-        calls.onLinkLost(PEER, 1);
-        linkUp = false;
+        calls.onConnectionLost(PEER, 1);
+        connectionUp = false;
         time.pass(Duration.ofSeconds(5));
         assertThat(calls.unreachableBecause(PEER)).isEqualTo("cut by the test");
-        linkUp = true;
-        link = 2;
+        connectionUp = true;
+        connection = 2;
         assertThat(calls.reachable(PEER)).isFalse();
         time.pass(Duration.ofMillis(400));
-        assertThat(last().link()).isEqualTo(2);
+        assertThat(last().connection()).isEqualTo(2);
         answer(last());
         assertThat(calls.reachable(PEER)).isTrue();
     }
@@ -220,10 +220,10 @@ class PeerCallsTest {
         answerFor(Duration.ofSeconds(2));
         assertThat(calls.settled(PEER)).isTrue();
         assertThat(calls.settled(OTHER)).as("a peer without requests").isFalse();
-        calls.onLinkLost(PEER, link);
-        link++;
+        calls.onConnectionLost(PEER, connection);
+        connection++;
         answerFor(Duration.ofSeconds(29));
-        assertThat(calls.settled(PEER)).as("after its link broke").isFalse();
+        assertThat(calls.settled(PEER)).as("after its connection broke").isFalse();
         answerFor(Duration.ofSeconds(2));
         assertThat(calls.settled(PEER)).isTrue();
         ask(PEER, LONG);

@@ -5,9 +5,9 @@ import dev.quorate.server.config.Address;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.grpc.Admission;
 import dev.quorate.server.grpc.ClientConnections;
+import dev.quorate.server.grpc.ConnectionLiveness;
 import dev.quorate.server.grpc.GrpcRefusals;
 import dev.quorate.server.grpc.KvGrpcService;
-import dev.quorate.server.grpc.LinkLiveness;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.UnreadableRequests;
 import io.grpc.BindableService;
@@ -84,8 +84,8 @@ final class GrpcListeners {
         NettyServerBuilder builder = listener(settings.listen().peer(), messageBytes)
                 .maxConcurrentCallsPerConnection(PEER_CALLS)
                 // A host without power closes no connection, and the answers for it would take memory from other peers.
-                .keepAliveTime(LinkLiveness.LISTENER_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(LinkLiveness.LISTENER_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTime(ConnectionLiveness.LISTENER_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(ConnectionLiveness.LISTENER_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .maxRstFramesPerWindow(RESETS, RESETS_SECONDS);
         UnreadableRequests unreadable = new UnreadableRequests(messageBytes);
         services.forEach(service -> builder.addService(unreadable.inFrontOf(service.bindService())));

@@ -255,7 +255,8 @@ public final class NodeProcess implements AutoCloseable {
                 kv.ringChanged();
             });
         });
-        // Without a link to its peers the node could neither ask for the changes that it missed, nor reach a quorum.
+        // Without a connection to its peers the node could neither ask for the changes that it missed, nor reach a
+        // quorum.
         awaitZero(network::untriedPeers, PEERS_LIMIT);
         String refused = onLoop(network::goneBecause);
         if (!refused.isEmpty()) {

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /** Connects the core with its peers and linked clusters in both directions, and keeps the streams in line with the ring. Confined to the event loop. */
 final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
     private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);
-    /** From a change of the ring that takes a node out to the end of the links with it. */
+    /** From a change of the ring that takes a node out to the end of the connections with it. */
     private static final Duration PARTING = Duration.ofSeconds(2);
 
     private final ServerContext context;
@@ -95,7 +95,7 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
         }
         for (NodeEntry entry : before.active()) {
             if (!now.isActive(entry.id())) {
-                // The node learns it over the links that are still open; later no peer would tell it.
+                // The node learns it over the connections that are still open; later no peer would tell it.
                 context.loop().after(PARTING, () -> partFrom(entry.id()));
             } else if (before.level() != now.level()
                     && transport.reachable(entry.id())
@@ -112,22 +112,22 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
         service.endStreamsOf(node, node + " is no longer a member of the cluster.");
     }
 
-    /** An exception of the core must not end the link. */
+    /** An exception of the core must not end the connection. */
     @Override
-    public void onPeerReply(NodeId peer, long link, long operationId, PeerReply reply) {
+    public void onPeerReply(NodeId peer, long connection, long operationId, PeerReply reply) {
         try {
-            core.router().peers().onReply(peer, link, operationId, reply);
+            core.router().peers().onReply(peer, connection, operationId, reply);
         } catch (RuntimeException defect) {
             context.defects().note("answer of " + peer, defect);
         }
     }
 
     @Override
-    public void onLinkLost(NodeId peer, long link) {
+    public void onConnectionLost(NodeId peer, long connection) {
         try {
-            core.router().onLinkLost(peer, link);
+            core.router().onConnectionLost(peer, connection);
         } catch (RuntimeException defect) {
-            context.defects().note("loss of the link to " + peer, defect);
+            context.defects().note("loss of the connection to " + peer, defect);
         }
     }
 

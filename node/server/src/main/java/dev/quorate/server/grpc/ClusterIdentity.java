@@ -103,7 +103,7 @@ public record ClusterIdentity(
     }
 
     /** Why a greeting is refused, for the operators of both nodes; empty if it is accepted. */
-    Optional<LinkEnd> objectionTo(PeerGreeting greeting) {
+    Optional<ConnectionEnd> objectionTo(PeerGreeting greeting) {
         if (!greeting.getClusterId().equals(clusterId)) {
             return mismatch("node " + self + " belongs to cluster " + clusterId + ", the other node to "
                     + quoted(greeting.getClusterId()) + ": check members and cluster.id");
@@ -126,7 +126,7 @@ public record ClusterIdentity(
         return objectionToRing(greeting);
     }
 
-    private Optional<LinkEnd> objectionToRing(PeerGreeting greeting) {
+    private Optional<ConnectionEnd> objectionToRing(PeerGreeting greeting) {
         RingState state = ring.state();
         long own = state.version().packed();
         long theirs = greeting.getRingVersion();
@@ -136,8 +136,8 @@ public record ClusterIdentity(
         }
         NodeEntry entry = state.node(new NodeId(greeting.getNode()));
         if (entry != null && !entry.status().isActive()) {
-            return Optional.of(new LinkEnd(
-                    LinkEnd.Reason.NODE_REMOVED,
+            return Optional.of(new ConnectionEnd(
+                    ConnectionEnd.Reason.NODE_REMOVED,
                     other + (entry.status() == NodeStatus.LEFT ? " has left" : " was removed from")
                             + " this cluster (ring " + state.version() + " of node " + self
                             + "): stop it; to use it again, start it with 'join' and an empty storage.dir"));
@@ -159,8 +159,8 @@ public record ClusterIdentity(
         return Optional.empty();
     }
 
-    private static Optional<LinkEnd> mismatch(String words) {
-        return Optional.of(LinkEnd.mismatch(words));
+    private static Optional<ConnectionEnd> mismatch(String words) {
+        return Optional.of(ConnectionEnd.mismatch(words));
     }
 
     private static String quoted(String text) {

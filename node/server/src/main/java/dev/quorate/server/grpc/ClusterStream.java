@@ -134,8 +134,8 @@ final class ClusterStream implements Counterpart {
 
     /** Releases with links answer every greeting, and leave the judgement to the node that connects. */
     @Override
-    public LinkEnd refused(LinkEnd end, String address) {
-        return LinkEnd.mismatch(address + " runs a release without links: install this one there");
+    public ConnectionEnd refused(ConnectionEnd end, String address) {
+        return ConnectionEnd.mismatch(address + " runs a release without links: install this one there");
     }
 
     @Override
@@ -150,7 +150,8 @@ final class ClusterStream implements Counterpart {
 
     @Override
     public void lost(long number) {
-        List.copyOf(calls.keySet()).forEach(id -> end(id, waiter -> waiter.failed(PeerCalls.CallFailure.LINK_LOST)));
+        List.copyOf(calls.keySet())
+                .forEach(id -> end(id, waiter -> waiter.failed(PeerCalls.CallFailure.CONNECTION_LOST)));
     }
 
     @Override

@@ -28,12 +28,12 @@ interface Counterpart {
     void greeted(PeerGreeting answer, ByteString challenge);
 
     /** The other node has ended the stream with this refusal. Returns it as the operator of this node should read it. */
-    LinkEnd refused(LinkEnd end, String address);
+    ConnectionEnd refused(ConnectionEnd end, String address);
 
     /** No address has worked in this round. */
     default void unreachable() {}
 
-    void answered(long link, long operationId, PeerReply reply);
+    void answered(long connection, long operationId, PeerReply reply);
 
-    void lost(long link);
+    void lost(long connection);
 }

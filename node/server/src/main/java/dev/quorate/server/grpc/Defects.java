@@ -35,7 +35,7 @@ public final class Defects {
     }
 
     /**
-     * Runs a task of one link or call on the event loop, where an exception would end the process. Such a task can leave only the link or the call in a wrong
+     * Runs a task of one connection or call on the event loop, where an exception would end the process. Such a task can leave only the connection or the call in a wrong
      * state, so an exception ends only that.
      */
     void confine(String operation, Runnable task, Runnable end) {

@@ -164,7 +164,7 @@ public final class JoinClient {
         if (!reason.isEmpty()) {
             return reason + ", " + description;
         }
-        String innermost = LinkEnd.rootCause(status);
+        String innermost = ConnectionEnd.rootCause(status);
         return innermost.contains("Connection refused")
                 ? "connection refused: no node listens there"
                 : status.getCode() == Status.Code.UNIMPLEMENTED

@@ -17,11 +17,11 @@ record MemberCounterpart(NodeId peer, ClusterIdentity identity, PeerEvents event
 
     @Override
     public Optional<String> objectionTo(PeerGreeting answer, String address) {
-        Optional<LinkEnd> objection = identity.objectionTo(answer);
+        Optional<ConnectionEnd> objection = identity.objectionTo(answer);
         return objection.isEmpty() && answer.getNode() != peer.number()
                 ? Optional.of(address + " is n" + answer.getNode() + ", not " + peer
                         + ": check the peer addresses in members")
-                : objection.map(LinkEnd::text);
+                : objection.map(ConnectionEnd::text);
     }
 
     @Override
@@ -31,28 +31,28 @@ record MemberCounterpart(NodeId peer, ClusterIdentity identity, PeerEvents event
 
     @Override
     public void greeted(PeerGreeting answer, ByteString challenge) {
-        transport.linksEstablished.increment();
+        transport.connectionsEstablished.increment();
         events.onRingVersion(peer, answer.getRingVersion());
         identity.proof().location(answer, challenge).ifPresent(there -> events.onFound(peer, there));
     }
 
     @Override
-    public LinkEnd refused(LinkEnd end, String address) {
-        if (end.reason() == LinkEnd.Reason.NODE_REMOVED) {
+    public ConnectionEnd refused(ConnectionEnd end, String address) {
+        if (end.reason() == ConnectionEnd.Reason.NODE_REMOVED) {
             events.onRefusedAsGone(peer, end.toString());
         }
         return end;
     }
 
     @Override
-    public void answered(long link, long operationId, PeerReply reply) {
-        events.onPeerReply(peer, link, operationId, reply);
+    public void answered(long connection, long operationId, PeerReply reply) {
+        events.onPeerReply(peer, connection, operationId, reply);
     }
 
     @Override
-    public void lost(long link) {
-        transport.linksLost.increment();
-        events.onLinkLost(peer, link);
+    public void lost(long connection) {
+        transport.connectionsLost.increment();
+        events.onConnectionLost(peer, connection);
     }
 
     @Override

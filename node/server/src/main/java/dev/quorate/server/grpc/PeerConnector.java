@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a link to one peer. Without a link, it tries each known address of the peer in turn, and begins again after a pause that grows to about one
+ * Keeps a connection to one peer. Without a connection, it tries each known address of the peer in turn, and begins again after a pause that grows to about one
  * second and has jitter.
  */
 final class PeerConnector {
@@ -30,10 +30,10 @@ final class PeerConnector {
     private static final Duration LOOKUP_LIMIT = Duration.ofSeconds(5);
     private static final long PATIENCE_NANOS = Duration.ofSeconds(2).toNanos();
 
-    /** Never reused in this process, so that a late answer from an earlier link can be recognised. */
-    private static final AtomicLong LAST_LINK = new AtomicLong();
+    /** Never reused in this process, so that a late answer from an earlier connection can be recognised. */
+    private static final AtomicLong LAST_CONNECTION = new AtomicLong();
 
-    // Also for its links.
+    // Also for its connections.
     final Counterpart peer;
     final PeerGrpcTransport transport;
 
@@ -43,18 +43,18 @@ final class PeerConnector {
 
     /** The address that the peer reported when it last connected to this node; empty if none. */
     private String reported = "";
-    /** The address of the last working link. */
+    /** The address of the last working connection. */
     private String found = "";
 
     // The state of the present round.
     private final Deque<String> addresses = new ArrayDeque<>();
     private final Deque<InetSocketAddress> sockets = new ArrayDeque<>();
-    private final Set<LinkEnd> reasons = new LinkedHashSet<>();
+    private final Set<ConnectionEnd> reasons = new LinkedHashSet<>();
     private String address = "";
     /** Results of lookups from earlier steps are ignored. */
     private int step;
 
-    private @Nullable PeerLink link;
+    private @Nullable PeerConnection connection;
     private EventLoop.@Nullable Timer timer;
     private boolean pausing;
     private Duration delay = FIRST_RETRY;
@@ -76,7 +76,7 @@ final class PeerConnector {
     }
 
     void connect() {
-        if (stopped || link != null) {
+        if (stopped || connection != null) {
             return;
         }
         pausing = false;
@@ -120,20 +120,20 @@ final class PeerConnector {
         try {
             host = HostPort.parse(next);
         } catch (IllegalArgumentException none) {
-            failed(LinkEnd.closed("the address " + none.getMessage()));
+            failed(ConnectionEnd.closed("the address " + none.getMessage()));
             return;
         }
         int thisStep = step;
         timer = context.loop().after(LOOKUP_LIMIT, () -> {
             if (step == thisStep) {
-                failed(LinkEnd.closed(next + ": host '" + host.host() + "' was not resolved within "
+                failed(ConnectionEnd.closed(next + ": host '" + host.host() + "' was not resolved within "
                         + LOOKUP_LIMIT.toSeconds() + " s"));
             }
         });
         transport.lookup.find(host, answer -> {
             if (step == thisStep) {
                 if (answer.addresses().isEmpty()) {
-                    failed(LinkEnd.closed(next + ": " + answer.problem()));
+                    failed(ConnectionEnd.closed(next + ": " + answer.problem()));
                 } else {
                     sockets.addAll(answer.addresses());
                     next();
@@ -145,14 +145,14 @@ final class PeerConnector {
     private void dial(InetSocketAddress socket) {
         Optional<String> objection = peer.objectionTo(socket);
         if (objection.isPresent()) {
-            failed(LinkEnd.mismatch(address + objection.get()));
+            failed(ConnectionEnd.mismatch(address + objection.get()));
             return;
         }
         String ip = socket.getAddress().getHostAddress();
         boolean named = !address.contains(ip) && !address.startsWith("[");
-        PeerLink next =
-                new PeerLink(LAST_LINK.incrementAndGet(), named ? address + " (" + ip + ")" : address, socket, this);
-        link = next;
+        PeerConnection next = new PeerConnection(
+                LAST_CONNECTION.incrementAndGet(), named ? address + " (" + ip + ")" : address, socket, this);
+        connection = next;
         next.open();
     }
 
@@ -161,7 +161,7 @@ final class PeerConnector {
     }
 
     boolean reachable() {
-        return link != null && link.usable();
+        return connection != null && connection.usable();
     }
 
     /** Whether the last round met a node that does not fit. */
@@ -178,12 +178,12 @@ final class PeerConnector {
         if (reachable()) {
             return "";
         }
-        String now = link == null ? "" : link.trouble();
+        String now = connection == null ? "" : connection.trouble();
         return now.isEmpty() ? because : now;
     }
 
     long send(long operationId, PeerRequest request, Duration timeout) {
-        PeerLink current = link;
+        PeerConnection current = connection;
         return current == null ? PeerTransport.NOT_SENT : current.send(operationId, request, timeout);
     }
 
@@ -199,16 +199,16 @@ final class PeerConnector {
         if (outage.end()) {
             LOG.info("{} is reachable again at {} after {} s", peer, address, down.toSeconds());
         } else {
-            LOG.info("{} connected, connection {}", peer, link == null ? 0 : link.number());
+            LOG.info("{} connected, connection {}", peer, connection == null ? 0 : connection.number());
         }
     }
 
-    /** The link has ended. */
-    void ended(PeerLink ended, boolean wasEstablished, LinkEnd end) {
-        if (link != ended) {
+    /** The connection has ended. */
+    void ended(PeerConnection ended, boolean wasEstablished, ConnectionEnd end) {
+        if (connection != ended) {
             return;
         }
-        link = null;
+        connection = null;
 
         if (!wasEstablished) {
             failed(end);
@@ -224,7 +224,7 @@ final class PeerConnector {
         pause();
     }
 
-    private void failed(LinkEnd end) {
+    private void failed(ConnectionEnd end) {
         reasons.add(end);
         if (!stopped) {
             next();
@@ -233,8 +233,8 @@ final class PeerConnector {
 
     private void roundFailed() {
         tried = true;
-        because = reasons.stream().map(LinkEnd::toString).collect(Collectors.joining("; "));
-        refused = reasons.stream().anyMatch(end -> end.reason() != LinkEnd.Reason.CLOSED);
+        because = reasons.stream().map(ConnectionEnd::toString).collect(Collectors.joining("; "));
+        refused = reasons.stream().anyMatch(end -> end.reason() != ConnectionEnd.Reason.CLOSED);
         peer.unreachable();
         // Nodes that start together do not reach each other at first, which needs no log line.
         boolean worthTelling = refused || context.clock().nanos() - downSinceNanos > PATIENCE_NANOS;
@@ -267,7 +267,7 @@ final class PeerConnector {
         }
     }
 
-    /** Sets the addresses for the next link; the present one stays while it works. */
+    /** Sets the addresses for the next connection; the present one stays while it works. */
     void moveTo(PeerRoute elsewhere) {
         route = elsewhere;
     }
@@ -287,11 +287,11 @@ final class PeerConnector {
         }
     }
 
-    /** Ends the present link; the next round begins with the first address. */
+    /** Ends the present connection; the next round begins with the first address. */
     void reconnect(String why) {
         found = "";
-        if (link != null) {
-            link.close(why);
+        if (connection != null) {
+            connection.close(why);
         }
     }
 
@@ -299,8 +299,8 @@ final class PeerConnector {
         stopped = true;
         step++;
         cancelTimer();
-        if (link != null) {
-            link.close(why);
+        if (connection != null) {
+            connection.close(why);
         }
     }
 }

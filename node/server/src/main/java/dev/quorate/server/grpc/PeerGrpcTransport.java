@@ -13,17 +13,17 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a stream to each other member, with a new {@link PeerLink} whenever the last one has ended. */
+/** Keeps a stream to each other member, with a new {@link PeerConnection} whenever the last one has ended. */
 public final class PeerGrpcTransport implements PeerTransport {
-    // For the connectors and their links.
+    // For the connectors and their connections.
     final ServerContext context;
     final PeerLimits limits;
     final HostLookup lookup;
     final LogRateLimits logLimits;
     final Metrics.Counter messagesSent;
     final Metrics.Counter requestsSent;
-    final Metrics.Counter linksEstablished;
-    final Metrics.Counter linksLost;
+    final Metrics.Counter connectionsEstablished;
+    final Metrics.Counter connectionsLost;
     final Metrics.Counter queueFull;
     final Metrics.Counter tooLarge;
 
@@ -40,8 +40,8 @@ public final class PeerGrpcTransport implements PeerTransport {
         this.logLimits = new LogRateLimits(context.clock());
         this.messagesSent = metrics.counter("peer_messages_sent_total", "Messages sent");
         this.requestsSent = metrics.counter("peer_requests_sent_total", "Requests sent");
-        this.linksEstablished = metrics.counter("peer_links_established_total", "Links established");
-        this.linksLost = metrics.counter("peer_links_lost_total", "Links lost");
+        this.connectionsEstablished = metrics.counter("peer_links_established_total", "Connections established");
+        this.connectionsLost = metrics.counter("peer_links_lost_total", "Connections lost");
         this.queueFull =
                 metrics.counter("peer_requests_refused_total", "Requests not sent: queue full (limits.peerQueue)");
         this.tooLarge = metrics.counter("peer_requests_too_large_total", "Requests not sent: too large");
@@ -95,7 +95,7 @@ public final class PeerGrpcTransport implements PeerTransport {
         }
     }
 
-    /** Ends the link to a node that is no longer a member. Call on the loop. */
+    /** Ends the connection to a node that is no longer a member. Call on the loop. */
     public void partFrom(NodeId peer) {
         PeerConnector connector = connectors.remove(peer);
         if (connector != null) {
@@ -126,7 +126,7 @@ public final class PeerGrpcTransport implements PeerTransport {
         return connector == null ? 0 : connector.level();
     }
 
-    /** Ends the link to a peer, so that both greet again. Call on the loop. */
+    /** Ends the connection to a peer, so that both greet again. Call on the loop. */
     public void reconnect(NodeId peer, String why) {
         PeerConnector connector = connectors.get(peer);
         if (connector != null) {

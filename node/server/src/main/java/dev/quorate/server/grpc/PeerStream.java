@@ -47,7 +47,7 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
 
     private final ServerCallStreamObserver<ExchangeResponse> observer;
     private final ServerContext context;
-    private final LinkLiveness liveness;
+    private final ConnectionLiveness liveness;
     private final PeerGrpcService service;
     private final ArrayDeque<PeerAnswer> answers = new ArrayDeque<>();
     private final ArrayDeque<PeerAnswer> largeAnswers = new ArrayDeque<>();
@@ -77,7 +77,7 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
 
         this.observer = observer;
         this.context = service.context;
-        this.liveness = new LinkLiveness(context.clock());
+        this.liveness = new ConnectionLiveness(context.clock());
         this.service = service;
     }
 
@@ -120,7 +120,8 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
         if (greeting.hasLink() && service.links.isPresent()) {
             return greetCluster(greeting, service.links.get());
         }
-        Optional<LinkEnd> objection = service.identity.objectionTo(greeting).or(() -> objectionToTwin(greeting));
+        Optional<ConnectionEnd> objection =
+                service.identity.objectionTo(greeting).or(() -> objectionToTwin(greeting));
         if (objection.isPresent()) {
             if (service.refusalLines.permits(objection.get())) {
                 LOG.warn("refused a peer's stream: {}", objection.get());
@@ -158,7 +159,7 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
 
     /** Unasked: on a slow line, the requests for them wait behind a large record. */
     private void sendSignsOfLife() {
-        service.wheel.after(LinkLiveness.PROBE_INTERVAL, () -> {
+        service.wheel.after(ConnectionLiveness.PROBE_INTERVAL, () -> {
             if (!closed) {
                 signOfLifeDue = true;
                 scheduleDrain();
@@ -183,12 +184,12 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
      * Two processes may have the same node id, for example after a configuration was copied to another machine. If the later one replaced the stream of the
      * other, that one would replace it again, many times a second, and neither could serve. Their addresses may be equal, since the configuration is.
      */
-    private Optional<LinkEnd> objectionToTwin(PeerGreeting greeting) {
+    private Optional<ConnectionEnd> objectionToTwin(PeerGreeting greeting) {
         NodeId from = new NodeId(greeting.getNode());
         PeerStream living = service.streamOf(from);
         return living == null || living.liveness.isReplaceable() || living.boot == greeting.getBoot()
                 ? Optional.empty()
-                : Optional.of(LinkEnd.mismatch(
+                : Optional.of(ConnectionEnd.mismatch(
                         "another process already runs as " + from + " (it reports the address '" + living.address
                                 + "', this one '" + greeting.getWhereabouts().getPeerAddress()
                                 + "'): stop one of them, or configure another node id and data directory for it"));

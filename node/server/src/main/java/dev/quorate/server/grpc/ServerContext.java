@@ -8,10 +8,10 @@ import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.system.SocketBuffers;
 
 /**
- * What the listeners, services and links of one node share. All of it is confined to {@code loop}.
+ * What the listeners, services and connections of one node share. All of it is confined to {@code loop}.
  *
  * @param capacity counts the memory that they hold for clients and peers
- * @param defects takes exceptions that end one call or link, and not the process
+ * @param defects takes exceptions that end one call or connection, and not the process
  */
 public record ServerContext(
         NettyEventLoop loop,

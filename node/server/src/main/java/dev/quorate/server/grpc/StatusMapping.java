@@ -55,8 +55,8 @@ final class StatusMapping {
         return status(refused(difference), "CLUSTER_MISMATCH", Map.of());
     }
 
-    /** For the other end of a peer's stream, which reads it with {@link LinkEnd#of}. */
-    static Status of(LinkEnd end) {
+    /** For the other end of a peer's stream, which reads it with {@link ConnectionEnd#of}. */
+    static Status of(ConnectionEnd end) {
         return switch (end.reason()) {
             case CLOSED -> streamEnded(end.text());
             case CLUSTER_MISMATCH -> clusterMismatch(end.text());

@@ -89,9 +89,9 @@ class HostilePeerFuzzTest {
         } catch (InvalidProtocolBufferException | MalformedException | IllegalArgumentException unreadable) {
             return;
         }
-        long link = cluster.link(VICTIM, from);
+        long connection = cluster.connection(VICTIM, from);
         for (int id = 1; id < 2000; id++) {
-            cluster.node(VICTIM).core().router().peers().onReply(from, link, id, reply);
+            cluster.node(VICTIM).core().router().peers().onReply(from, connection, id, reply);
         }
     }
 

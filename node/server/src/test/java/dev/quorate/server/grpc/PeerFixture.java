@@ -72,21 +72,21 @@ final class PeerFixture {
 
     /** What the transport tells its node. */
     static final class Told implements PeerEvents {
-        record Reply(NodeId peer, long link, long operationId, PeerReply reply) {}
+        record Reply(NodeId peer, long connection, long operationId, PeerReply reply) {}
 
-        record Lost(NodeId peer, long link) {}
+        record Lost(NodeId peer, long connection) {}
 
         final LinkedBlockingQueue<Object> events = new LinkedBlockingQueue<>();
         final LinkedBlockingQueue<Long> ringVersions = new LinkedBlockingQueue<>();
 
         @Override
-        public void onPeerReply(NodeId peer, long link, long operationId, PeerReply reply) {
-            events.add(new Reply(peer, link, operationId, reply));
+        public void onPeerReply(NodeId peer, long connection, long operationId, PeerReply reply) {
+            events.add(new Reply(peer, connection, operationId, reply));
         }
 
         @Override
-        public void onLinkLost(NodeId peer, long link) {
-            events.add(new Lost(peer, link));
+        public void onConnectionLost(NodeId peer, long connection) {
+            events.add(new Lost(peer, connection));
         }
 
         @Override

@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Requests and answers of peers, with the rings, hash trees, gossip and objects in them. Expected is what {@link PeerStream} and {@link PeerLink} catch. */
+/** Requests and answers of peers, with the rings, hash trees, gossip and objects in them. Expected is what {@link PeerStream} and {@link PeerConnection} catch. */
 class PeerFuzzTest {
     private static List<byte[]> messages(Function<Random, byte[]> message) {
         return LongStream.rangeClosed(1, 200)

@@ -79,7 +79,7 @@ class PeerGrpcTransportTest {
     @Test
     void requestsOfOnePassShareOneMessage() throws Exception {
         connect();
-        long link = onLoop(() -> {
+        long connection = onLoop(() -> {
             long carrier = 0;
             for (int id = 1; id <= 100; id++) {
                 carrier = transport.send(N2, id, REQUEST, TIMEOUT);
@@ -98,7 +98,7 @@ class PeerGrpcTransportTest {
                 .addAnswers(PeerCodec.answer(7, PeerReply.Replicated.INSTANCE))
                 .build());
         assertThat(told.events.poll(20, TimeUnit.SECONDS))
-                .isEqualTo(new PeerFixture.Told.Reply(N2, link, 7, PeerReply.Replicated.INSTANCE));
+                .isEqualTo(new PeerFixture.Told.Reply(N2, connection, 7, PeerReply.Replicated.INSTANCE));
     }
 
     @Test
@@ -110,8 +110,8 @@ class PeerGrpcTransportTest {
     @Test
     void anAnswerThatCannotBeReadDoesNotHideTheOthers() throws Exception {
         connect();
-        long link = onLoop(() -> transport.send(N2, 1, REQUEST, TIMEOUT));
-        try (CapturedLog log = new CapturedLog(PeerLink.class)) {
+        long connection = onLoop(() -> transport.send(N2, 1, REQUEST, TIMEOUT));
+        try (CapturedLog log = new CapturedLog(PeerConnection.class)) {
             peer.out.onNext(ExchangeResponse.newBuilder()
                     .addAllAnswers(Collections.nCopies(
                             100, PeerAnswer.newBuilder().setId(1).build()))
@@ -119,7 +119,7 @@ class PeerGrpcTransportTest {
                     .build());
 
             assertThat(told.events.poll(20, TimeUnit.SECONDS))
-                    .isEqualTo(new PeerFixture.Told.Reply(N2, link, 2, PeerReply.Replicated.INSTANCE));
+                    .isEqualTo(new PeerFixture.Told.Reply(N2, connection, 2, PeerReply.Replicated.INSTANCE));
             assertThat(log.lines()).singleElement().asString().contains("cannot be decoded");
         }
     }
@@ -156,7 +156,7 @@ class PeerGrpcTransportTest {
         await().atMost(LIMIT).until(() -> !onLoop(() -> transport.reachable(N2)));
         assertThat(onLoop(() -> transport.unreachableBecause(N2))).contains("has not answered for");
         assertThat(onLoop(() -> transport.send(N2, 1, REQUEST, TIMEOUT))).isEqualTo(PeerTransport.NOT_SENT);
-        assertThat(told.events).as("the link stands").isEmpty();
+        assertThat(told.events).as("the connection stands").isEmpty();
 
         peer.answersProbes = true;
         awaitReachable();
@@ -240,12 +240,12 @@ class PeerGrpcTransportTest {
     void peersComeAndGo() throws Exception {
         connect();
         assertThat(told.ringVersions.poll(20, TimeUnit.SECONDS)).isEqualTo(1);
-        long link = onLoop(() -> transport.send(N2, 1, REQUEST, TIMEOUT));
+        long connection = onLoop(() -> transport.send(N2, 1, REQUEST, TIMEOUT));
         onLoop(() -> {
             transport.partFrom(N2);
             return true;
         });
-        assertThat(told.events.poll(20, TimeUnit.SECONDS)).isEqualTo(new PeerFixture.Told.Lost(N2, link));
+        assertThat(told.events.poll(20, TimeUnit.SECONDS)).isEqualTo(new PeerFixture.Told.Lost(N2, connection));
         assertThat(onLoop(() -> transport.unreachableBecause(N2))).contains("not a member");
         assertThat(onLoop(() -> transport.send(N2, 2, REQUEST, TIMEOUT))).isEqualTo(PeerTransport.NOT_SENT);
 
@@ -260,14 +260,14 @@ class PeerGrpcTransportTest {
             return true;
         });
         assertThat(onLoop(() -> transport.send(N2, 4, REQUEST, TIMEOUT)))
-                .as("a link that works stays, wherever the next one goes")
+                .as("a connection that works stays, wherever the next one goes")
                 .isEqualTo(again);
     }
 
     @Test
     void aRemovedNodeLearnsThatItIsRefused() throws Exception {
         peer.refusal = StatusMapping.exception(
-                StatusMapping.of(new LinkEnd(LinkEnd.Reason.NODE_REMOVED, "n1 has left this cluster")));
+                StatusMapping.of(new ConnectionEnd(ConnectionEnd.Reason.NODE_REMOVED, "n1 has left this cluster")));
         begin(server.getPort());
         assertThat(told.events.poll(20, TimeUnit.SECONDS)).isEqualTo("NODE_REMOVED: n1 has left this cluster");
     }

@@ -195,7 +195,7 @@ class StatusMappingTest {
         List<Status> all = new ArrayList<>(List.of(
                 StatusMapping.internal(text),
                 StatusMapping.clusterMismatch(text),
-                StatusMapping.of(new LinkEnd(LinkEnd.Reason.NODE_REMOVED, text)),
+                StatusMapping.of(new ConnectionEnd(ConnectionEnd.Reason.NODE_REMOVED, text)),
                 StatusMapping.joinRefused(text),
                 StatusMapping.invalidRequest(text, text),
                 StatusMapping.peerProtocolBroken(text),

@@ -80,7 +80,7 @@ class MovedMemberTest {
         world.node(1).topology().found(N3, "its disk", NEW);
         world.pass(Duration.ofSeconds(2));
         world.isolate(3);
-        world.node(1).topology().linkLost(N3);
+        world.node(1).topology().connectionLost(N3);
         world.heal();
         // Only the other voters know the later address: the member did not connect to the first voter again.
         world.node(2).topology().found(N3, "its disk", later);

@@ -2,8 +2,8 @@ package dev.quorate.server.grpc;
 
 import io.grpc.Status;
 
-/** Why a link between two nodes ended, or was refused. The text is for the operators of both. */
-record LinkEnd(Reason reason, String text) {
+/** Why a connection between two nodes ended, or was refused. The text is for the operators of both. */
+record ConnectionEnd(Reason reason, String text) {
     /** Refusals have the names of their published reasons. */
     enum Reason {
         /** The connection failed, or one of the nodes closed it. */
@@ -15,12 +15,12 @@ record LinkEnd(Reason reason, String text) {
     }
 
     /** From the status with which the stream to that address ended. */
-    static LinkEnd of(String address, Throwable thrown) {
+    static ConnectionEnd of(String address, Throwable thrown) {
         Status status = Status.fromThrowable(thrown);
         String description = String.valueOf(status.getDescription());
         if (status.getCode() == Status.Code.FAILED_PRECONDITION) {
             boolean removed = StatusMapping.reasonOf(thrown).equals(Reason.NODE_REMOVED.name());
-            return new LinkEnd(removed ? Reason.NODE_REMOVED : Reason.CLUSTER_MISMATCH, description);
+            return new ConnectionEnd(removed ? Reason.NODE_REMOVED : Reason.CLUSTER_MISMATCH, description);
         }
         if (status.getCode() != Status.Code.UNAVAILABLE) {
             return closed(address + " ended the stream with " + status.getCode() + ": " + description);
@@ -43,12 +43,12 @@ record LinkEnd(Reason reason, String text) {
         return String.valueOf(message);
     }
 
-    static LinkEnd closed(String text) {
-        return new LinkEnd(Reason.CLOSED, text);
+    static ConnectionEnd closed(String text) {
+        return new ConnectionEnd(Reason.CLOSED, text);
     }
 
-    static LinkEnd mismatch(String text) {
-        return new LinkEnd(Reason.CLUSTER_MISMATCH, text);
+    static ConnectionEnd mismatch(String text) {
+        return new ConnectionEnd(Reason.CLUSTER_MISMATCH, text);
     }
 
     @Override

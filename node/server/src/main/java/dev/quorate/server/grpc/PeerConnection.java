@@ -13,7 +13,7 @@ import dev.quorate.proto.peer.v1.PeerAnswer;
 import dev.quorate.proto.peer.v1.PeerGreeting;
 import dev.quorate.proto.peer.v1.PeerOperation;
 import dev.quorate.proto.peer.v1.ReplicaServiceGrpc;
-import dev.quorate.server.grpc.LinkLiveness.LinkState;
+import dev.quorate.server.grpc.ConnectionLiveness.ConnectionState;
 import dev.quorate.server.system.NettyEventLoop;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
@@ -33,10 +33,10 @@ import org.slf4j.LoggerFactory;
  * One stream to a peer, with its own channel: first a greeting in both directions, then requests and answers in batches.
  *
  * <p>When the peer's process ends, the connection is reset, which this node notices at once. A paused process or a broken network resets nothing. So
- * {@link LinkLiveness} judges the link regularly.
+ * {@link ConnectionLiveness} judges the connection regularly.
  */
-final class PeerLink implements ClientResponseObserver<ExchangeRequest, ExchangeResponse> {
-    private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
+final class PeerConnection implements ClientResponseObserver<ExchangeRequest, ExchangeResponse> {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
     private static final Duration GREETING_LIMIT = Duration.ofSeconds(5);
     private static final int MESSAGE_OPERATIONS = 1024;
 
@@ -49,7 +49,7 @@ final class PeerLink implements ClientResponseObserver<ExchangeRequest, Exchange
     private final ByteString challenge = PeerProof.newChallenge();
 
     private final PeerGrpcTransport transport;
-    private final LinkLiveness liveness;
+    private final ConnectionLiveness liveness;
     private final NettyEventLoop loop;
     private final PeerConnector connector;
 
@@ -66,14 +66,14 @@ final class PeerLink implements ClientResponseObserver<ExchangeRequest, Exchange
     private boolean ended;
     private int largestOperation;
 
-    PeerLink(long number, String address, InetSocketAddress socketAddress, PeerConnector connector) {
+    PeerConnection(long number, String address, InetSocketAddress socketAddress, PeerConnector connector) {
 
         this.number = number;
         this.peer = connector.peer;
         this.address = address;
         this.socketAddress = socketAddress;
         this.transport = connector.transport;
-        this.liveness = new LinkLiveness(transport.context.clock());
+        this.liveness = new ConnectionLiveness(transport.context.clock());
         this.loop = transport.context.loop();
         this.connector = connector;
     }
@@ -93,8 +93,8 @@ final class PeerLink implements ClientResponseObserver<ExchangeRequest, Exchange
                     .withOption(ChannelOption.ALLOCATOR, transport.context.buffers())
                     .directExecutor()
                     .maxInboundMessageSize(transport.limits.messageBytes())
-                    .keepAliveTime(LinkLiveness.KEEPALIVE_SECONDS, TimeUnit.SECONDS)
-                    .keepAliveTimeout(LinkLiveness.KEEPALIVE_SECONDS / 2, TimeUnit.SECONDS)
+                    .keepAliveTime(ConnectionLiveness.KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+                    .keepAliveTimeout(ConnectionLiveness.KEEPALIVE_SECONDS / 2, TimeUnit.SECONDS)
                     .keepAliveWithoutCalls(true)
                     .build();
             channel = opened;
@@ -107,7 +107,7 @@ final class PeerLink implements ClientResponseObserver<ExchangeRequest, Exchange
         return established && !stalled && !ended;
     }
 
-    /** Why an open link is not used, for the operator; empty if unknown. */
+    /** Why an open connection is not used, for the operator; empty if unknown. */
     String trouble() {
         return stalled ? unanswered() + ", although the connection is open" : "";
     }
@@ -142,7 +142,7 @@ final class PeerLink implements ClientResponseObserver<ExchangeRequest, Exchange
     }
 
     void close(String reason) {
-        end(LinkEnd.closed(reason));
+        end(ConnectionEnd.closed(reason));
     }
 
     @Override
@@ -181,7 +181,7 @@ final class PeerLink implements ClientResponseObserver<ExchangeRequest, Exchange
                 message.addOperations(operation);
             }
             queuedBytes -= bytes;
-            Check.state(queue.isEmpty() == (queuedBytes == 0), "the queue of a link and its size disagree");
+            Check.state(queue.isEmpty() == (queuedBytes == 0), "the queue of a connection and its size disagree");
             transport.messagesSent.increment();
             transport.requestsSent.add(message.getOperationsCount());
             out.onNext(message.build());
@@ -205,7 +205,7 @@ final class PeerLink implements ClientResponseObserver<ExchangeRequest, Exchange
                     : Optional.of(address + " did not greet");
             if (objection.isPresent()) {
                 // Also if the peer was removed: NODE_REMOVED would mean this node.
-                end(LinkEnd.mismatch(objection.get()));
+                end(ConnectionEnd.mismatch(objection.get()));
                 return;
             }
             establish(response.getGreeting());
@@ -238,16 +238,17 @@ final class PeerLink implements ClientResponseObserver<ExchangeRequest, Exchange
             timer.cancel();
         }
         long scheduledNanos = transport.context.clock().nanos();
-        timer = loop.after(LinkLiveness.PROBE_INTERVAL, () -> guarded(() -> actOn(liveness.judge(scheduledNanos))));
+        timer = loop.after(
+                ConnectionLiveness.PROBE_INTERVAL, () -> guarded(() -> actOn(liveness.judge(scheduledNanos))));
     }
 
-    private void actOn(LinkState state) {
-        if (state == LinkState.DEAD) {
+    private void actOn(ConnectionState state) {
+        if (state == ConnectionState.DEAD) {
             close(unanswered());
             return;
         }
-        stalled = state == LinkState.STALLED;
-        if (state != LinkState.ACTIVE && stream != null && stream.isReady()) {
+        stalled = state == ConnectionState.STALLED;
+        if (state != ConnectionState.ACTIVE && stream != null && stream.isReady()) {
             stream.onNext(ExchangeRequest.getDefaultInstance());
         }
         watch();
@@ -255,8 +256,9 @@ final class PeerLink implements ClientResponseObserver<ExchangeRequest, Exchange
 
     @Override
     public void onError(Throwable thrown) {
-        LinkEnd reason = LinkEnd.of(address, thrown);
-        onLoop(() -> end(ended || reason.reason() == LinkEnd.Reason.CLOSED ? reason : peer.refused(reason, address)));
+        ConnectionEnd reason = ConnectionEnd.of(address, thrown);
+        onLoop(() ->
+                end(ended || reason.reason() == ConnectionEnd.Reason.CLOSED ? reason : peer.refused(reason, address)));
     }
 
     @Override
@@ -264,7 +266,7 @@ final class PeerLink implements ClientResponseObserver<ExchangeRequest, Exchange
         onLoop(() -> close(address + " ended the stream"));
     }
 
-    private void end(LinkEnd reason) {
+    private void end(ConnectionEnd reason) {
         if (ended) {
             return;
         }
@@ -291,14 +293,14 @@ final class PeerLink implements ClientResponseObserver<ExchangeRequest, Exchange
         }
     }
 
-    /** An exception that one peer or its address causes ends that link only, not the process. */
+    /** An exception that one peer or its address causes ends that connection only, not the process. */
     private void guarded(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException thrown) {
             // The connector tries again every second.
             if (transport.logLimits.permits(peer + thrown.getClass().getName())) {
-                LOG.error("the link to {} at {} failed with an unexpected exception", peer, address, thrown);
+                LOG.error("the connection to {} at {} failed with an unexpected exception", peer, address, thrown);
             }
             close(address + ": " + thrown);
         }
