@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,9 +77,13 @@ final class DataDirectory {
      */
     static void turnOffCopyOnWrite(Path directory) throws IOException {
         FileStore store = fileStoreOf(directory);
-        if (store == null || !store.type().equals("btrfs")) {
-            return;
+        if (store != null && store.type().equals("btrfs")) {
+            writeInPlace(directory).ifPresent(LOG::warn);
         }
+    }
+
+    /** Returns the warning if the attribute could not be set. */
+    static Optional<String> writeInPlace(Path directory) throws IOException {
         for (String part : new String[] {"", "log", "lmdb"}) {
             Path folder = directory.resolve(part);
             if (Files.isDirectory(folder)) {
@@ -88,14 +93,14 @@ final class DataDirectory {
         Path data = directory.resolve("lmdb").resolve(LmdbFile.NAME);
         Path shown = Files.exists(data) ? data : directory;
         String attributes = run("lsattr", "-d", shown.toString());
-        if (!attributes.split(" ", 2)[0].contains("C")) {
-            LOG.warn(
-                    "btrfs copies {} on each write, so a full disk can end this node. Next: stop the node, run {},"
-                            + " and start the node again (chattr is part of e2fsprogs)",
-                    shown,
-                    "mv D D.old && mkdir -m 700 D && chattr +C D && cp -a --reflink=never D.old/. D/"
-                            .replace("D", directory.toString()));
+        if (attributes.split(" ", 2)[0].contains("C")) {
+            return Optional.empty();
         }
+        String remedy = "mv D D.old && mkdir -m 700 D && chattr +C D && cp -a --reflink=never D.old/. D/"
+                .replace("D", directory.toString());
+        return Optional.of(
+                "btrfs copies " + shown + " on each write, so a full disk can end this node. Next: stop the node, run "
+                        + remedy + ", and start the node again (chattr is part of e2fsprogs)");
     }
 
     /** The output of the command; empty if the command is missing, fails or takes too long. */

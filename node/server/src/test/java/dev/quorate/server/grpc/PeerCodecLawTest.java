@@ -218,7 +218,10 @@ class PeerCodecLawTest {
                         random.nextBoolean() ? null : anyHandover(random));
             case 12 -> new PeerRequest.Inspect(anyKey(random));
             case 2 -> PeerRequest.Ping.INSTANCE;
-            case 4 -> new PeerRequest.AskHintCredits(1 + random.nextInt(1000), random.nextInt(1 << 30));
+            case 4 ->
+                random.nextBoolean()
+                        ? new PeerRequest.AskLinkBacklog(random.nextInt(1000))
+                        : new PeerRequest.AskHintCredits(1 + random.nextInt(1000), random.nextInt(1 << 30));
             case 3 ->
                 new PeerRequest.ForwardGet(
                         new GetCommand(

@@ -107,6 +107,15 @@ class LmdbStorageTest {
                 .hasMessageContainingAll("has storage format " + (Feature.LATEST_LEVEL + 1), "install the release");
     }
 
+    /** A file that has data cannot get the attribute, on any file system. */
+    @Test
+    void aDataFileThatIsCopiedOnWriteIsNamedWithTheRemedy() throws IOException {
+        Path data = Files.writeString(
+                Files.createDirectory(temporary.resolve("lmdb")).resolve(LmdbFile.NAME), "data");
+        assertThat(DataDirectory.writeInPlace(temporary).orElseThrow())
+                .contains("btrfs copies " + data, "chattr +C " + temporary);
+    }
+
     @Test
     void oneStoragePerDirectory() throws IOException, InterruptedException {
         LmdbStorage storage = open(config());
