@@ -11,6 +11,7 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.runtime.Metrics;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
@@ -50,6 +51,8 @@ final class FailureDetector {
     private long[] unreachableSinceNanos;
     private boolean[] probing;
     private long[] probeAgainAtNanos;
+    // Members whose last probe found no connection: the next one is due as soon as there is one.
+    private final BitSet unconnected = new BitSet();
     private Verdict[] judged;
     private long[] downSinceNanos;
     // By accused; computed again after any accusation has changed.
@@ -185,7 +188,9 @@ final class FailureDetector {
             judge(index);
         }
         boolean worthIt = suspect || judged[index] != Verdict.ALIVE;
-        if (worthIt && !probing[index] && now - probeAgainAtNanos[index] >= 0 && probesInFlight < MAX_PROBES) {
+        boolean due = now - probeAgainAtNanos[index] >= 0
+                || unconnected.get(index) && node.peers().connected(members.id(index));
+        if (worthIt && !probing[index] && due && probesInFlight < MAX_PROBES) {
             new Probe(index, suspect).begin();
         }
     }
@@ -359,6 +364,7 @@ final class FailureDetector {
 
         void begin() {
             probing[index] = true;
+            unconnected.set(index, !node.peers().connected(members.id(index)));
             probesInFlight++;
             probes.increment();
             node.peers()
