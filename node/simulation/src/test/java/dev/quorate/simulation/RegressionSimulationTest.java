@@ -239,4 +239,20 @@ class RegressionSimulationTest {
     void membersThatMovedNeedAnOperatorWhileMostVotersAreCutOff() {
         assertThat(run(1_500_041).violations()).isEmpty();
     }
+
+    /** The only voter could not leave, since its successor had abstained once and was never asked again. */
+    @Test
+    void aNodeThatAbstainedOnceBecomesAVoterLater() {
+        assertThat(Simulation.run(PlanGenerator.plan(1_704_303, 1), new Subject())
+                        .violations())
+                .isEmpty();
+    }
+
+    /** A member at a new address was connected, but got no requests until the pause after its last probe was over. */
+    @Test
+    void aMemberIsProbedAsSoonAsItIsConnected() {
+        assertThat(Simulation.run(PlanGenerator.plan(1_700_935, 1), new Subject())
+                        .violations())
+                .isEmpty();
+    }
 }

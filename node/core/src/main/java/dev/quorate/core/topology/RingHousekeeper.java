@@ -264,8 +264,14 @@ final class RingHousekeeper {
         reached.removeIf(voter -> !proposer.mayVote(voter));
         boolean possible = Proposer.isMajority(voters, reached);
         Change call = Changes.callVoters(voters, rules.changesVotersJointly());
-        if (possible && call.on(ring) instanceof Change.Step.To) {
-            return call;
+        if (call.on(ring) instanceof Change.Step.To) {
+            if (possible) {
+                return call;
+            }
+            // Nothing else asks a node that is no voter, so it would count as abstaining for ever.
+            voters.stream()
+                    .filter(voter -> !reached.contains(voter))
+                    .forEach(voter -> proposer.ask(voter, PeerRequest.ReadAccepted.INSTANCE, reply -> {}));
         }
         if (ring.version().equals(balanced)) {
             return null;
