@@ -607,12 +607,16 @@ final class Cluster implements NodeConnection.Watcher {
             return "the topology names no nodes";
         }
         clusterId = newer.clusterId();
-        datacenters = newer.members().stream()
+        // A node that joins with another label changes nothing until it owns slots.
+        datacenters = Arrays.stream(newer.owners())
+                .distinct()
+                .mapToObj(newer.members()::get)
                 .map(Ring.Member::datacenter)
                 .distinct()
                 .sorted()
                 .toList();
-        String own = settings.destination().datacenter();
+        String named = settings.destination().datacenter();
+        String own = named == null && datacenters.size() == 1 ? datacenters.get(0) : named;
         Node[] next = new Node[newer.members().size()];
         for (int i = 0; i < next.length; i++) {
             Ring.Member member = newer.members().get(i);
