@@ -265,8 +265,12 @@ public final class ClusterInitCommand extends KvctlCommand {
         if (!family.dictionaries().isEmpty()) {
             say("each founding node needs the .dict files beside its configuration");
         }
-        say("then run 'kvctl cluster upgrade' in both clusters, and in the other one: kvctl link add " + name + " --at "
-                + addresses.stream().map(client -> above(client, 1).toString()).collect(Collectors.joining(",")));
+        say(
+                "then run 'kvctl cluster upgrade' in each cluster, add all links of the new one, and in each other one: kvctl link add "
+                        + name + " --at "
+                        + addresses.stream()
+                                .map(client -> above(client, 1).toString())
+                                .collect(Collectors.joining(",")));
     }
 
     /** The replicas that a key really gets: at most one on each host. */

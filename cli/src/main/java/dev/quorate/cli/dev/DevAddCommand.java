@@ -81,7 +81,8 @@ public final class DevAddCommand extends DevCommand {
                     added.add(addOne(cluster, admin));
                 }
                 if (stageOnly) {
-                    say("next: kvctl cluster plan, then kvctl cluster commit --wait");
+                    say("next: " + options().inSameCluster("kvctl cluster plan") + ", then "
+                            + options().inSameCluster("kvctl cluster commit --wait"));
                     return ExitCode.OK;
                 }
                 commitAndWait(admin, movePatience);

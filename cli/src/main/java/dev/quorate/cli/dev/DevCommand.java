@@ -60,8 +60,7 @@ abstract class DevCommand extends KvctlCommand {
 
     /** A command on this node, for messages. */
     final String commandOn(String verb, ClusterFile.Node node) {
-        return "kvctl dev " + verb + " " + node.number()
-                + options().cluster().map(name -> " --cluster " + name).orElse("");
+        return options().inSameCluster("kvctl dev " + verb + " " + node.number());
     }
 
     /** Whether the cluster is that of another folder, which {@link #findRunning} has found. */

@@ -308,7 +308,7 @@ public final class LocalCluster implements ProxiedNetwork {
         if (!Files.exists(folder.configuration(node))) {
             throw CommandFailure.precondition(
                     node.id() + " cannot start: its configuration " + folder.configuration(node) + " is missing",
-                    "restore that file, or delete the cluster and its data with 'kvctl dev down --wipe'");
+                    "restore that file, or delete the cluster and its data with 'kvctl dev down --wipe' (--cluster NAME for one of several)");
         }
         Path log = folder.log(node);
         logs.begin(node);

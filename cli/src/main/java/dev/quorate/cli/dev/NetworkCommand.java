@@ -86,7 +86,7 @@ abstract class NetworkCommand extends DevCommand {
                     + (network instanceof LinkedClusters
                             ? ""
                             : "'kvctl cluster status' shows which nodes reach each other; ")
-                    + "'kvctl dev heal' ends the cut");
+                    + "'" + options().inSameCluster("kvctl dev heal") + "' ends the cut");
         }
     }
 
@@ -152,7 +152,7 @@ abstract class NetworkCommand extends DevCommand {
                         + (lasting ? disturbance : ""));
             }
             if (lasting) {
-                say("next: 'kvctl dev heal' ends all disturbances");
+                say("next: '" + options().inSameCluster("kvctl dev heal") + "' ends all disturbances");
             }
         }
     }

@@ -93,7 +93,7 @@ public final class GetCommand extends KeyCommand {
             }
             terminal().out().flush();
         } else {
-            String resolve = "kvctl key resolve " + key.argument();
+            String resolve = options().inSameCluster("kvctl key resolve") + " " + key.argument();
             if (raw) {
                 throw CommandFailure.precondition(
                         key + " has " + siblings.size()

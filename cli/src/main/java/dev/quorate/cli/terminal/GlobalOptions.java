@@ -27,7 +27,7 @@ public final class GlobalOptions {
             names = "--cluster",
             scope = ScopeType.INHERIT,
             paramLabel = "NAME",
-            description = "One of the local clusters of 'kvctl dev up --clusters'. Environment: KVCTL_CLUSTER.")
+            description = "One of the local clusters of 'kvctl dev up --clusters'.")
     private @Nullable String cluster;
 
     @Option(
@@ -80,7 +80,12 @@ public final class GlobalOptions {
 
     /** Which of several local clusters the command is for. */
     public Optional<String> cluster() {
-        return Optional.ofNullable(cluster == null ? variable("KVCTL_CLUSTER") : cluster);
+        return Optional.ofNullable(cluster);
+    }
+
+    /** A command for the same local cluster, for messages. */
+    public String inSameCluster(String command) {
+        return cluster == null ? command : command + " --cluster " + cluster;
     }
 
     private OutputFormat output() {
