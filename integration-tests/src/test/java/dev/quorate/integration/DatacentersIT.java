@@ -1,8 +1,11 @@
 package dev.quorate.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.proto.admin.v1.GetClusterRequest;
+import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetPlanResponse;
 import dev.quorate.proto.admin.v1.StageChangeRequest;
 import dev.quorate.proto.kv.v1.GetRequest;
@@ -58,7 +61,13 @@ final class DatacentersIT {
                         .withPeersProxied()
                         .withSettings(DISTANT + "buckets: [{name: default, id: 1, writeMode: strict}]\n"));
         try (Trial trial = Trial.start("datacenters", cluster, 4, () -> spread(cluster))) {
-            // It had all voters of the first ring.
+            // East had all voters of the first ring.
+            await("a voter in each datacenter").atMost(PATIENCE).until(() -> {
+                GetClusterResponse seen =
+                        Changes.ask(cluster.node(4), stub -> stub.getCluster(GetClusterRequest.getDefaultInstance()));
+                return seen.getNewVotersCount() == 0
+                        && seen.getVotersList().stream().filter(EAST::contains).count() == 1;
+            });
             List<ClusterNode> east = List.copyOf(cluster.nodes().subList(0, 3));
             trial.phase("east is killed", Trial.TIMEOUT);
             for (ClusterNode node : east) {

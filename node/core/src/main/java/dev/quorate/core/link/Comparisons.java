@@ -168,9 +168,16 @@ final class Comparisons implements ComparisonRun.RunListener {
         return owed || demanded || running || !left.isEmpty() || outbox.hasUndated();
     }
 
-    /** Why a part of the present comparison has failed; empty if none has. */
+    /** What holds up the comparison; empty if nothing does. */
     String problem() {
-        return problem;
+        Duration pause = node.timeUntil(allowedAtNanos);
+        boolean longPause = owed
+                && !demanded
+                && !running
+                && pause.compareTo(context.config().longPause()) > 0;
+        return longPause
+                ? "the next comparison begins in " + pause.toMinutes() + " min, or with kvctl repair start"
+                : problem;
     }
 
     boolean hasCompleted() {

@@ -22,7 +22,7 @@ record LinkContext(LocalReplica local, LinkConfig config, LoopLag loopLag, LinkC
         LinkCounters(Metrics metrics) {
             this(
                     metrics.counter("link_sent_records_total", "Records sent"),
-                    metrics.counter("link_sent_bytes_total", "Their bytes"),
+                    metrics.counter("link_sent_bytes_total", "Bytes sent"),
                     metrics.counter("link_refused_total", "Records refused or unanswered"),
                     metrics.counter("link_marks_evicted_total", "Marks left only on disk"),
                     metrics.counter("link_comparisons_total", "Completed comparisons"),
