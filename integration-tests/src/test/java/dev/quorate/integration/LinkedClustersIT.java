@@ -342,6 +342,7 @@ final class LinkedClustersIT {
         List<String> others = Filling.write(TEST, east.cluster(), 100, VALUE);
         await("only that key waits").atMost(PATIENCE).until(() -> east.total("link_waiting_keys") == 1);
         assertThat(east.differingFrom(west, others)).isEmpty();
+        await("its alert").atMost(PATIENCE).until(() -> east.total("link_stuck_keys") == 1);
         System.out.print(TEST + ": 100 of 100 other keys arrived\n" + east.succeeds("link", "status"));
 
         // A read returns only as many siblings as fit into an answer.

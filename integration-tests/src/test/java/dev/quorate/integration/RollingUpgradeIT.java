@@ -10,6 +10,8 @@ import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Consistency;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.ReadOptions;
+import dev.quorate.sdk.ScanOptions;
+import dev.quorate.sdk.WriteOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class RollingUpgradeIT {
     private static final int OPERATIONS = 300;
     private static final ReadOptions LOCAL = ReadOptions.DEFAULT.withConsistency(Consistency.LOCAL_QUORUM);
+
+    private static final WriteOptions EXPIRING = WriteOptions.DEFAULT.withExpireAfter(Duration.ofHours(1));
 
     @TempDir
     private Path folder;
@@ -40,6 +44,8 @@ final class RollingUpgradeIT {
                 replace(trial, node, Programs.THIS_RELEASE);
             }
             assertThatThrownBy(() -> bucket.get("k", LOCAL)).hasMessageContaining("kvctl cluster upgrade");
+            assertThatThrownBy(() -> bucket.put("k", new byte[1], EXPIRING))
+                    .hasMessageContaining("kvctl cluster upgrade");
 
             // The former release has to read a ring that this one stored, and each has to accept one of the other.
             ClusterNode back = cluster.node(3);
@@ -53,6 +59,8 @@ final class RollingUpgradeIT {
             trial.phase("the level is raised", Duration.ZERO);
             cluster.upgrade();
             assertThat(bucket.get("k", LOCAL).report().nodes()).hasSize(2);
+            bucket.put("expiring", new byte[1], EXPIRING);
+            assertThat(bucket.scan(ScanOptions.DEFAULT.withPrefix("expiring"))).hasSize(1);
             trial.goOnFor(OPERATIONS);
 
             trial.phase("the former release is refused", Duration.ZERO);
@@ -92,7 +100,7 @@ final class RollingUpgradeIT {
         int logged = node.logText().length();
         node.start();
         assertThat(node.awaitEnd()).isNotZero();
-        assertThat(node.logText().substring(logged)).contains("storage format 2");
+        assertThat(node.logText().substring(logged)).contains("storage format 3");
 
         ClusterPlan plan = cluster.plan();
         cluster.configure(
@@ -101,7 +109,7 @@ final class RollingUpgradeIT {
         await("the refusal")
                 .atMost(Duration.ofSeconds(30))
                 .untilAsserted(
-                        () -> assertThat(node.logText().substring(logged)).contains("level 2", "install"));
+                        () -> assertThat(node.logText().substring(logged)).contains("level 3", "install"));
         assertThat(cluster.node(1).unreachableBecause(node.id())).isPresent();
         node.kill();
 

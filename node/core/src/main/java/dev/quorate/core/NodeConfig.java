@@ -7,8 +7,9 @@ import dev.quorate.core.membership.MembershipConfig;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.replica.Bucket;
+import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.replica.ReplicationConfig;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.transfer.TransferConfig;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.List;
  *     it received when it joined
  * @param hashSeed 16 bytes, the same on every node
  * @param ringPatience how long a starting node asks the voters whether the ring has changed; zero to ask none
+ * @param buckets of the configuration; from level 3 on, only their dictionaries count
  * @param clusterKey authenticates context tokens, the same on every node
  */
 public record NodeConfig(
@@ -37,7 +39,8 @@ public record NodeConfig(
         HintConfig handoff,
         TransferConfig transfer,
         LinkConfig links,
-        Duration ringPatience) {
+        Duration ringPatience,
+        LifecycleConfig lifecycle) {
     public NodeConfig {
         Check.argument(hashSeed.length() == 16, "the hash seed has %d bytes, not 16", hashSeed.length());
         Check.argument(

@@ -10,11 +10,13 @@ public enum NodeState {
     STARTING,
     READY,
     /** Completes operations under way, accepts no new ones from clients, and still serves peers. */
-    DRAINING;
+    DRAINING,
+    /** Its disk is a copy from before the floor, so it serves neither clients nor peers (rules.md G10). */
+    OLD_COPY;
 
     /** Whether a peer gets more than pings and the ring: the node has loaded, and both are members. */
     boolean servesPeer(NodeContext node, NodeId peer) {
         RingState ring = node.ring().state();
-        return this != STARTING && ring.isActive(node.self()) && ring.isActive(peer);
+        return this != STARTING && this != OLD_COPY && ring.isActive(node.self()) && ring.isActive(peer);
     }
 }

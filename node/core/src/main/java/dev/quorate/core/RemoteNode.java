@@ -8,6 +8,7 @@ import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.BootSource;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
@@ -61,6 +62,12 @@ final class RemoteNode implements NodeServices, BootSource, PeerCalls.Verdicts {
     public void fetchRing(NodeId peer, Runnable then) {
         Runnable here = loops.back(Loops.FIRST, then);
         loops.send(Loops.FIRST, () -> whole.fetchRing(peer, here));
+    }
+
+    @Override
+    public void readRing(Duration timeout, Consumer<Long> then) {
+        Consumer<Long> here = loops.answerFrom(Loops.FIRST, then);
+        loops.send(Loops.FIRST, () -> whole.readRing(timeout, here));
     }
 
     @Override

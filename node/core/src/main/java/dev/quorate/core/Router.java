@@ -1,6 +1,7 @@
 package dev.quorate.core;
 
 import dev.quorate.core.coordination.Inspection;
+import dev.quorate.core.lifecycle.MemberPoll;
 import dev.quorate.core.link.LinkGateway;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
@@ -10,6 +11,7 @@ import dev.quorate.core.node.Loops;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
@@ -18,7 +20,7 @@ import dev.quorate.core.peer.Compared.SlotRoot;
 import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.Bucket;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.storage.LeafSums;
@@ -50,6 +52,7 @@ public final class Router {
     private final ShardRange range;
     private final Loops loops;
     private final LinkGateway gateway;
+    private final MemberPoll members;
     private final Metrics.Counter passed;
     private final Metrics.Counter notPassed;
 
@@ -61,6 +64,7 @@ public final class Router {
         this.range = own.replica().range();
         this.loops = loops;
         this.gateway = new LinkGateway(own.replica(), own.links(), this::onPeerRequest);
+        this.members = new MemberPoll(own.replica(), this::onPeerRequest);
         Metrics.Counter none = amount -> {};
         this.passed = range.isAll()
                 ? none
@@ -99,6 +103,11 @@ public final class Router {
                 : pass(loop, timeout, (shard, left) -> shard.write(write, left));
     }
 
+    /** One page. This loop coordinates it, whichever shards have its keys. */
+    public CompletionStage<Result<ClientScan.ScanAnswer>> scan(ClientScan scan, @Nullable Duration timeout) {
+        return own.scan(scan, this::onPeerRequest, timeout);
+    }
+
     /** The record of each owner of a key. */
     public CompletionStage<Result<List<Inspection>>> inspect(String bucket, Bytes key, @Nullable Duration timeout) {
         int loop = loopOf(bucket, key);
@@ -132,7 +141,13 @@ public final class Router {
 
     /** As {@link #onPeerRequest}, for a node of another cluster. */
     public void onLinkRequest(ClusterGreeting from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {
-        gateway.onRequest(from, request, timeout, answer);
+        if (request instanceof PeerRequest.OfCollection step
+                && from.isOf(node.ring().state().link(from.number()))) {
+            // The other half is for the way back.
+            members.take(step, timeout.dividedBy(2), answer);
+        } else {
+            gateway.onRequest(from, request, timeout, answer);
+        }
     }
 
     /** An unknown bucket is refused on any loop. */
@@ -156,6 +171,15 @@ public final class Router {
         }
         if (request instanceof PeerRequest.MoveBegin move) {
             return loopOf(KeyHash.firstOf(move.slot(), node.table().log2Slots()));
+        }
+        if (request instanceof PeerRequest.ScanPage page) {
+            return loopOf(page.first());
+        }
+        if (request instanceof PeerRequest.Vouch vouch) {
+            return loopOf(vouch.keys().get(0).hash());
+        }
+        if (request instanceof PeerRequest.Collect collect) {
+            return loopOf(collect.keys().get(0).hash());
         }
         return request instanceof PeerRequest.SyncRange sync ? loopOf(sync.first()) : range.loop();
     }

@@ -6,6 +6,7 @@ import dev.quorate.core.coordination.Coordinator.Placement;
 import dev.quorate.core.coordination.DotMint;
 import dev.quorate.core.coordination.Inspection;
 import dev.quorate.core.hints.HintDelivery;
+import dev.quorate.core.lifecycle.Collector;
 import dev.quorate.core.link.LinkReceiver;
 import dev.quorate.core.link.Links;
 import dev.quorate.core.model.Bytes;
@@ -15,9 +16,11 @@ import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.node.NodeServices;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.Keyspace;
@@ -25,6 +28,7 @@ import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.RecoveringSlots;
 import dev.quorate.core.replica.ReplicaSide;
 import dev.quorate.core.replica.SafetyRules;
+import dev.quorate.core.replica.ScanPages;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.LoopLag;
@@ -54,6 +58,8 @@ public final class Shard {
     private final Transfers transfers;
     private final Links links;
     private final LinkReceiver linkReceiver;
+    private final Collector collector;
+    private final ScanPages scanPages;
     private final Coordinator coordinator;
     private final DotMint mint;
     private final HybridClockMark clockMark;
@@ -70,13 +76,14 @@ public final class Shard {
             NodeEnvironment ports) {
         this.node = node;
         this.capacity = ports.capacity();
-        Keyspace keyspace = new Keyspace(config.buckets(), config.hashSeed());
+        Keyspace keyspace = new Keyspace(config.buckets(), config.hashSeed(), node.ring());
         this.replica = new LocalReplica(
                 node,
                 whole,
                 range,
                 keyspace,
                 config.replication(),
+                config.lifecycle(),
                 rules,
                 config.antiEntropy().enabled());
         this.clockMark = new HybridClockMark(replica.hybridClock(), node.storage());
@@ -96,6 +103,8 @@ public final class Shard {
         this.transfers = new Transfers(replica, config.transfer(), antiEntropy);
         this.links = new Links(replica, config.links(), ports.links(), lag);
         this.linkReceiver = new LinkReceiver(replica, side);
+        this.collector = new Collector(replica, config.clusterNumber(), links, lag, this::onPeerRequest);
+        this.scanPages = new ScanPages(replica, capacity);
         this.refusedOverloaded =
                 node.metrics().counter("operations_refused_total", "Client operations refused: too many");
     }
@@ -106,6 +115,7 @@ public final class Shard {
         LeafRebuild.divide(entries);
         RecoveringSlots.divide(entries);
         Transfers.divide(entries);
+        Collector.divide(entries);
     }
 
     /** Reads the stored state. Call when the stored ring is known. */
@@ -120,10 +130,15 @@ public final class Shard {
         antiEntropy.start();
         hints.start();
         transfers.start();
+        collector.start();
     }
 
     void drain() {
         state = NodeState.DRAINING;
+    }
+
+    void withdraw() {
+        state = NodeState.OLD_COPY;
     }
 
     void useBoot(long boot) {
@@ -165,6 +180,10 @@ public final class Shard {
         return transfers;
     }
 
+    public Collector collector() {
+        return collector;
+    }
+
     public Links links() {
         return links;
     }
@@ -185,6 +204,10 @@ public final class Shard {
             clockMark.keepAhead();
             coordinator.write(write, bounded(timeout), done);
         });
+    }
+
+    CompletionStage<Result<ClientScan.ScanAnswer>> scan(ClientScan scan, OwnNode own, @Nullable Duration timeout) {
+        return admitted(done -> coordinator.scan(scan, own, bounded(timeout), done));
     }
 
     /** The record of each owner of a key. */
@@ -210,6 +233,14 @@ public final class Shard {
         }
         if (request instanceof PeerRequest.AskLinkBacklog asked) {
             answer.accept(links.backlogFor(asked.cluster()));
+            return;
+        }
+        if (request instanceof PeerRequest.OfCollection step) {
+            collector.onPeerRequest(step, answer);
+            return;
+        }
+        if (request instanceof PeerRequest.ScanPage page) {
+            scanPages.read(page, bounded(timeout), reply -> answer.accept(unlessExhausted(reply)));
             return;
         }
         if (!(request instanceof PeerRequest.Keyed keyed)) {
@@ -246,8 +277,8 @@ public final class Shard {
                 : PeerReply.Refused.OVERLOADED;
     }
 
-    private CompletionStage<Result<ClientAnswer>> admitted(Consumer<Consumer<Result<ClientAnswer>>> operation) {
-        CompletableFuture<Result<ClientAnswer>> stage = new CompletableFuture<>();
+    private <A> CompletionStage<Result<A>> admitted(Consumer<Consumer<Result<A>>> operation) {
+        CompletableFuture<Result<A>> stage = new CompletableFuture<>();
         Failure refused = refusal();
         if (refused != null) {
             stage.complete(Result.failed(refused));
@@ -296,6 +327,10 @@ public final class Shard {
         return switch (state) {
             case STARTING -> Failure.of(Failure.Kind.NODE_STARTING).with("node", node.self());
             case DRAINING -> Failure.of(Failure.Kind.NODE_DRAINING).with("node", node.self());
+            case OLD_COPY ->
+                Failure.of(Failure.Kind.NODE_DRAINING)
+                        .with("node", node.self())
+                        .with("cause", "its data directory is an old copy");
             case READY -> {
                 if (!node.ring().state().isActive(node.self())) {
                     yield Failure.of(Failure.Kind.NODE_DRAINING)

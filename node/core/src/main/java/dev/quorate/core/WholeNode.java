@@ -6,6 +6,7 @@ import dev.quorate.core.membership.Membership;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.BootRenewal;
+import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.node.LoopRules;
 import dev.quorate.core.node.Loops;
 import dev.quorate.core.node.NodeContext;
@@ -20,7 +21,6 @@ import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.runtime.BootSource;
 import dev.quorate.core.storage.ShardEntries;
-import dev.quorate.core.topology.Quorums;
 import dev.quorate.core.topology.RegisterRules;
 import dev.quorate.core.topology.Topology;
 import java.time.Duration;
@@ -50,6 +50,7 @@ public final class WholeNode implements NodeServices {
     private final Membership membership;
     private final Topology topology;
     private final RingChores chores;
+    private final LifecycleConfig lifecycle;
     private final PermitQueue outgoing;
     private final PermitQueue incoming;
 
@@ -79,10 +80,9 @@ public final class WholeNode implements NodeServices {
         this.membership = new Membership(
                 node, config.membership(), boots, safety::declaresDown, new Announcer(), environment.members());
         node.peers().consult(membership);
-        List<Quorums> quorums = config.buckets().stream()
-                .map(bucket -> new Quorums(bucket.name(), bucket.n(), bucket.r(), bucket.w()))
-                .toList();
-        this.topology = new Topology(node, quorums, registerRules);
+        this.lifecycle = config.lifecycle();
+        this.topology = new Topology(node, config.buckets(), registerRules);
+        topology.onOldCopy(floor -> withdraw());
         this.chores = new RingChores(node, topology, membership, shards, rules);
         this.outgoing = new PermitQueue(config.transfer().outgoing());
         this.incoming = new PermitQueue(config.transfer().incoming());
@@ -116,7 +116,21 @@ public final class WholeNode implements NodeServices {
                 .thenCompose(done ->
                         ShardEntries.divide(node.storage(), node.loop(), node.ring(), shards.ranges(), Shard::divide))
                 .thenRun(this::publishFacts)
-                .thenCompose(done -> shards.call(Shard::recall));
+                .thenCompose(done -> shards.call(Shard::recall))
+                .thenCompose(done -> {
+                    CompletableFuture<Void> counted = new CompletableFuture<>();
+                    shards.ask(shard -> shard.replica().holdsRecords(), holding -> {
+                        topology.diskLoaded(holding.contains(true));
+                        counted.complete(null);
+                    });
+                    return counted;
+                });
+    }
+
+    private void withdraw() {
+        drain();
+        state = NodeState.OLD_COPY;
+        shards.tell(Shard::withdraw);
     }
 
     /** Has no effect on a node that was stopped while it was starting. */
@@ -125,6 +139,7 @@ public final class WholeNode implements NodeServices {
             state = NodeState.READY;
             membership.start();
             topology.start();
+            topology.keepFloor(lifecycle, this::ringOf);
             keepPublishingFacts();
             shards.tell(Shard::serve);
             chores.start();
@@ -135,8 +150,10 @@ public final class WholeNode implements NodeServices {
         if (state == NodeState.READY) {
             membership.shutDown();
         }
-        state = NodeState.DRAINING;
-        shards.tell(Shard::drain);
+        if (state != NodeState.OLD_COPY) {
+            state = NodeState.DRAINING;
+            shards.tell(Shard::drain);
+        }
     }
 
     /** Answers a request about the ring or its members. */
@@ -204,6 +221,11 @@ public final class WholeNode implements NodeServices {
     @Override
     public void fetchRing(NodeId peer, Runnable then) {
         topology.pullFrom(peer, later -> then.run());
+    }
+
+    @Override
+    public void readRing(Duration timeout, Consumer<Long> then) {
+        topology.readFromVoters(timeout, read -> then.accept(read ? node.asOf() : 0));
     }
 
     @Override

@@ -47,6 +47,7 @@ class ArchitectureTest {
             Map.entry("antientropy", 6),
             Map.entry("link", 6),
             Map.entry("transfer", 7),
+            Map.entry("lifecycle", 7),
             Map.entry("", 8));
 
     /** The packages of the JDK that core may use. They contain no streams, files, sockets, reflection or logging. */
@@ -133,7 +134,7 @@ class ArchitectureTest {
     void whatBelongsToKeysKnowsNeitherGossipNorVoters() {
         noClasses()
                 .that()
-                .resideInAnyPackage("..coordination", "..hints", "..antientropy", "..link", "..transfer")
+                .resideInAnyPackage("..coordination", "..hints", "..antientropy", "..link", "..transfer", "..lifecycle")
                 .or()
                 .haveSimpleName("Shard")
                 .should()

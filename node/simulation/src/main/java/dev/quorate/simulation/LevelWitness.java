@@ -38,6 +38,13 @@ final class LevelWitness {
                 request instanceof PeerRequest.ForwardGet get && get.command().localQuorum()
                         || request instanceof PeerRequest.ForwardWrite write
                                 && write.command().localQuorum();
+        boolean ofLifecycle = request instanceof PeerRequest.OfCollection
+                || request instanceof PeerRequest.ScanPage
+                || request instanceof PeerRequest.Replicate sent && sent.conditional();
+        if (ofLifecycle && !ring.latest().allows(Feature.CONDITIONS)) {
+            violated(message.from() + " sent " + request + " at level "
+                    + ring.latest().level());
+        }
         if (localQuorum && !ring.latest().allows(Feature.LOCAL_QUORUM)) {
             violated(message.from() + " forwarded a local quorum at level "
                     + ring.latest().level());

@@ -45,10 +45,15 @@ final class LinkFaults {
         kinds.addAll(Collections.nCopies(keepMarks ? 0 : 3, LinkFault.MOVE));
     }
 
+    /** For clusters that collect: what one deletes while it has no link may return from the other, as {@code --merge} says. */
+    void keepLinks() {
+        kinds.remove(LinkFault.UNLINK);
+    }
+
     void strike() {
         LinkedCluster cluster = random.pick(clusters);
         int here = cluster.settings().number();
-        int there = (here + 1 + random.nextInt(clusters.size() - 1)) % clusters.size();
+        int there = (here + 1 + random.nextInt(Math.max(1, clusters.size() - 1))) % clusters.size();
         int machine = 1 + random.nextInt(cluster.settings().nodes());
         switch (random.pick(kinds)) {
             case CUT -> forAWhile(() -> lines.cut(here, there, true), () -> lines.cut(here, there, false));
@@ -125,7 +130,7 @@ final class LinkFaults {
         cluster.onAny(process -> change.accept(process.core().whole().topology()));
     }
 
-    private void forAWhile(Runnable begin, Runnable end) {
+    void forAWhile(Runnable begin, Runnable end) {
         begin.run();
         later(random.betweenByMagnitude(50_000_000, 3_000_000_000L), end);
     }

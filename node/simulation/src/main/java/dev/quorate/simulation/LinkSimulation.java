@@ -2,7 +2,7 @@ package dev.quorate.simulation;
 
 import dev.quorate.core.link.LinkStatus;
 import dev.quorate.core.model.KeyHash;
-import dev.quorate.core.operation.Mode;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.Sibling;
 import java.util.ArrayList;

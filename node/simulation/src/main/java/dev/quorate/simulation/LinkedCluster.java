@@ -6,25 +6,37 @@ import dev.quorate.core.membership.MembershipListener;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.LifecycleConfig;
+import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.SafetyRules;
+import dev.quorate.core.ring.RingCodec;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.storage.Table;
+import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.Sibling;
+import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionedObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One of several clusters on the same virtual time: its machines, and the network between them. */
 final class LinkedCluster implements SimNetwork.Paths {
     private static final RecordCodec RECORDS = new RecordCodec();
+
+    /** Is called for every batch before it becomes visible. */
+    interface CommitObserver {
+        void committing(LinkedProcess process, WriteBatch batch);
+    }
 
     private final SimWorld world;
     private final LinkedSettings settings;
@@ -39,6 +51,15 @@ final class LinkedCluster implements SimNetwork.Paths {
 
     private final Set<Bytes> torn = new TreeSet<>();
     private boolean wiped;
+    private CommitObserver commits = (process, batch) -> {};
+    /** Share of the messages that take seconds. */
+    private double lateMessages;
+    /** An earlier copy of a disk, and the number of its machine. */
+    private @Nullable SimDisk image;
+
+    private int imaged;
+    /** The machine that runs on that copy; 0 for none. */
+    private int restored;
     /** The machine that reaches no other one of this cluster; 0 for none. */
     private int isolated;
 
@@ -63,6 +84,38 @@ final class LinkedCluster implements SimNetwork.Paths {
         return settings;
     }
 
+    boolean collects() {
+        return !settings.lifecycle().equals(LifecycleConfig.DEFAULTS);
+    }
+
+    /** False once any process knows that it has left. */
+    boolean hasMember(int machine) {
+        return processes.values().stream().allMatch(process -> process.ring().isActive(new NodeId(machine)));
+    }
+
+    void onCommit(CommitObserver observer) {
+        commits = observer;
+    }
+
+    void delayMessages(double share) {
+        lateMessages = share;
+    }
+
+    /** By the clock of that machine. */
+    int nowSeconds(int machine) {
+        return (int) (machines.get(machine - 1).clock().wallMillis() / 1000 - Sibling.EPOCH_SECONDS);
+    }
+
+    /** The record that a machine's process has, or that its next one will find. A machine on an old copy has none that counts. */
+    @Nullable
+    StoredRecord record(int machine, Bytes hash) {
+        LinkedProcess process = processes.get(machine);
+        Bytes stored = process != null
+                ? process.storage().stored(hash)
+                : machines.get(machine - 1).disk().table(Table.DATA).get(hash);
+        return stored == null || machine == restored ? null : RECORDS.decode(stored);
+    }
+
     /** The processes that are ready, and members of the ring. A real node that has left learns it from the next greeting at the latest. */
     List<LinkedProcess> serving() {
         return processes.values().stream()
@@ -83,6 +136,8 @@ final class LinkedCluster implements SimNetwork.Paths {
 
     /** Starts the machines that are down, and ends all other faults. */
     void heal() {
+        lateMessages = 0;
+        processes.values().forEach(process -> process.loop().siblings().forEach(SimEventLoop::resume));
         isolated = 0;
         machines.forEach(machine -> start(machine.number()));
         processes.values().forEach(process -> process.storage().pressure(null));
@@ -97,7 +152,14 @@ final class LinkedCluster implements SimNetwork.Paths {
                 new SimLoops(world, machine.clock(), random, number, random.chance(0.2) ? 2 : 1).all();
         SimEventLoop first = loops.get(0);
         SimBoots boots = new SimBoots(world, first, machine.disk(), random, number, machine.freshBoot());
-        SimStorage storage = new SimStorage(world, first, machine.disk(), random, disks, number, batch -> {});
+        SimStorage storage = new SimStorage(
+                world,
+                first,
+                machine.disk(),
+                random,
+                disks,
+                number,
+                batch -> commits.committing(Objects.requireNonNull(processes.get(number)), batch));
         SafetyRules rules = subject.rules(metrics);
         if (loops.size() > 1) {
             storage.flushByLoop(rules.loops());
@@ -149,15 +211,65 @@ final class LinkedCluster implements SimNetwork.Paths {
 
     /** Once in a run, and only if each acknowledged write has another copy, and the other voters their memory. */
     void wipe(int number) {
+        boolean mayLose = mayLoseADisk();
+        crash(number);
+        if (mayLose) {
+            wiped = true;
+            machines.get(number - 1).replaceDisk(new SimDisk());
+        }
+    }
+
+    private boolean mayLoseADisk() {
         boolean allRemember = processes.size() == machines.size()
                 && processes.values().stream()
                         .allMatch(process -> process.serves()
                                 && !process.core().whole().topology().isForgetful());
-        crash(number);
-        if (!wiped && allRemember && machines.size() > 2 && settings.w() > 1) {
-            wiped = true;
-            machines.get(number - 1).replaceDisk(new SimDisk());
+        return !wiped && allRemember && machines.size() > 2 && settings.w() > 1;
+    }
+
+    void copyDisk(int number) {
+        image = machines.get(number - 1).disk().copy();
+        imaged = number;
+    }
+
+    /** Starts the machine on that copy, once the floor has passed it. A younger one would pass, and its votes could fork the ring. */
+    void restoreDisk() {
+        SimDisk copy = image;
+        if (copy == null || copy.table(Table.DATA).isEmpty() || !mayLoseADisk()) {
+            return;
         }
+        Bytes ring = copy.table(Table.META).get(Bytes.utf8("ring"));
+        long version = (ring == null ? settings.genesis() : RingCodec.decode(ring))
+                .version()
+                .packed();
+        if (processes.values().stream().allMatch(process -> process.ring().floor() > version)) {
+            crash(imaged);
+            wiped = true;
+            restored = imaged;
+            copy.startedAtLeast(machines.get(imaged - 1).disk().nextStart());
+            machines.get(imaged - 1).replaceDisk(copy);
+            start(imaged);
+        }
+    }
+
+    /** As a real node does when its greeting is refused, it ends before it serves. Its operator gives it an empty disk. */
+    private boolean turnsAway(LinkedProcess process, LinkedProcess other) {
+        boolean old = process.machine() == restored
+                && subject.registerRules()
+                        .isOldCopy(
+                                process.ring().version().packed(), other.ring().floor());
+        if (old) {
+            world.after(0, SimWorld.WORLD_LANE, SimWorld.EventKind.FAULT, () -> {
+                if (processes.get(restored) == process) {
+                    metrics.counter("sim_old_copies_turned_away_total", "").increment();
+                    crash(restored);
+                    machines.get(restored - 1).replaceDisk(new SimDisk());
+                    restored = 0;
+                    start(process.machine());
+                }
+            });
+        }
+        return old;
     }
 
     /** @param number 0 for none */
@@ -167,9 +279,17 @@ final class LinkedCluster implements SimNetwork.Paths {
 
     @Override
     public void carry(SimMessage message) {
+        LinkedProcess from = processes.get(message.from().number());
+        LinkedProcess to = processes.get(message.to().number());
+        if (from != null && to != null && (turnsAway(from, to) || turnsAway(to, from))) {
+            return;
+        }
         if (message.from().number() != isolated && message.to().number() != isolated) {
+            boolean late = lateMessages > 0
+                    && message.request() instanceof PeerRequest.Replicate
+                    && random.chance(lateMessages);
             world.after(
-                    random.betweenByMagnitude(100_000, 5_000_000),
+                    late ? random.between(0, 8_000_000_000L) : random.betweenByMagnitude(100_000, 5_000_000),
                     message.to().number(),
                     SimWorld.EventKind.REQUEST,
                     message::arrive);

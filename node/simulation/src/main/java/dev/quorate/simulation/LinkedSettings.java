@@ -5,11 +5,12 @@ import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.membership.MembershipConfig;
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.operation.Mode;
-import dev.quorate.core.replica.Bucket;
+import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.replica.ValueCompression;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.ring.Member;
@@ -25,7 +26,8 @@ import java.util.stream.IntStream;
  *
  * @param number of the cluster, from 0
  */
-record LinkedSettings(int number, RingState genesis, List<Bucket> buckets, LinkConfig links) {
+record LinkedSettings(
+        int number, RingState genesis, List<Bucket> buckets, LinkConfig links, LifecycleConfig lifecycle) {
     /** Alike in all clusters. */
     static final String SHARED = "shared";
     /** Has another dictionary in each cluster, and so stays where it was written. */
@@ -77,7 +79,8 @@ record LinkedSettings(int number, RingState genesis, List<Bucket> buckets, LinkC
                         random.pick(List.of(20_000, 1 << 20)),
                         random.pick(List.of(2, 8, 1000)),
                         Duration.ofMillis(200),
-                        COMPARE_INTERVAL));
+                        COMPARE_INTERVAL),
+                LifecycleConfig.DEFAULTS);
     }
 
     static Bucket bucket(String name, int id, int n, Mode writeMode, int dictionary) {
@@ -120,7 +123,8 @@ record LinkedSettings(int number, RingState genesis, List<Bucket> buckets, LinkC
                 NodeSettings.HANDOFF,
                 TRANSFER,
                 links,
-                Duration.ofMillis(200));
+                Duration.ofMillis(200),
+                lifecycle);
     }
 
     /** Mixes each value with its dictionary, so that another dictionary makes another value of it. */

@@ -14,7 +14,7 @@ import dev.quorate.core.storage.WriteBatch;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** I18: the loops of one process keep to their keys, and agree on ring and boot number. The rules are C1 to C9 of rules.md. */
+/** I14: the loops of one process keep to their keys, and agree on ring and boot number. The rules are C1 to C9 of rules.md. */
 final class LoopWitness {
     private static final Bytes RING = Bytes.utf8("ring");
 
@@ -84,6 +84,6 @@ final class LoopWitness {
 
     private void violated(String rule, String text) {
         findings.violated(
-                "I18", "", rule + ": loop " + process.loop().current().index() + " of " + process.name() + " " + text);
+                "I14", "", rule + ": loop " + process.loop().current().index() + " of " + process.name() + " " + text);
     }
 }

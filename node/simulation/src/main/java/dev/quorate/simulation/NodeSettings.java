@@ -7,8 +7,9 @@ import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.membership.MembershipConfig;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.replica.Bucket;
+import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.replica.ReplicationConfig;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotTable;
@@ -96,7 +97,8 @@ final class NodeSettings {
                 HANDOFF,
                 transfer,
                 LinkConfig.DEFAULTS,
-                ringPatience);
+                ringPatience,
+                LifecycleConfig.DEFAULTS);
     }
 
     Deployment deployment() {

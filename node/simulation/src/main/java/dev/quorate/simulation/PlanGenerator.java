@@ -1,7 +1,7 @@
 package dev.quorate.simulation;
 
-import dev.quorate.core.operation.Mode;
-import dev.quorate.core.replica.Bucket;
+import dev.quorate.core.model.Mode;
+import dev.quorate.core.ring.Bucket;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "sim",
         mixinStandardHelpOptions = true,
-        subcommands = {GossipCommand.class, LinkSimCommand.class},
+        subcommands = {GossipCommand.class, ClustersSimCommand.OfLinks.class, ClustersSimCommand.OfLifecycle.class},
         sortOptions = false,
         description = {
             "Run simulated clusters with faults and check their guarantees.",

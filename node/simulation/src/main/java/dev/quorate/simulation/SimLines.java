@@ -88,7 +88,10 @@ final class SimLines {
     }
 
     private void check(LinkedCluster cluster, PeerRequest request, PeerReply reply) {
-        if (request instanceof PeerRequest.Replicate sent && reply instanceof PeerReply.Replicated) {
+        // What ends may be gone by the time of the answer.
+        if (request instanceof PeerRequest.Replicate sent
+                && reply instanceof PeerReply.Replicated
+                && !cluster.collects()) {
             long copies = cluster.durableCopies(LinkedSettings.HASHER.hash(sent.key()), sent.object());
             if (copies < cluster.settings().w()) {
                 findings.violated(
@@ -109,6 +112,7 @@ final class SimLines {
         private final LinkedProcess process;
         private final SimEventLoop loop;
         private final SortedMap<Integer, LinkedProcess> gateways = new TreeMap<>();
+        private final SortedMap<Integer, Long> ringsHeard = new TreeMap<>();
 
         LoopStreams(int home, LinkedProcess process, SimEventLoop loop) {
             this.home = home;
@@ -129,6 +133,11 @@ final class SimLines {
         }
 
         @Override
+        public long ringOf(int cluster) {
+            return ringsHeard.getOrDefault(cluster, 0L);
+        }
+
+        @Override
         public void tryAnotherNode(int cluster) {
             List<LinkedProcess> serving = clusters.get(cluster).serving();
             if (!serving.isEmpty()) {
@@ -145,16 +154,18 @@ final class SimLines {
             Deque<PeerCalls.Waiter> once = new ArrayDeque<>(List.of(waiter));
             EventLoop.Timer timer = loop.after(timeout, () -> once.remove().failed(PeerCalls.CallFailure.TIMEOUT));
             int line = lineOf(home, cluster);
+            LinkedProcess gateway = Objects.requireNonNull(gateways.get(cluster));
             Consumer<PeerReply> answer = reply -> {
+                long ring = gateway.ring().version().packed();
                 check(clusters.get(cluster), request, reply);
                 carry(
                         line,
                         () -> loop.run(() -> {
                             timer.cancel();
+                            ringsHeard.put(cluster, ring);
                             Optional.ofNullable(once.poll()).ifPresent(first -> first.answered(reply));
                         }));
             };
-            LinkedProcess gateway = Objects.requireNonNull(gateways.get(cluster));
             ClusterGreeting own = greeting(home, process, cluster);
             carry(
                     line,

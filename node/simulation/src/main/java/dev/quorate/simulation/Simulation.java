@@ -1,8 +1,8 @@
 package dev.quorate.simulation;
 
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.operation.Mode;
-import dev.quorate.core.replica.Bucket;
+import dev.quorate.core.ring.Bucket;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

@@ -12,7 +12,7 @@ import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.Bucket;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.storage.LeafDelta;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;

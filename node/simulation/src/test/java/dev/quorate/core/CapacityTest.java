@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
-import dev.quorate.core.operation.Mode;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.Bucket.BlindWrites;
+import dev.quorate.core.ring.Bucket.BlindWrites;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.ManualTime;
 import dev.quorate.simulation.TestStorage;

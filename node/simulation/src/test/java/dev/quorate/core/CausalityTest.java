@@ -16,7 +16,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
-import dev.quorate.core.replica.Bucket.BlindWrites;
+import dev.quorate.core.ring.Bucket.BlindWrites;
 import dev.quorate.simulation.TestNode;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

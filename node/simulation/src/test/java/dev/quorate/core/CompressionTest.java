@@ -11,7 +11,7 @@ import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.Bucket.BlindWrites;
+import dev.quorate.core.ring.Bucket.BlindWrites;
 import dev.quorate.core.version.Sibling;
 import java.util.ArrayList;
 import java.util.List;

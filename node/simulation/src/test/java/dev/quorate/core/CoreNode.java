@@ -4,6 +4,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeServices;
 import dev.quorate.core.replica.HintRules;
+import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.replica.TransferRules;
 import dev.quorate.core.ring.Member;
@@ -51,10 +52,19 @@ public abstract class CoreNode extends TestNode {
     /** The voters, as a new process reaches them. */
     abstract TestRegister register(NodeServices whole);
 
+    LifecycleRules lifecycleRules() {
+        return new LifecycleRules();
+    }
+
     @Override
     protected final Receiver run(NodeEnvironment ports) {
         SafetyRules rules =
-                new SafetyRules(SafetyRules.production(ports.metrics()).versions(), new HintRules(), transferRules);
+                new SafetyRules(SafetyRules.production(ports.metrics()).versions(), new HintRules(), transferRules) {
+                    @Override
+                    public LifecycleRules lifecycle() {
+                        return lifecycleRules();
+                    }
+                };
         capacity = ports.capacity();
         core = new NodeCore(
                 config(),

@@ -14,7 +14,7 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.Bucket.BlindWrites;
+import dev.quorate.core.ring.Bucket.BlindWrites;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

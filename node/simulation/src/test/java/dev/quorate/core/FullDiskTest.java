@@ -15,7 +15,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
-import dev.quorate.core.replica.Bucket.BlindWrites;
+import dev.quorate.core.ring.Bucket.BlindWrites;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.simulation.TestStorage;
 import java.time.Duration;

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
-import dev.quorate.core.operation.Mode;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.Bucket;
 import dev.quorate.core.replica.ReplicationConfig;
+import dev.quorate.core.ring.Bucket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

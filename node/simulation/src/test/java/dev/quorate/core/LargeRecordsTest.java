@@ -13,7 +13,7 @@ import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.Bucket;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.version.Sibling;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,21 +5,23 @@ import dev.quorate.core.hints.HintConfig;
 import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.membership.MembershipConfig;
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.node.NodeServices;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
-import dev.quorate.core.operation.Mode;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.Compared.KeyedObject;
 import dev.quorate.core.peer.MoveReport;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.Bucket;
+import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.replica.TransferRules;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.RingEdit;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
@@ -63,12 +65,23 @@ public final class ManualCluster extends Testbed<ManualCluster.Node> {
                     HintConfig.DEFAULTS,
                     TransferConfig.DEFAULTS,
                     LinkConfig.DEFAULTS,
-                    Duration.ZERO);
+                    Duration.ZERO,
+                    lifecycle);
+        }
+
+        @Override
+        LifecycleRules lifecycleRules() {
+            return lifecycleRules;
         }
 
         @Override
         TestRegister register(NodeServices whole) {
             return new TestRegister(whole) {
+                @Override
+                public void readRing(Duration timeout, Consumer<Long> then) {
+                    then.accept(committed.version().packed());
+                }
+
                 @Override
                 public void report(MoveReport report, Consumer<MoveReport.ReportOutcome> done) {
                     if (registerDown) {
@@ -123,6 +136,8 @@ public final class ManualCluster extends Testbed<ManualCluster.Node> {
 
     private RingState committed;
     private boolean registerDown;
+    private LifecycleConfig lifecycle = LifecycleConfig.DEFAULTS;
+    private LifecycleRules lifecycleRules = new LifecycleRules();
     private long largestMessage = Long.MAX_VALUE;
     private final List<Bucket> buckets;
     private final ReplicationConfig replication;
@@ -216,7 +231,14 @@ public final class ManualCluster extends Testbed<ManualCluster.Node> {
                         Bucket.Repair.BLOCKING,
                         Bytes.EMPTY));
         this.replication = replication;
-        table.members().forEach(member -> add(new Node(member.id(), transferRules)));
+        first.nodes().keySet().forEach(id -> add(new Node(id, transferRules)));
+    }
+
+    /** Restarts all nodes with other times and rules for collection, expiry and conditions. */
+    void restartWith(LifecycleConfig times, LifecycleRules rules) {
+        lifecycle = times;
+        lifecycleRules = rules;
+        nodes().forEach(Node::start);
     }
 
     /** The ring that was committed last, even if no node has it yet. */

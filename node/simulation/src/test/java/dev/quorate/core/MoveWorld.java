@@ -8,21 +8,22 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.node.NodeServices;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
-import dev.quorate.core.operation.Mode;
 import dev.quorate.core.peer.Announcement;
 import dev.quorate.core.peer.GossipNews;
 import dev.quorate.core.peer.Heartbeat;
 import dev.quorate.core.peer.MoveReport;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.Bucket;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.replica.TransferRules;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
@@ -559,7 +560,8 @@ final class MoveWorld extends Testbed<MoveWorld.Node> {
                     HANDOFF,
                     QUICK,
                     LinkConfig.DEFAULTS,
-                    Duration.ZERO);
+                    Duration.ZERO,
+                    LifecycleConfig.DEFAULTS);
         }
 
         @Override

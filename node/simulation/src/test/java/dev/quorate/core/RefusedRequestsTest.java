@@ -15,7 +15,7 @@ import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
-import dev.quorate.core.replica.Bucket.BlindWrites;
+import dev.quorate.core.ring.Bucket.BlindWrites;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 

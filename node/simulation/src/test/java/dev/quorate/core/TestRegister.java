@@ -7,6 +7,8 @@ import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.RingEdit;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.BootSource;
+import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** The whole node as its shard gets it in tests: the test takes the place of the voters. */
@@ -38,6 +40,11 @@ abstract class TestRegister implements NodeServices {
     @Override
     public void fetchRing(NodeId peer, Runnable then) {
         whole.fetchRing(peer, then);
+    }
+
+    @Override
+    public void readRing(Duration timeout, Consumer<Long> then) {
+        whole.readRing(timeout, then);
     }
 
     @Override

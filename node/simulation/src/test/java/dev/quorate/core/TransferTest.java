@@ -6,18 +6,18 @@ import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
-import dev.quorate.core.operation.Mode;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.Compared.SlotRoot;
 import dev.quorate.core.peer.MoveAttempt;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.Bucket.BlindWrites;
 import dev.quorate.core.replica.TransferRules;
+import dev.quorate.core.ring.Bucket.BlindWrites;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.PreferenceList;
@@ -87,7 +87,7 @@ class TransferTest {
         VersionedObject held = object(from);
         reach(TransferStatus.State.SYNC);
         cluster.hold(message -> isComparison(message) || isForward(message));
-        List<PeerReply> replies = ask(from, PeerRequest.Replicate.toOwner(key(), held, epoch()));
+        List<PeerReply> replies = ask(from, write(held, epoch()));
         cluster.deliver();
         assertThat(replies).isEmpty();
         cluster.releaseAll();
@@ -268,8 +268,7 @@ class TransferTest {
         planMove();
         cluster.pass(SOON);
         cluster.allAdoptTheRing();
-        PeerRequest.Replicate hint = new PeerRequest.Replicate(
-                key(), held, PeerRequest.Cause.CLIENT, third, PeerRequest.Replicate.NEVER, epoch());
+        PeerRequest.Replicate hint = write(held, epoch()).keptFor(third);
         assertThat(ask(from, hint)).containsExactly(new PeerReply.Refused(PeerReply.Refusal.NOT_READY));
         assertThat(ask(from, new PeerRequest.Read(key(), third, epoch())))
                 .containsExactly(new PeerReply.Refused(PeerReply.Refusal.NOT_READY));
@@ -281,8 +280,7 @@ class TransferTest {
     void aReceiverIsNoFallbackForItsSlot() {
         put("k", "v");
         VersionedObject held = object(from);
-        PeerRequest.Replicate hint = new PeerRequest.Replicate(
-                key(), held, PeerRequest.Cause.CLIENT, third, PeerRequest.Replicate.NEVER, epoch());
+        PeerRequest.Replicate hint = write(held, epoch()).keptFor(third);
         assertThat(ask(to, hint)).containsExactly(PeerReply.Replicated.INSTANCE);
         // Otherwise the two copies that such a write counts would be on one disk.
         reach(TransferStatus.State.SYNC);
@@ -298,7 +296,7 @@ class TransferTest {
         assertThat(move).isNotNull();
         PeerReply noMove = new PeerReply.Refused(PeerReply.Refusal.NO_MOVE);
         MoveAttempt other = new MoveAttempt(move.id(), 1);
-        PeerRequest.Replicate write = PeerRequest.Replicate.toOwner(key(), held, PeerRequest.Keyed.ANY_ROW);
+        PeerRequest.Replicate write = write(held, PeerRequest.Keyed.ANY_ROW);
         assertThat(ask(to, write.within(new MoveAttempt(move.id(), 0)))).containsExactly(PeerReply.Replicated.INSTANCE);
         assertThat(ask(to, write.within(other))).containsExactly(noMove);
         assertThat(ask(to, new PeerRequest.Read(key(), null, PeerRequest.Keyed.ANY_ROW, other)))
@@ -463,8 +461,7 @@ class TransferTest {
         assertThat(epoch()).isGreaterThan(before);
         PeerReply stale = new PeerReply.Refused(PeerReply.Refusal.STALE_RING);
         assertThat(ask(second, new PeerRequest.Read(key(), null, before))).containsExactly(stale);
-        assertThat(ask(second, PeerRequest.Replicate.toOwner(key(), held, before)))
-                .containsExactly(stale);
+        assertThat(ask(second, write(held, before))).containsExactly(stale);
         assertThat(ask(second, new PeerRequest.Read(key(), null, epoch())))
                 .containsExactly(new PeerReply.ReadReply(held));
     }
@@ -478,7 +475,7 @@ class TransferTest {
         cluster = new ManualCluster(5, 3, BlindWrites.OVERWRITE_SEEN, AntiEntropyConfig.DEFAULTS);
         cluster.pass(Duration.ofMinutes(1));
         put("k", "v");
-        PeerRequest write = PeerRequest.Replicate.toOwner(key(), object(second), PeerRequest.Keyed.ANY_ROW);
+        PeerRequest write = write(object(second), PeerRequest.Keyed.ANY_ROW);
         PeerReply notReady = new PeerReply.Refused(PeerReply.Refusal.NOT_READY);
         cluster.commit(edit -> edit.plan(Move.MoveKind.RECOVER, slot, 0, from, to));
         node(to).learnRing();
@@ -563,6 +560,10 @@ class TransferTest {
 
     private Key key() {
         return new Key(1, Bytes.utf8("k"));
+    }
+
+    private PeerRequest.Replicate write(VersionedObject object, long rowEpoch) {
+        return PeerRequest.Replicate.toOwner(key(), object, rowEpoch, 0, false);
     }
 
     private long epoch() {

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.quorate.core.model.KeyHash;
-import dev.quorate.core.replica.Bucket;
 import dev.quorate.core.replica.LinkRules;
 import dev.quorate.core.replica.SafetyRules;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.ReplicaTable;
@@ -39,7 +39,9 @@ class LinkSimulationTest {
         Map<String, Long> totals = new TreeMap<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
             LinkReport report = new LinkSimulation(seed, new Subject()).run();
-            assertThat(report.violations()).as(LinkSimCommand.replay(seed)).isEmpty();
+            assertThat(report.violations())
+                    .as(ClustersSimCommand.replay("links", seed))
+                    .isEmpty();
             report.counters().forEach((name, total) -> totals.merge(name, total, Long::sum));
         }
         for (String counter : List.of(

@@ -8,12 +8,13 @@ import dev.quorate.core.link.LinkStatus.Condition;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
-import dev.quorate.core.operation.Mode;
 import dev.quorate.core.operation.Result;
-import dev.quorate.core.replica.Bucket;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
@@ -240,7 +241,11 @@ class LinkedClustersTest {
                     LinkedSettings.bucket(LinkedSettings.REGIONAL, 2, 3, Mode.STRICT, number));
             RingState ring = RingState.of(SlotAllocator.initial(members, 3, 3 + 3 * number));
             clusters.add(new LinkedCluster(
-                    world, new LinkedSettings(number, ring, buckets, config), new Subject(), metrics, lines));
+                    world,
+                    new LinkedSettings(number, ring, buckets, config, LifecycleConfig.DEFAULTS),
+                    new Subject(),
+                    metrics,
+                    lines));
         }
         east = clusters.get(0);
         west = clusters.get(1);

@@ -2,12 +2,12 @@ package dev.quorate.simulation;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.operation.Mode;
-import dev.quorate.core.replica.Bucket;
 import dev.quorate.core.replica.HintRules;
 import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.replica.TransferRules;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.Metrics;

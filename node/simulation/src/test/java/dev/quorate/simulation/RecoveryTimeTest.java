@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.NodeState;
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
-import dev.quorate.core.operation.Mode;
-import dev.quorate.core.replica.Bucket;
+import dev.quorate.core.ring.Bucket;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;

@@ -2,8 +2,8 @@ package dev.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.operation.Mode;
-import dev.quorate.core.replica.Bucket;
+import dev.quorate.core.model.Mode;
+import dev.quorate.core.ring.Bucket;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

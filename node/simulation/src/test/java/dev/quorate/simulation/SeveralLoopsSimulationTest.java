@@ -29,7 +29,7 @@ class SeveralLoopsSimulationTest {
     enum Mistake {
         /** The loop of a key follows a split of the slots. */
         C1(
-                "I18",
+                "I14",
                 "C1",
                 () -> loops(new LoopRules() {
                     @Override
@@ -49,7 +49,7 @@ class SeveralLoopsSimulationTest {
                 })),
         /** A node announces the ring of its first loop. */
         C3(
-                "I18",
+                "I14",
                 "C3",
                 () -> loops(new LoopRules() {
                     @Override
@@ -58,7 +58,7 @@ class SeveralLoopsSimulationTest {
                     }
                 })),
         /** Other loops get a ring before it is synced. */
-        C4("I18", "C4", () -> new Subject() {
+        C4("I14", "C4", () -> new Subject() {
             @Override
             public RegisterRules registerRules() {
                 return new RegisterRules() {
@@ -91,7 +91,7 @@ class SeveralLoopsSimulationTest {
                 })),
         /** Only the first loop takes a new boot number. */
         C6(
-                "I18",
+                "I14",
                 "C6",
                 () -> loops(new LoopRules() {
                     @Override
@@ -101,7 +101,7 @@ class SeveralLoopsSimulationTest {
                 })),
         /** A node leaves when its first loop has nothing left. */
         C7(
-                "I18",
+                "I14",
                 "C7",
                 () -> loops(new LoopRules() {
                     @Override
@@ -111,7 +111,7 @@ class SeveralLoopsSimulationTest {
                 })),
         /** Tasks between loops overtake each other. */
         C8(
-                "I18",
+                "I14",
                 "C8",
                 () -> loops(new LoopRules() {
                     private int passed;
@@ -123,7 +123,7 @@ class SeveralLoopsSimulationTest {
                 })),
         /** The first loop answers all pings. */
         C9(
-                "I18",
+                "I14",
                 "C9",
                 () -> loops(new LoopRules() {
                     @Override

@@ -73,7 +73,7 @@ class WitnessTest {
     @Test
     void seesOtherBytesSentToAPeer() {
         commit(record(1, a));
-        witness.sent(n1, PeerRequest.Replicate.toOwner(KEY, object(1, "bits turned over"), 1));
+        witness.sent(n1, PeerRequest.Replicate.toOwner(KEY, object(1, "bits turned over"), 1, 1, false));
 
         assertThat(invariants()).containsExactly("I15");
     }
@@ -243,7 +243,8 @@ class WitnessTest {
     }
 
     private void answer(StoredRecord record) {
-        witness.answered(n1, PeerRequest.Replicate.toOwner(KEY, record.object(), 1), PeerReply.Replicated.INSTANCE);
+        witness.answered(
+                n1, PeerRequest.Replicate.toOwner(KEY, record.object(), 1, 1, false), PeerReply.Replicated.INSTANCE);
     }
 
     private void tells(VersionedObject object) {

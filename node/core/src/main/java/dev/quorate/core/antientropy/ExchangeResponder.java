@@ -144,7 +144,12 @@ final class ExchangeResponder {
                     wanted.add(hash);
                 }
             } else if (held == null || held.digest() != local.tree().digest(hash, record.object())) {
-                if (ownership.mayHold(from, record.key(), hash)) {
+                if (local.lifetimes().isWithheld(record.key(), record.object())) {
+                    // It is as good as absent.
+                    if (held != null) {
+                        wanted.add(hash);
+                    }
+                } else if (ownership.mayHold(from, record.key(), hash)) {
                     records.add(new KeyedObject(record.key(), record.object()));
                     bytes += entry.value().length();
                 }

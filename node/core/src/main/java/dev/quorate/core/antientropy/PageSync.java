@@ -32,16 +32,20 @@ final class PageSync {
     private final HashRange range;
     private final Map<KeyHash, StoredRecord> held;
     private final PeerReply.RangeSynced synced;
+    private final long asOf;
     private final List<KeyedObject> refusedForNow = new ArrayList<>();
     private int outstanding = 1;
     private long bytes;
 
+    /** @param asOf the ring from before {@code held} was read, and so from before the peer was asked */
     PageSync(
             Exchange exchange,
             SlotSync slot,
             HashRange range,
             Map<KeyHash, StoredRecord> held,
-            PeerReply.RangeSynced synced) {
+            PeerReply.RangeSynced synced,
+            long asOf) {
+        this.asOf = asOf;
         this.exchange = exchange;
         this.local = exchange.side.local();
         this.node = local.node();
@@ -72,7 +76,7 @@ final class PageSync {
         KeyHash hash = local.keyspace().hash(theirs.key());
         slot.explained(hash);
         outstanding++;
-        exchange.side.merge(theirs.key(), hash, theirs.object(), reply -> merged(theirs, hash, reply));
+        exchange.side.merge(theirs.key(), hash, theirs.object(), asOf, reply -> merged(theirs, hash, reply));
     }
 
     private void merged(KeyedObject theirs, KeyHash hash, PeerReply reply) {
@@ -118,7 +122,7 @@ final class PageSync {
         exchange.progress().onePushed(length);
         bytes += length;
         outstanding++;
-        PeerRequest.Replicate push = exchange.side.push(key, object);
+        PeerRequest.Replicate push = PeerRequest.Replicate.of(key, object, PeerRequest.Cause.ANTI_ENTROPY, asOf);
         PeerRequest request = copy == null ? push : push.within(copy.moveAttempt());
         node.peers().call(exchange.peer(), request, exchange.side.config().callTimeout(), new PeerCalls.Waiter() {
             @Override

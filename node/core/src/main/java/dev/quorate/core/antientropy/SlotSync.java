@@ -111,16 +111,17 @@ final class SlotSync {
     }
 
     private void page(HashRange range) {
+        long asOf = node.asOf();
         Watched.whenComplete(node.storage().scan(Table.DATA, range.keys(), PAGE), node.loop(), (page, failure) -> {
             if (failure != null || page == null) {
                 exchange.end(Completeness.INCOMPLETE, "this node's records cannot be read");
             } else if (!exchange.hasEnded()) {
-                exchange.window.enter(() -> ask(range, page));
+                exchange.window.enter(() -> ask(range, page, asOf));
             }
         });
     }
 
-    private void ask(HashRange range, Storage.Page page) {
+    private void ask(HashRange range, Storage.Page page, long asOf) {
         KeyHash last = page.resumeAfter() == null ? range.last() : KeyHash.fromBytes(page.resumeAfter());
         List<KeyDigest> held = new ArrayList<>(page.entries().size());
         Map<KeyHash, StoredRecord> records = new HashMap<>();
@@ -133,7 +134,9 @@ final class SlotSync {
                 incomplete("a damaged record is being replaced");
                 copy.damaged(MerkleTree.leafOf(hash));
             }
-            if (record != null && local.ownership().mayHold(exchange.peer(), record.key(), hash)) {
+            if (record != null && local.lifetimes().isWithheld(record.key(), record.object())) {
+                explained(hash);
+            } else if (record != null && local.ownership().mayHold(exchange.peer(), record.key(), hash)) {
                 held.add(new KeyDigest(hash, local.tree().digest(hash, record.object())));
                 records.put(hash, record);
             }
@@ -141,9 +144,9 @@ final class SlotSync {
         exchange.call(new PeerRequest.SyncRange(range.first(), last, held), reply -> {
             if (reply instanceof PeerReply.RangeSynced synced) {
                 exchange.notBusy();
-                new PageSync(exchange, this, range, records, synced).begin();
+                new PageSync(exchange, this, range, records, synced, asOf).begin();
             } else if (reply.refusal() == PeerReply.Refusal.OVERLOADED) {
-                exchange.whenLessBusy("the peer's storage is overloaded", () -> ask(range, page));
+                exchange.whenLessBusy("the peer's storage is overloaded", () -> ask(range, page, asOf));
             } else if (reply.refusal() == PeerReply.Refusal.RECORD_TOO_LARGE) {
                 exchange.window.leave(0);
                 narrow(range);

@@ -4,6 +4,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.Contest;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.CausalContext;
@@ -126,12 +127,12 @@ final class AnsweredWrites {
         Bytes context = write.effective().encoded();
         Report report = write.report();
         int nodes = report.acknowledged().size() + report.hinted().size();
-        int needed = start + 3 + nodes * Integer.BYTES + context.length();
+        int needed = start + 4 + nodes * Integer.BYTES + context.length();
         if (needed > page.details.length) {
             page.details = Arrays.copyOf(page.details, Math.max(needed, 2 * page.details.length));
         }
         ByteBuffer buffer = ByteBuffer.wrap(page.details, start, needed - start);
-        buffer.put((byte) report.primaries());
+        buffer.put((byte) report.primaries()).put((byte) report.contest().ordinal());
         putNodes(buffer, report.acknowledged());
         putNodes(buffer, report.hinted());
         context.putInto(buffer);
@@ -170,12 +171,14 @@ final class AnsweredWrites {
         int start = page.start(entry);
         ByteBuffer details = ByteBuffer.wrap(page.details, start, page.ends[entry] - start);
         int primaries = details.get() & 0xff;
+        Contest contest = Contest.values()[details.get()];
         Report report = new Report(
                 new NodeId(page.coordinators[entry]),
                 getNodes(details),
                 page.required[entry],
                 primaries,
-                getNodes(details));
+                getNodes(details),
+                contest);
         return new AnsweredWrite(
                 new Dot(actor, page.sequences[entry]),
                 CausalContext.decode(Bytes.copyOf(details)),

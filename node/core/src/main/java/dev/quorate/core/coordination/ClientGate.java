@@ -11,14 +11,15 @@ import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
+import dev.quorate.core.operation.Report;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
-import dev.quorate.core.replica.Bucket;
 import dev.quorate.core.replica.Keyspace;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.replica.ValueCompression;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.version.CausalContext;
@@ -28,6 +29,7 @@ import dev.quorate.core.version.InvalidContextException;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionRules;
 import dev.quorate.core.version.VersionedObject;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -112,12 +114,14 @@ final class ClientGate {
                 get.consistency(),
                 bucket.r(),
                 localQuorum ? nearOwners(key, keyspace.hash(key)) : bucket.n());
+        int touchSeconds = lifeSeconds("touch", get.touch());
         return new GetCommand(
                 key,
                 r,
                 owners("pr", get.pr(), "r", r),
                 get.mode() == null ? bucket.readMode() : get.mode(),
-                localQuorum);
+                localQuorum,
+                touchSeconds);
     }
 
     WriteCommand check(ClientWrite write, KeyHash hash, Key key) throws RefusedException {
@@ -142,10 +146,16 @@ final class ClientGate {
         }
         CausalContext seen = open(key, hash, write.contextToken());
         if (write.ifAbsent() && seen != null && !seen.isEmpty()) {
-            throw new RefusedException(Failure.of(Failure.Kind.REQUEST_INVALID)
-                    .with("field", "if_absent")
-                    .with("cause", "it cannot be combined with a context that covers writes: leave out one of them"));
+            throw invalid(
+                    "if_absent", "it cannot be combined with a context that covers writes: leave out one of them");
         }
+        if (write.ifCurrent()) {
+            require(Feature.CONDITIONS, "if_current");
+            if (seen == null || write.ifAbsent()) {
+                throw invalid("if_current", "it needs the context of a read, and cannot be combined with if_absent");
+            }
+        }
+        int expireAfterSeconds = expireAfterSeconds(write, bucket);
         Sibling.Content kind = value == null ? Sibling.Content.TOMBSTONE : Sibling.Content.VALUE;
         Bytes stored = value == null ? Bytes.EMPTY : value;
         if (value != null && bucket.compresses()) {
@@ -168,7 +178,53 @@ final class ClientGate {
                 write.requestId(),
                 Math.max(1, write.attempt()),
                 write.mode() == null ? bucket.writeMode() : write.mode(),
-                localQuorum);
+                localQuorum,
+                write.ifCurrent(),
+                expireAfterSeconds);
+    }
+
+    private int expireAfterSeconds(ClientWrite write, Bucket bucket) throws RefusedException {
+        int asked = lifeSeconds("expire_after", write.expireAfter());
+        int longest = bucket.longestLifeSeconds();
+        if (write.value() == null) {
+            if (asked != 0) {
+                throw invalid("expire_after", "a delete has no expiry");
+            }
+            return 0;
+        }
+        if (longest != 0 && asked > longest) {
+            throw invalid(
+                    "expire_after",
+                    asked + " s is more than the longest life in bucket " + bucket.name() + ", " + longest + " s");
+        }
+        return asked != 0 ? asked : bucket.expireAfterSeconds() != 0 ? bucket.expireAfterSeconds() : longest;
+    }
+
+    /** Rounded up; 0 for null. */
+    private int lifeSeconds(String field, @Nullable Duration life) throws RefusedException {
+        if (life == null) {
+            return 0;
+        }
+        require(Feature.EXPIRY, field);
+        if (life.isNegative() || life.isZero() || life.compareTo(Duration.ofSeconds(Bucket.MAX_LIFE_SECONDS)) > 0) {
+            throw invalid(field, "it must be above 0 and at most 3650 days, not " + life.toSeconds() + " s");
+        }
+        return (int) life.plusNanos(999_999_999).toSeconds();
+    }
+
+    void require(Feature feature, String what) throws RefusedException {
+        RingState ring = local.node().ring().state();
+        if (!local.rules().allows(ring, feature)) {
+            throw new RefusedException(Failure.of(Failure.Kind.NOT_BUILT)
+                    .with("feature", what)
+                    .with("needed", feature.level())
+                    .with("level", ring.level()));
+        }
+    }
+
+    static RefusedException invalid(String field, String cause) {
+        return new RefusedException(
+                Failure.of(Failure.Kind.REQUEST_INVALID).with("field", field).with("cause", cause));
     }
 
     /**
@@ -182,16 +238,20 @@ final class ClientGate {
         }
         List<Sibling> shown = new ArrayList<>();
         long bytes = 0;
-        for (Sibling sibling : object.values()) {
+        for (Sibling sibling : local.lifetimes().shown(object)) {
             bytes += sizes.plain(sibling.kind(), sibling.value(), key);
             if (bytes > config.maxAnswerBytes() && !shown.isEmpty()) {
-                List<Dot> dots = shown.stream().map(Sibling::dot).toList();
-                return new GetAnswer(
-                        VersionedObject.of(versions.partialContext(object, dots), shown), answer.report(), true);
+                return part(object, shown, answer.report());
             }
             shown.add(sibling);
         }
         return answer;
+    }
+
+    /** An answer with only these siblings of the object, and a context that covers no others. */
+    GetAnswer part(VersionedObject object, List<Sibling> shown, Report report) {
+        List<Dot> dots = shown.stream().map(Sibling::dot).toList();
+        return new GetAnswer(VersionedObject.of(versions.partialContext(object, dots), shown), report, true);
     }
 
     Result<ClientAnswer> answer(Key key, KeyHash hash, GetAnswer whole) {
@@ -202,7 +262,7 @@ final class ClientGate {
             // replace what others have written since.
             return Result.of(new ClientAnswer(List.of(), tokens.seal(key, hash, CausalContext.EMPTY), answer.report()));
         }
-        List<Sibling> values = object.values();
+        List<Sibling> values = local.lifetimes().shown(object);
         if (!PlainValues.restore(values, key, compression)) {
             return Result.failed(Failure.of(Failure.Kind.RECORD_CORRUPT).with("cause", PlainValues.UNREADABLE));
         }
@@ -212,7 +272,7 @@ final class ClientGate {
 
     Result<ClientAnswer> answer(Key key, KeyHash hash, WriteAnswer answer) {
         VersionedObject object = answer.object();
-        List<Sibling> values = object == null ? List.of() : object.values();
+        List<Sibling> values = object == null ? List.of() : local.lifetimes().shown(object);
         // The write is done, so this failure must not be one that means that nothing was written.
         return PlainValues.restore(values, key, compression)
                 ? Result.of(new ClientAnswer(values, tokens.seal(key, hash, answer.context()), answer.report()))
@@ -256,7 +316,7 @@ final class ClientGate {
         return near;
     }
 
-    private static int quorum(String name, OptionalInt given, Consistency level, int bucketDefault, int n)
+    static int quorum(String name, OptionalInt given, Consistency level, int bucketDefault, int n)
             throws RefusedException {
         int value = given.orElse(level.of(n, bucketDefault));
         if (value < 1 || value > n) {

@@ -3,18 +3,20 @@ package dev.quorate.core.coordination;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
-import dev.quorate.core.operation.Mode;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
+import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
@@ -25,6 +27,7 @@ import dev.quorate.core.ring.PreferenceList;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.version.ContextToken;
+import dev.quorate.core.version.ScanToken;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +47,7 @@ public final class Coordinator {
     private final ReplicaSide replicaSide;
     private final ReadCoordinator reads;
     private final WriteCoordinator writes;
+    private final ScanCoordinator scans;
     private final Forwarder forwarder;
     private final ValueCompression compression;
     private final String forwardedIdPrefix;
@@ -68,7 +72,8 @@ public final class Coordinator {
         LocalDatacenter datacenter = new LocalDatacenter(node.self(), node.ring());
         this.gate = new ClientGate(local, new ContextToken(clusterKey), compression, sizes, datacenter);
         this.reads = new ReadCoordinator(local, capacity, replicaSide, sizes, fallbacks, datacenter);
-        this.writes = new WriteCoordinator(local, replicaSide, mint, sizes, fallbacks, datacenter);
+        this.writes = new WriteCoordinator(local, replicaSide, mint, sizes, fallbacks, datacenter, reads);
+        this.scans = new ScanCoordinator(local, gate, datacenter, capacity, new ScanToken(clusterKey));
         this.asFallback =
                 node.metrics().counter("coordinated_for_owners_total", "Operations coordinated for unreachable owners");
         this.staleRing = node.metrics().counter("stale_ring_total", "Requests refused: outdated ring");
@@ -90,7 +95,7 @@ public final class Coordinator {
                 done.accept(result.match(answered -> gate.answer(key, hash, answered), Result::<ClientAnswer>failed));
         List<NodeId> owners = ownership.owners(key, hash);
         if (owners.contains(node.self())) {
-            reads.read(command, hash, timeout, answer);
+            read(command, hash, timeout, answer);
         } else if (command.mode() == Mode.STRICT) {
             forwarder.get(command, owners, timeout, answer);
         } else {
@@ -98,12 +103,25 @@ public final class Coordinator {
             forwarder.get(command, owners, timeout, result -> {
                 if (noOwnerCan(result) && ownership.mayBeFallback(hash)) {
                     asFallback.increment();
-                    reads.read(command, hash, timeout.minusNanos(node.clock().nanos() - begunNanos), answer);
+                    read(command, hash, timeout.minusNanos(node.clock().nanos() - begunNanos), answer);
                 } else {
                     answer.accept(result);
                 }
             });
         }
+    }
+
+    private void read(GetCommand command, KeyHash hash, Duration timeout, Consumer<Result<GetAnswer>> done) {
+        reads.read(
+                command,
+                hash,
+                timeout,
+                command.touchSeconds() == 0 ? done : new Touch(writes, command, hash, timeout, done)::follow);
+    }
+
+    /** @param own a scan crosses the ranges of all shards */
+    public void scan(ClientScan scan, OwnNode own, Duration timeout, Consumer<Result<ClientScan.ScanAnswer>> done) {
+        scans.scan(scan, own, timeout, done);
     }
 
     /** Nothing was done, for a reason that applies to all owners. */
@@ -206,25 +224,35 @@ public final class Coordinator {
     /** {@code answer} is called at most once, and not at all if the outcome is unknown. */
     public void onPeerRequest(NodeId from, PeerRequest.Keyed request, Duration timeout, Consumer<PeerReply> answer) {
         KeyHash hash = local.keyspace().hash(request.key());
-        long theirs = request.rowEpoch();
-        long ours = theirs == PeerRequest.Keyed.ANY_ROW ? theirs : ownership.rowEpoch(hash);
-        if (local.rules().rowIsStale(theirs, ours)) {
+        if (request.rowEpoch() != PeerRequest.Keyed.ANY_ROW
+                && local.rules().rowIsStale(request.rowEpoch(), ownership.rowEpoch(hash))) {
             staleRing.increment();
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.STALE_RING));
-        } else if (theirs > ours) {
-            // Only a later ring, which this node lacks, can tell whether it may hold the key.
-            long begunNanos = node.clock().nanos();
+        } else if (needsLaterRing(request, hash)) {
+            long deadlineNanos = node.clock().nanos() + timeout.toNanos();
             local.whole().fetchRing(from, () -> {
-                Duration left = timeout.minusNanos(node.clock().nanos() - begunNanos);
-                if (theirs > ownership.rowEpoch(hash) || left.isNegative()) {
-                    answer.accept(new PeerReply.Refused(PeerReply.Refusal.NOT_READY));
+                if (needsLaterRing(request, hash) || node.clock().nanos() > deadlineNanos) {
+                    answer.accept(PeerReply.Refused.NOT_READY);
                 } else {
-                    onPeerRequest(from, request, left, answer);
+                    onPeerRequest(from, request, node.timeUntil(deadlineNanos), answer);
                 }
             });
         } else {
             carryOut(request, hash, timeout, answer);
         }
+    }
+
+    /**
+     * Whether only a later ring can tell if this node may hold the key: it has another row, or a new bucket. Or this node has the first ring, as after
+     * the loss of its disk, and so knows no floor.
+     */
+    private boolean needsLaterRing(PeerRequest.Keyed request, KeyHash hash) {
+        return request.rowEpoch() > ownership.rowEpoch(hash)
+                || local.keyspace().bucketOf(request.key()) == null
+                        && !local.keyspace().isDropped(request.key())
+                || request instanceof PeerRequest.Replicate sent
+                        && sent.asOf() > node.asOf()
+                        && node.ring().state().version().isFirst();
     }
 
     private void carryOut(PeerRequest.Keyed request, KeyHash hash, Duration timeout, Consumer<PeerReply> answer) {
@@ -236,7 +264,7 @@ public final class Coordinator {
             replicaSide.inspect(inspect.key(), answer);
         } else if (request instanceof PeerRequest.ForwardGet get) {
             if (ownsOrRefuses(get, hash, answer)) {
-                reads.read(
+                read(
                         get.command(),
                         hash,
                         timeout,

@@ -244,6 +244,7 @@ final class Forwarder {
                         PRECONDITION_FAILED,
                         QUORUM_INVALID,
                         REQUEST_INVALID,
+                        NOT_BUILT,
                         DEADLINE -> false;
             };
         }

@@ -24,7 +24,7 @@ final class PlainValues {
                 if (value == null) {
                     return false;
                 }
-                siblings.set(i, new Sibling(sibling.dot(), sibling.hybridTime(), Sibling.Content.VALUE, value));
+                siblings.set(i, sibling.withValue(Sibling.Content.VALUE, value));
             }
         }
         return true;

@@ -12,9 +12,9 @@ import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.Bucket;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicaSide;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.runtime.Metrics;
@@ -96,6 +96,7 @@ final class ReadCoordinator {
         // Those that count: for a local quorum, only the near ones.
         private final List<NodeId> owners;
         private final long rowEpoch;
+        private final long asOf = node.asOf();
         private final boolean again;
         private final ReadQuorum quorum;
         private final int required;
@@ -383,7 +384,9 @@ final class ReadCoordinator {
                 }
             }
             merged = all;
-            if (all != null && all.siblingCount() > 1 && all.values().size() > 1) {
+            if (all != null
+                    && all.siblingCount() > 1
+                    && local.lifetimes().shown(all).size() > 1) {
                 conflicting.increment();
             }
             Report report = new Report(node.self(), acknowledged, required, quorum.primaries(), List.of());
@@ -404,7 +407,8 @@ final class ReadCoordinator {
 
         private boolean repairsBeforeAnswers() {
             Bucket bucket = local.keyspace().bucketOf(key);
-            return bucket != null && bucket.readRepair() == Bucket.Repair.BLOCKING;
+            // A touch sends nothing if the expiry is late enough, and that may be so on one owner only.
+            return command.touchSeconds() > 0 || bucket != null && bucket.readRepair() == Bucket.Repair.BLOCKING;
         }
 
         /**
@@ -441,7 +445,7 @@ final class ReadCoordinator {
                 if (local.rules().isStale(given.object(), all)) {
                     stale.increment();
                     NodeId owner = owners.get(given.position());
-                    repair.repairFor(key, given.replica(), owner, given.object(), all, done -> {
+                    repair.repairFor(key, given.replica(), owner, given.object(), all, asOf, done -> {
                         repairsAwaited--;
                         upToDate += done ? 1 : 0;
                         if (upToDate >= required) {
@@ -482,7 +486,7 @@ final class ReadCoordinator {
         private void repairIfStale(NodeId replica, @Nullable VersionedObject theirs, VersionedObject all) {
             if (owners.contains(replica) && local.rules().isStale(theirs, all)) {
                 stale.increment();
-                repair.repairIfStale(key, replica, theirs, all);
+                repair.repairIfStale(key, replica, theirs, all, asOf);
             }
         }
 

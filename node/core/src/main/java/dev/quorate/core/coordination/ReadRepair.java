@@ -43,7 +43,7 @@ final class ReadRepair {
     }
 
     /** Sends {@code merged} to a replica that answered {@code theirs}, if that lacks something. */
-    void repairIfStale(Key key, NodeId replica, @Nullable VersionedObject theirs, VersionedObject merged) {
+    void repairIfStale(Key key, NodeId replica, @Nullable VersionedObject theirs, VersionedObject merged, long asOf) {
         if (!local.rules().isStale(theirs, merged)) {
             return;
         }
@@ -52,7 +52,7 @@ final class ReadRepair {
             dropped.increment();
             return;
         }
-        push(key, replica, null, theirs, merged, this::count);
+        push(key, replica, null, theirs, merged, asOf, this::count);
     }
 
     /**
@@ -68,8 +68,9 @@ final class ReadRepair {
             NodeId owner,
             @Nullable VersionedObject theirs,
             VersionedObject merged,
+            long asOf,
             Consumer<Boolean> done) {
-        push(key, replica, owner, theirs, merged, done);
+        push(key, replica, owner, theirs, merged, asOf, done);
     }
 
     /** {@code awaitedFor} is null if no client waits. */
@@ -79,6 +80,7 @@ final class ReadRepair {
             @Nullable NodeId awaitedFor,
             @Nullable VersionedObject theirs,
             VersionedObject merged,
+            long asOf,
             Consumer<Boolean> done) {
         if (!local.fits(new StoredRecord(key, merged, null))) {
             // No owner could store it: it may be as large as all their records together.
@@ -89,9 +91,9 @@ final class ReadRepair {
         pushed.increment();
         VersionedObject repair = theirs == null ? merged : local.rules().repairOf(merged, theirs);
         PeerRequest.Cause cause = awaitedFor == null ? PeerRequest.Cause.READ_REPAIR : PeerRequest.Cause.CLIENT;
-        NodeId hintFor = awaitedFor == null || awaitedFor.equals(replica) ? null : awaitedFor;
-        PeerRequest.Replicate push = new PeerRequest.Replicate(
-                key, repair, cause, hintFor, PeerRequest.Replicate.NEVER, PeerRequest.Keyed.ANY_ROW);
+        PeerRequest.Replicate toOwner = PeerRequest.Replicate.of(key, repair, cause, asOf);
+        PeerRequest.Replicate push =
+                awaitedFor == null || awaitedFor.equals(replica) ? toOwner : toOwner.keptFor(awaitedFor);
         if (replica.equals(node.self())) {
             replicaSide.replicate(push, local.keyspace().hash(key), reply -> done.accept(isSettled(reply)));
             return;

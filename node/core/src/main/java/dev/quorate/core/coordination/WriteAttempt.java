@@ -5,12 +5,15 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.operation.Contest;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Report;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
-import dev.quorate.core.replica.Bucket;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.runtime.Watched;
@@ -24,6 +27,7 @@ import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -47,7 +51,12 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
     private final RingState ring;
     private final List<NodeId> owners;
     private final WriteFanOut fanOut;
-    private final DeadlineWheel.Handle timer;
+    private final long deadlineNanos;
+    private DeadlineWheel.Handle timer;
+    // Null unless the write has a condition, and the ring lets owners judge it.
+    private final @Nullable ContestTally tally;
+    private CausalContext alsoSuperseded = CausalContext.EMPTY;
+    private boolean quorumMet;
     private @Nullable CausalContext answerContext;
     private @Nullable VersionedObject answerObject;
     private boolean finished;
@@ -69,14 +78,18 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         this.done = done;
         this.ring = node.ring().state();
         this.owners = local.ownership().owners(key, hash);
+        this.deadlineNanos = node.clock().nanos() + timeout.toNanos();
+        this.tally = command.isConditional() && local.rules().allows(ring, Feature.CONDITIONS)
+                ? new ContestTally(owners.size(), local.rules().lifecycle().ownersForAlone(owners.size()))
+                : null;
         this.fanOut = new WriteFanOut(
                 coordinator,
                 key,
                 hash,
                 owners,
                 command.mode(),
-                node.clock().nanos() + timeout.toNanos(),
-                coordinator.quorumFor(command, owners),
+                deadlineNanos,
+                coordinator.quorumFor(command.localQuorum(), command.w(), command.pw(), owners),
                 this);
         this.timer = node.timers().after(timeout, this::expire);
     }
@@ -94,8 +107,22 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         Failure early = refuseEarly();
         if (early != null) {
             finish(Result.failed(early));
-            return;
+        } else if (tally == null) {
+            write(retryOfUnknown);
+        } else {
+            coordinator.conditions.askOwners(
+                    command, hash, node.timeUntil(deadlineNanos).dividedBy(2), result -> {
+                        if (result instanceof Result.Answered<CausalContext> passed) {
+                            alsoSuperseded = passed.answer();
+                            write(retryOfUnknown);
+                        } else if (result instanceof Result.Failed<CausalContext> refused) {
+                            finish(Result.failed(refused.failure()));
+                        }
+                    });
         }
+    }
+
+    private void write(boolean retryOfUnknown) {
         boolean accepted = local.records().update(key, hash, lookup -> apply(lookup, retryOfUnknown, false));
         if (!accepted) {
             finish(neverBegan(TOO_MANY_WRITES));
@@ -167,15 +194,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
     }
 
     private @Nullable Failure refusedByStorage() {
-        Storage.Pressure refusal =
-                node.storage().refusal(command.isDelete() ? WriteKind.CLIENT_DELETE : WriteKind.CLIENT_PUT);
-        if (refusal == null) {
-            return null;
-        }
-        return switch (refusal) {
-            case OVERLOADED -> Failure.of(Failure.Kind.OVERLOADED).with("node", node.self());
-            case STORAGE_FULL -> Failure.of(Failure.Kind.STORAGE_FULL).with("node", node.self());
-        };
+        return coordinator.refusedByStorage(command.isDelete() ? WriteKind.CLIENT_DELETE : WriteKind.CLIENT_PUT);
     }
 
     private void apply(Lookup lookup, boolean retryOfUnknown, boolean bootRenewed) {
@@ -189,6 +208,11 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
             return;
         }
         boolean sameRing = ring == node.ring().state();
+        if (!sameRing && local.keyspace().isDropped(key)) {
+            finish(Result.failed(Failure.of(Failure.Kind.BUCKET_NOT_FOUND)
+                    .with("buckets", local.keyspace().names())));
+            return;
+        }
         if (!sameRing
                 && owners.contains(node.self())
                 && !local.ownership().owners(key, hash).contains(node.self())) {
@@ -202,6 +226,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
             finish(Result.failed(Failure.of(Failure.Kind.CONTEXT_REQUIRED)));
             return;
         }
+        effective = effective.union(alsoSuperseded);
         DotMint mint = coordinator.mint;
         // This check comes first: if another process has used this node's identity, valid contexts would look forged
         // below.
@@ -230,6 +255,12 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
                         command.kind(),
                         command.value(),
                         local.nowSeconds());
+        if (command.expireAfterSeconds() != 0) {
+            int expiry = local.lifetimes().expiryAfter(command.expireAfterSeconds());
+            VersionedObject expiring =
+                    record.object().map(sibling -> sibling.dot().equals(dot) ? sibling.withExpiry(expiry) : sibling);
+            record = new StoredRecord(key, expiring, record.own(), record.hints());
+        }
         if (!local.fits(record)) {
             finish(Result.failed(tooLarge(record.size(), local.largestRecordBytes())));
             return;
@@ -301,10 +332,11 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         if (held == null) {
             return null;
         }
-        if (command.ifAbsent() && !held.object().isDeleted()) {
-            return Failure.of(Failure.Kind.PRECONDITION_FAILED)
-                    .with("condition", "if_absent")
-                    .with("siblings", held.object().values().size());
+        Failure violation = command.isConditional() && local.rules().lifecycle().checksAtMint()
+                ? coordinator.conditions.violation(command, held.object(), alsoSuperseded)
+                : null;
+        if (violation != null) {
+            return violation;
         }
         int staying = 0;
         for (Sibling sibling : held.object().siblings()) {
@@ -367,17 +399,48 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
             answerContext = local.rules().answerContext(effective, dot, object, local.nowSeconds());
             answerObject = command.returnSiblings() ? itselfAlone(object, dot, answerContext) : null;
         }
-        fanOut.start(object);
-        if (local.rules().acknowledgesOnlyDurable()) {
-            Watched.whenComplete(durable, node.loop(), (done, failure) -> {
-                // A failed log has ended the process, or soon will. When its deadline passes, the client gets
-                // "unknown", which is true.
-                if (failure == null || local.rules().failedCommitIsDurable()) {
-                    fanOut.heldHere();
-                }
-            });
-        } else {
+        fanOut.start(object, ring.version().packed(), tally != null);
+        Runnable heldHere = () -> {
+            if (tally != null) {
+                heard(fanOut.ownPosition(), local.contest(key, hash, object, List.of(dot)));
+            }
             fanOut.heldHere();
+        };
+        if (local.rules().acknowledgesOnlyDurable()) {
+            coordinator.whenDurable(durable, heldHere);
+        } else {
+            heldHere.run();
+        }
+    }
+
+    @Override
+    public void heard(int position, Contest contest) {
+        if (tally != null) {
+            tally.add(position, contest, position == fanOut.ownPosition());
+            if (quorumMet && !tally.isOpen()) {
+                answer();
+            }
+        }
+    }
+
+    /** A conditional write waits a moment longer for owners that could make it alone. */
+    private void met() {
+        quorumMet = true;
+        if (tally == null || !tally.isOpen()) {
+            answer();
+        } else if (!finished) {
+            timer.cancel();
+            Duration half = node.timeUntil(deadlineNanos).dividedBy(2);
+            timer = node.timers()
+                    .after(Collections.min(List.of(half, local.config().standInAfter())), this::answer);
+        }
+    }
+
+    private void answer() {
+        CausalContext context = answerContext;
+        if (context != null) {
+            Report report = fanOut.report(command.w(), tally == null ? Contest.UNKNOWN : tally.outcome());
+            finish(Result.of(new WriteAnswer(context, answerObject, report)));
         }
     }
 
@@ -385,12 +448,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
     public void decided(WriteQuorum.WriteDecision decision) {
         switch (decision) {
             case WAIT -> {}
-            case MET -> {
-                CausalContext context = answerContext;
-                if (context != null) {
-                    finish(Result.of(new WriteAnswer(context, answerObject, fanOut.report(command.w()))));
-                }
-            }
+            case MET -> met();
             case OUT_OF_REACH -> finish(Result.failed(quorumNotMet()));
         }
     }

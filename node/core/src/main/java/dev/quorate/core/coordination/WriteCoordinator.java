@@ -1,10 +1,10 @@
 package dev.quorate.core.coordination;
 
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.Failure;
-import dev.quorate.core.operation.Mode;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
@@ -14,10 +14,12 @@ import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.Storage;
+import dev.quorate.core.storage.Storage.WriteKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Coordinates puts and deletes of keys that this node owns, or for which it is a fallback because no owner is
@@ -35,6 +37,7 @@ final class WriteCoordinator {
     final LocalDatacenter datacenter;
     final FallbackTimer fallbackTimer;
     final RequestLedger ledger;
+    final WriteCondition conditions;
     final Metrics.Counter siblingsRefused;
 
     private final NodeContext node;
@@ -49,7 +52,9 @@ final class WriteCoordinator {
             DotMint mint,
             AnswerSize sizes,
             Fallbacks fallbacks,
-            LocalDatacenter datacenter) {
+            LocalDatacenter datacenter,
+            ReadCoordinator reads) {
+        this.conditions = new WriteCondition(local, reads);
         this.local = local;
         this.node = local.node();
         this.replicaSide = replicaSide;
@@ -114,17 +119,30 @@ final class WriteCoordinator {
 
     /** The datacenter may have gained or lost an owner since the command was checked. */
     private WriteCommand underPresentRow(WriteCommand command, KeyHash hash) {
-        return command.withW(local.rules()
-                .localQuorum(datacenter
-                        .near(local.ownership().owners(command.key(), hash))
-                        .size()));
+        return command.withW(localQuorum(local.ownership().owners(command.key(), hash)));
     }
 
-    WriteQuorum quorumFor(WriteCommand command, List<NodeId> owners) {
-        int counted = command.localQuorum()
-                ? local.rules().positionsOfLocalQuorum(datacenter.positions(owners))
-                : WriteQuorum.ANYWHERE;
-        return new WriteQuorum(owners.size(), counted, local.rules().acknowledgementsFor(command.w()), command.pw());
+    int localQuorum(List<NodeId> owners) {
+        return local.rules().localQuorum(datacenter.near(owners).size());
+    }
+
+    WriteQuorum quorumFor(boolean localQuorum, int w, int pw, List<NodeId> owners) {
+        int counted =
+                localQuorum ? local.rules().positionsOfLocalQuorum(datacenter.positions(owners)) : WriteQuorum.ANYWHERE;
+        return new WriteQuorum(owners.size(), counted, local.rules().acknowledgementsFor(w), pw);
+    }
+
+    /** Null if storage takes such a write now. */
+    @Nullable
+    Failure refusedByStorage(WriteKind kind) {
+        Storage.Pressure refusal = node.storage().refusal(kind);
+        if (refusal == null) {
+            return null;
+        }
+        return switch (refusal) {
+            case OVERLOADED -> Failure.of(Failure.Kind.OVERLOADED).with("node", node.self());
+            case STORAGE_FULL -> Failure.of(Failure.Kind.STORAGE_FULL).with("node", node.self());
+        };
     }
 
     /**
@@ -141,7 +159,7 @@ final class WriteCoordinator {
         return WriteAttempt.unknown(node.self(), kind, cause);
     }
 
-    private void whenDurable(CompletionStage<Storage.Durable> durable, Runnable then) {
+    void whenDurable(CompletionStage<Storage.Durable> durable, Runnable then) {
         Watched.whenComplete(durable, node.loop(), (done, failure) -> {
             // A failed log has ended the process, or soon will. When its deadline passes, the client gets "unknown",
             // which is true.

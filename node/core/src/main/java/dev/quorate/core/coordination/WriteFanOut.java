@@ -3,9 +3,10 @@ package dev.quorate.core.coordination;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
-import dev.quorate.core.operation.Mode;
+import dev.quorate.core.operation.Contest;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
@@ -30,6 +31,9 @@ final class WriteFanOut {
     /** Receives each decision except to wait. */
     interface QuorumListener {
         void decided(WriteQuorum.WriteDecision decision);
+
+        /** The owner of a position has answered, or will not. Called before the decision that follows from it. */
+        default void heard(int position, Contest contest) {}
     }
 
     /** Whose answer a position waits for. */
@@ -93,7 +97,7 @@ final class WriteFanOut {
     private final QuorumListener listener;
     private final WriteQuorum quorum;
     private final int ownPosition;
-    private @Nullable VersionedObject object;
+    private PeerRequest.@Nullable Replicate sent;
     private @Nullable List<NodeId> asked;
     private Position @Nullable [] positions;
     private boolean over;
@@ -210,10 +214,10 @@ final class WriteFanOut {
     }
 
     /** Sends the object. Peers first, before this node's own sync: their network and disk time overlaps with ours. */
-    void start(VersionedObject written) {
-        Check.state(object == null, "a write is sent once");
-        object = written;
-        PeerRequest.Replicate request = PeerRequest.Replicate.toOwner(key, written, rowEpoch);
+    void start(VersionedObject written, long asOf, boolean conditional) {
+        Check.state(sent == null, "a write is sent once");
+        PeerRequest.Replicate request = PeerRequest.Replicate.toOwner(key, written, rowEpoch, asOf, conditional);
+        sent = request;
         Duration left = left();
         boolean waits = false;
         for (Position position : positions()) {
@@ -247,7 +251,11 @@ final class WriteFanOut {
         coordinator.fallbackTimer.forget(this);
     }
 
-    Report report(int required) {
+    int ownPosition() {
+        return ownPosition;
+    }
+
+    Report report(int required, Contest contest) {
         List<NodeId> keptFor = List.of();
         for (Position position : positions()) {
             if (position.hint == HintState.STORED) {
@@ -255,7 +263,8 @@ final class WriteFanOut {
                 keptFor.add(position.owner());
             }
         }
-        return new Report(node.self(), List.copyOf(quorum.acknowledged()), required, quorum.primaries(), keptFor);
+        return new Report(
+                node.self(), List.copyOf(quorum.acknowledged()), required, quorum.primaries(), keptFor, contest);
     }
 
     /** Owners have not answered for so long that fallbacks are asked as well. */
@@ -354,6 +363,7 @@ final class WriteFanOut {
         void start(PeerRequest.Replicate request, Duration left) {
             NodeId fallback = plannedFallback;
             if (fallback != null) {
+                listener.heard(index, Contest.UNKNOWN);
                 tell(quorum.ownerFailed(index));
                 ask(fallback);
             } else if (ownerReachable) {
@@ -372,7 +382,8 @@ final class WriteFanOut {
         @Override
         public void answered(PeerReply reply) {
             awaited = awaited.without(Awaited.OWNER);
-            if (reply instanceof PeerReply.Replicated) {
+            if (reply instanceof PeerReply.Replicated stored) {
+                listener.heard(index, stored.contest());
                 tell(quorum.acknowledged(index, owner(), true));
             } else if (!askUnderNewRow(owner(), reply)) {
                 ownerFailed(reply.refusal() != PeerReply.Refusal.NOT_OWNER);
@@ -386,6 +397,7 @@ final class WriteFanOut {
         }
 
         private void ownerFailed(boolean mayHaveItLater) {
+            listener.heard(index, Contest.UNKNOWN);
             tell(quorum.ownerFailed(index));
             if (!quorum.isHeld(index) && !awaited.includes(Awaited.FALLBACK) && !askNextFallback()) {
                 lose(mayHaveItLater);
@@ -404,13 +416,8 @@ final class WriteFanOut {
         private void ask(NodeId fallback) {
             keeper.asked();
             awaited = awaited.and(Awaited.FALLBACK);
-            PeerRequest request = new PeerRequest.Replicate(
-                    key,
-                    Objects.requireNonNull(object),
-                    PeerRequest.Cause.CLIENT,
-                    owner(),
-                    PeerRequest.Replicate.NEVER,
-                    rowEpoch);
+            PeerRequest request =
+                    Objects.requireNonNull(sent).underRow(rowEpoch).keptFor(owner());
             node.peers()
                     .call(fallback, request, left(), reply -> answered(fallback, reply), failure -> fallbackFailed());
         }
@@ -458,7 +465,7 @@ final class WriteFanOut {
             rowEpoch = ownership.rowEpoch(hash);
             owners = new ArrayList<>(owners);
             owners.set(index, row.get(index));
-            askOwner(PeerRequest.Replicate.toOwner(key, Objects.requireNonNull(object), rowEpoch), left());
+            askOwner(Objects.requireNonNull(sent).underRow(rowEpoch), left());
         }
 
         private void lose(boolean mayHaveItLater) {

@@ -256,13 +256,14 @@ final class HintPass {
 
     private void begin(KeyHash hash) {
         if (purpose == Purpose.DELIVER) {
-            local.records().read(hash, lookup -> deliver(hash, lookup));
+            long asOf = node.asOf();
+            local.records().read(hash, lookup -> deliver(hash, lookup, asOf));
         } else {
             decide(hash, this::giveUpOrPurge);
         }
     }
 
-    private void deliver(KeyHash hash, Lookup lookup) {
+    private void deliver(KeyHash hash, Lookup lookup, long asOf) {
         StoredRecord record = lookup instanceof Lookup.Found found ? found.record() : null;
         if (record == null || record.hintFor(owner) == null) {
             decide(hash, this::drop);
@@ -279,8 +280,8 @@ final class HintPass {
             return;
         }
         bytesLeft -= record.size();
-        PeerRequest request = new PeerRequest.Replicate(
-                record.key(), sent, PeerRequest.Cause.HINT, null, expiresAt, PeerRequest.Keyed.ANY_ROW);
+        PeerRequest request = PeerRequest.Replicate.of(record.key(), sent, PeerRequest.Cause.HINT, asOf)
+                .expiringAt(expiresAt);
         node.peers().call(owner, request, CALL_TIMEOUT, new PeerCalls.Waiter() {
             @Override
             public void answered(PeerReply reply) {

@@ -6,6 +6,7 @@ import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.ClusterGreeting;
 import dev.quorate.core.peer.Compared.KeyDigest;
 import dev.quorate.core.peer.Compared.LeafHash;
+import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
@@ -25,10 +26,6 @@ import java.util.stream.Stream;
  * Confined to the event loop.
  */
 public final class LinkGateway {
-    /** Reaches the shards of this node as a peer would. */
-    public interface OwnNode {
-        void onPeerRequest(NodeId from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer);
-    }
 
     private final LocalReplica local;
     private final NodeContext node;

@@ -8,9 +8,9 @@ import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.Compared.KeyDigest;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.Bucket;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicaSide;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.MerkleTree;
@@ -36,7 +36,9 @@ public final class LinkReceiver {
     /** Returns false if the request is not from a link; then {@code answer} is not called. */
     public boolean onPeerRequest(PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {
         if (request instanceof PeerRequest.Replicate replicate && replicate.cause() == PeerRequest.Cause.LINK) {
-            store(replicate.key(), local.rules().links().toMerge(replicate.object()), timeout, answer);
+            // A cluster whose release names no ring is below level 3, and so holds every collection up.
+            long asOf = replicate.asOf() == 0 ? node.asOf() : replicate.asOf();
+            store(replicate.key(), local.rules().links().toMerge(replicate.object()), asOf, timeout, answer);
         } else if (request instanceof PeerRequest.SyncRange range && range.hashesOnly()) {
             compare(range, answer);
         } else {
@@ -45,7 +47,7 @@ public final class LinkReceiver {
         return true;
     }
 
-    private void store(Key key, VersionedObject object, Duration timeout, Consumer<PeerReply> answer) {
+    private void store(Key key, VersionedObject object, long asOf, Duration timeout, Consumer<PeerReply> answer) {
         Bucket bucket = local.keyspace().bucketOf(key);
         KeyHash hash = local.keyspace().hash(key);
         List<NodeId> owners = local.ownership().owners(key, hash);
@@ -56,13 +58,8 @@ public final class LinkReceiver {
             return;
         }
         // For each owner this is a repair: storage under pressure refuses it before the writes of clients.
-        PeerRequest.Replicate merge = new PeerRequest.Replicate(
-                key,
-                object,
-                PeerRequest.Cause.READ_REPAIR,
-                null,
-                PeerRequest.Replicate.NEVER,
-                local.ownership().rowEpoch(hash));
+        PeerRequest.Replicate merge = PeerRequest.Replicate.of(key, object, PeerRequest.Cause.READ_REPAIR, asOf)
+                .underRow(local.ownership().rowEpoch(hash));
         Delivery delivery =
                 new Delivery(key, hash, owners.size(), local.rules().links().ownersFor(bucket), answer);
         // This node first, so that a hint finds the merged record.

@@ -7,7 +7,7 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.Bucket;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.MarkTable.Mark;
 import dev.quorate.core.version.StoredRecord;
@@ -140,6 +140,7 @@ final class LinkSender {
         private final Mark mark;
         private final SendWindow window;
         private final long begunNanos = node.clock().nanos();
+        private final long asOf = remote.asOf();
         private boolean ended;
 
         Shipment(Mark mark, SendWindow window) {
@@ -151,7 +152,10 @@ final class LinkSender {
             if (!(lookup instanceof Lookup.Found found)) {
                 onDropped.run();
                 end(null);
-            } else if (remote.skips(found.record().key())) {
+            } else if (remote.skips(found.record().key())
+                    || context.local()
+                            .lifetimes()
+                            .isWithheld(found.record().key(), found.record().object())) {
                 end(null);
             } else {
                 send(found.record());
@@ -160,13 +164,8 @@ final class LinkSender {
 
         private void send(StoredRecord record) {
             Key key = record.key();
-            PeerRequest request = new PeerRequest.Replicate(
-                    key,
-                    context.rules().toSend(record.object()),
-                    PeerRequest.Cause.LINK,
-                    null,
-                    PeerRequest.Replicate.NEVER,
-                    PeerRequest.Keyed.ANY_ROW);
+            PeerRequest request = PeerRequest.Replicate.of(
+                    key, context.rules().toSend(record.object()), PeerRequest.Cause.LINK, asOf);
             remote.call(request, reply -> answered(key, reply));
             // A call that ends at once has not left this node.
             if (!ended) {
@@ -196,6 +195,11 @@ final class LinkSender {
             }
             if (refusal == PeerReply.Refusal.STORAGE_FULL) {
                 pause(context.config().tick());
+            }
+            if (refusal == PeerReply.Refusal.EXPIRED) {
+                // This refusal has brought the other cluster's present ring.
+                end(Stage.BACKLOG);
+                return;
             }
             boolean stuck = refusal == PeerReply.Refusal.RECORD_TOO_LARGE;
             name(key, reasonOf(refusal), stuck);

@@ -5,6 +5,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.LinkTransport;
 import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.NodeEntry;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,12 @@ public final class Links {
                 "link_waiting_keys",
                 "Keys not arrived",
                 () -> outboxes().mapToLong(Outbox::size).sum());
+        metrics.gauge(
+                "link_stuck_keys",
+                "Keys too large to send",
+                () -> outboxes()
+                        .mapToLong(outbox -> outbox.count(Outbox.Stage.STUCK))
+                        .sum());
         metrics.gauge(
                 "links_down",
                 "Links that send nothing",
@@ -147,6 +155,22 @@ public final class Links {
     public PeerReply backlogFor(int cluster) {
         OutgoingLink link = links.get(cluster);
         return link == null ? PeerReply.Pong.INSTANCE : link.backlog();
+    }
+
+    /** Whether requests reach that cluster now, and its level is at least this one's. */
+    public boolean isOpen(int cluster) {
+        OutgoingLink link = links.get(cluster);
+        return link != null && link.remote.isOpen();
+    }
+
+    /** @param then receives null if there is no answer */
+    public void call(int cluster, PeerRequest request, Consumer<@Nullable PeerReply> then) {
+        OutgoingLink link = links.get(cluster);
+        if (link == null) {
+            then.accept(null);
+        } else {
+            link.remote.call(request, then);
+        }
     }
 
     boolean isBehind(int cluster) {

@@ -8,7 +8,7 @@ import dev.quorate.core.peer.LinkTransport.Contact;
 import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.Bucket;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ClusterLink;
 import java.time.Duration;
 import java.util.SortedMap;
@@ -129,6 +129,11 @@ final class RemoteCluster {
         return roundTrip;
     }
 
+    /** For a record that is read now. Never 0, which stands for a release that does not say. */
+    long asOf() {
+        return Math.max(1, transport.ringOf(link.number()));
+    }
+
     /** Whether the key is known to stay in this cluster. */
     boolean skips(Key key) {
         return skippedBecause(key.bucketId()) != null;
@@ -155,7 +160,9 @@ final class RemoteCluster {
         if (own == null || theirs == null) {
             return " has no bucket with id ";
         }
-        return context.rules().carries(own, theirs) ? null : " has another name or dictionary for bucket id ";
+        return context.rules().carries(own, theirs)
+                ? null
+                : " has another name, dictionary or longest life for bucket id ";
     }
 
     /** @param then receives null if there was no answer */
@@ -163,6 +170,11 @@ final class RemoteCluster {
         PeerCalls.Waiter waiter = new PeerCalls.Waiter() {
             @Override
             public void answered(PeerReply reply) {
+                if (request instanceof PeerRequest.OfCollection) {
+                    // One member there is enough to refuse it, so it says nothing about the node that answers.
+                    then.accept(reply);
+                    return;
+                }
                 if (reply.refusal() == PeerReply.Refusal.NOT_READY) {
                     balance--;
                 } else if (reply.refusal() == null && !(reply instanceof PeerReply.Pong)) {
@@ -178,7 +190,7 @@ final class RemoteCluster {
             }
 
             private void end(@Nullable PeerReply reply) {
-                if (!removed) {
+                if (!removed || request instanceof PeerRequest.OfCollection) {
                     then.accept(reply);
                 }
             }

@@ -6,6 +6,8 @@ import java.util.HexFormat;
 /** The 128-bit position of a key on the ring; {@code high} decides the slot. Ordered as unsigned big-endian bytes. */
 public record KeyHash(long high, long low) implements Comparable<KeyHash> {
     public static final int LENGTH = 16;
+    public static final KeyHash LOWEST = new KeyHash(0, 0);
+    public static final KeyHash HIGHEST = new KeyHash(-1, -1);
 
     /** The key under which storage keeps the record: 16 bytes, big-endian, so a slot is one contiguous range. */
     public Bytes toBytes() {
@@ -22,6 +24,16 @@ public record KeyHash(long high, long low) implements Comparable<KeyHash> {
     /** The lowest hash of a slot among {@code 2^log2Slots}. */
     public static KeyHash firstOf(int slot, int log2Slots) {
         return new KeyHash(log2Slots == 0 ? 0 : (long) slot << Long.SIZE - log2Slots, 0);
+    }
+
+    /** The highest hash of this one's slot among {@code 2^log2Slots}. */
+    public KeyHash lastOfSlot(int log2Slots) {
+        return new KeyHash(high | -1L >>> log2Slots, -1);
+    }
+
+    /** Not for {@link #HIGHEST}. */
+    public KeyHash next() {
+        return new KeyHash(low == -1 ? high + 1 : high, low + 1);
     }
 
     /** The slot among {@code 2^log2Slots}. */

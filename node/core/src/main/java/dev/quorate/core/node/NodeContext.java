@@ -1,7 +1,10 @@
 package dev.quorate.core.node;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerCalls;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.runtime.Clock;
@@ -12,6 +15,9 @@ import dev.quorate.core.runtime.RandomSource;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.WriteBatch;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What every part of a node works with. Each event loop has a context of its own, and everything in it is confined to that loop.
@@ -40,6 +46,29 @@ public record NodeContext(
     /** Whether requests should go to that node, which may be this one. */
     public boolean reachable(NodeId node) {
         return node.equals(self) || peers.reachable(node);
+    }
+
+    /** The packed version of the present ring. Taken before an object is read, it is the {@code asOf} of each message that carries the object. */
+    public long asOf() {
+        return ring.state().version().packed();
+    }
+
+    /** Sends a request to a peer, or passes it to this node. {@code then} is called once, with null if there is no answer. */
+    public void ask(
+            NodeId node, OwnNode own, PeerRequest request, Duration timeout, Consumer<@Nullable PeerReply> then) {
+        if (!node.equals(self)) {
+            peers.call(node, request, timeout, then::accept, failure -> then.accept(null));
+            return;
+        }
+        ArrayDeque<Consumer<@Nullable PeerReply>> once = new ArrayDeque<>();
+        once.add(then);
+        DeadlineWheel.Handle timer = timers.after(timeout, () -> once.remove().accept(null));
+        own.onPeerRequest(self, request, timeout, reply -> {
+            if (!once.isEmpty()) {
+                timer.cancel();
+                once.remove().accept(reply);
+            }
+        });
     }
 
     /** Zero once the deadline has passed. */

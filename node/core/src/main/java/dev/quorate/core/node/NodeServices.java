@@ -3,6 +3,7 @@ package dev.quorate.core.node;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.MoveReport;
 import dev.quorate.core.runtime.BootSource;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /** All that a shard needs of its node as a whole. Called on the shard's event loop, where callbacks run as well. */
@@ -15,6 +16,9 @@ public interface NodeServices {
 
     /** Asks a peer for its ring. {@code then} runs once: after this shard has adopted the ring, or when the request failed. */
     void fetchRing(NodeId peer, Runnable then);
+
+    /** Asks a majority of the voters. {@code then} receives a packed version that no ring committed before this call exceeds, or 0. */
+    void readRing(Duration timeout, Consumer<Long> then);
 
     /** The packed version of the ring that a node is known to have on its disk and to use; 0 if unknown. */
     long ringOf(NodeId node);

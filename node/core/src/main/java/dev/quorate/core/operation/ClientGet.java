@@ -1,6 +1,8 @@
 package dev.quorate.core.operation;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Mode;
+import java.time.Duration;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * answers.
  *
  * @param mode null for the bucket's default
+ * @param touch the life that each expiring value shall have left; null for a plain read
  */
 public record ClientGet(
         String bucket,
@@ -16,4 +19,11 @@ public record ClientGet(
         Consistency consistency,
         OptionalInt r,
         OptionalInt pr,
-        @Nullable Mode mode) {}
+        @Nullable Mode mode,
+        @Nullable Duration touch) {
+    /** A plain read. */
+    public ClientGet(
+            String bucket, Bytes key, Consistency consistency, OptionalInt r, OptionalInt pr, @Nullable Mode mode) {
+        this(bucket, key, consistency, r, pr, mode, null);
+    }
+}

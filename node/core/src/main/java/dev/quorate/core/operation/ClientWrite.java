@@ -1,6 +1,8 @@
 package dev.quorate.core.operation;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Mode;
+import java.time.Duration;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param requestId at most {@link #MAX_REQUEST_ID} bytes; empty if the client gave none
  * @param attempt 0 or 1 for the first
  * @param mode null for the bucket's default
+ * @param expireAfter null for the bucket's default
  */
 public record ClientWrite(
         String bucket,
@@ -25,9 +28,42 @@ public record ClientWrite(
         boolean ifAbsent,
         Bytes requestId,
         int attempt,
-        @Nullable Mode mode) {
+        @Nullable Mode mode,
+        boolean ifCurrent,
+        @Nullable Duration expireAfter) {
     /** In bytes. */
     public static final int MAX_REQUEST_ID = 64;
+
+    /** Without what needs level 3. */
+    public ClientWrite(
+            String bucket,
+            Bytes key,
+            @Nullable Bytes value,
+            Bytes contextToken,
+            Consistency consistency,
+            OptionalInt w,
+            OptionalInt pw,
+            boolean returnSiblings,
+            boolean ifAbsent,
+            Bytes requestId,
+            int attempt,
+            @Nullable Mode mode) {
+        this(
+                bucket,
+                key,
+                value,
+                contextToken,
+                consistency,
+                w,
+                pw,
+                returnSiblings,
+                ifAbsent,
+                requestId,
+                attempt,
+                mode,
+                false,
+                null);
+    }
 
     /** The same write as a later attempt: an earlier one may have been applied. */
     public ClientWrite inLaterAttempt() {
@@ -43,6 +79,8 @@ public record ClientWrite(
                 ifAbsent,
                 requestId,
                 Math.max(2, attempt),
-                mode);
+                mode,
+                ifCurrent,
+                expireAfter);
     }
 }

@@ -34,6 +34,8 @@ public record Failure(Kind kind, SortedMap<String, String> details) {
         PRECONDITION_FAILED(true),
         QUORUM_INVALID(true),
         REQUEST_INVALID(true),
+        /** The request needs a higher level than the cluster has. */
+        NOT_BUILT(true),
         STORAGE_FULL(true),
         /** Every replica that could answer holds a damaged record. */
         RECORD_CORRUPT(true),

@@ -1,6 +1,7 @@
 package dev.quorate.core.operation;
 
 import dev.quorate.core.model.Key;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.version.VersionedObject;
 import org.jspecify.annotations.Nullable;
 
@@ -8,11 +9,12 @@ import org.jspecify.annotations.Nullable;
  * A read to coordinate: {@code r} answers, {@code pr} of them from owners. Already checked against the bucket's limits.
  *
  * @param localQuorum whether only nodes of the coordinator's datacenter count; the coordinator then takes {@code r} from its own ring
+ * @param touchSeconds 0 for a plain read
  */
-public record GetCommand(Key key, int r, int pr, Mode mode, boolean localQuorum) {
+public record GetCommand(Key key, int r, int pr, Mode mode, boolean localQuorum, int touchSeconds) {
     /** For a quorum among all replicas. */
     public GetCommand(Key key, int r, int pr, Mode mode) {
-        this(key, r, pr, mode, false);
+        this(key, r, pr, mode, false, 0);
     }
 
     /**

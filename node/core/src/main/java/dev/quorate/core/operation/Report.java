@@ -11,7 +11,18 @@ import java.util.List;
  * @param primaries how many of {@code acknowledged} own the key; the others are fallbacks
  * @param hinted for a write, the unreachable owners for which other nodes keep a hint
  */
-public record Report(NodeId coordinator, List<NodeId> acknowledged, int required, int primaries, List<NodeId> hinted) {
+public record Report(
+        NodeId coordinator,
+        List<NodeId> acknowledged,
+        int required,
+        int primaries,
+        List<NodeId> hinted,
+        Contest contest) {
+    /** For all operations but conditional writes. */
+    public Report(NodeId coordinator, List<NodeId> acknowledged, int required, int primaries, List<NodeId> hinted) {
+        this(coordinator, acknowledged, required, primaries, hinted, Contest.UNKNOWN);
+    }
+
     /** How many fallbacks took part in place of owners. */
     public int fallbacks() {
         return acknowledged.size() - primaries;

@@ -2,6 +2,7 @@ package dev.quorate.core.operation;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionedObject;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param requestId identifies the client's write across its attempts; empty if the client gave none
  * @param attempt 1 for the first attempt
  * @param localQuorum whether only nodes of the coordinator's datacenter count; the coordinator then takes {@code w} from its own ring
+ * @param expireAfterSeconds 0 if the value does not expire
  */
 public record WriteCommand(
         Key key,
@@ -29,15 +31,47 @@ public record WriteCommand(
         Bytes requestId,
         int attempt,
         Mode mode,
-        boolean localQuorum) {
+        boolean localQuorum,
+        boolean ifCurrent,
+        int expireAfterSeconds) {
     public WriteCommand withW(int required) {
         return new WriteCommand(
-                key, kind, value, seen, required, pw, ifAbsent, returnSiblings, requestId, attempt, mode, localQuorum);
+                key,
+                kind,
+                value,
+                seen,
+                required,
+                pw,
+                ifAbsent,
+                returnSiblings,
+                requestId,
+                attempt,
+                mode,
+                localQuorum,
+                ifCurrent,
+                expireAfterSeconds);
     }
 
     public WriteCommand withRequestId(Bytes id) {
         return new WriteCommand(
-                key, kind, value, seen, w, pw, ifAbsent, returnSiblings, id, attempt, mode, localQuorum);
+                key,
+                kind,
+                value,
+                seen,
+                w,
+                pw,
+                ifAbsent,
+                returnSiblings,
+                id,
+                attempt,
+                mode,
+                localQuorum,
+                ifCurrent,
+                expireAfterSeconds);
+    }
+
+    public boolean isConditional() {
+        return ifAbsent || ifCurrent;
     }
 
     public boolean isDelete() {

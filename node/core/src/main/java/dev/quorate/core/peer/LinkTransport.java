@@ -20,6 +20,11 @@ public interface LinkTransport {
 
         @Override
         public void tryAnotherNode(int cluster) {}
+
+        @Override
+        public long ringOf(int cluster) {
+            return 0;
+        }
     };
 
     /** The state of a stream. */
@@ -34,6 +39,9 @@ public interface LinkTransport {
     }
 
     Contact contact(int cluster);
+
+    /** The packed version of that cluster's ring, as last heard from there; 0 if nothing was. */
+    long ringOf(int cluster);
 
     /** The waiter is called exactly once, perhaps before this returns. A request that no message can carry is refused as too large. */
     void call(int cluster, PeerRequest request, Duration timeout, PeerCalls.Waiter waiter);

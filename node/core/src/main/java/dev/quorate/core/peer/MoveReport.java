@@ -13,6 +13,9 @@ public sealed interface MoveReport {
     /** A draining node has no data left. */
     record Left(NodeId node) implements MoveReport {}
 
+    /** A collection waits for a floor above this packed version. The voter only takes note of it. */
+    record FloorWanted(long above) implements MoveReport {}
+
     /** The result of a report. */
     enum ReportOutcome {
         /** The change is committed. */

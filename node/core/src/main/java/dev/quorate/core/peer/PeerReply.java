@@ -2,6 +2,7 @@ package dev.quorate.core.peer;
 
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.Contest;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
@@ -29,9 +30,25 @@ public sealed interface PeerReply {
     }
 
     /** To {@link PeerRequest.Replicate}: the object is merged into the replica's record, durably. */
-    record Replicated() implements PeerReply {
-        public static final Replicated INSTANCE = new Replicated();
+    record Replicated(Contest contest) implements PeerReply {
+        /** For all but conditional writes. */
+        public static final Replicated INSTANCE = new Replicated(Contest.UNKNOWN);
     }
+
+    /** To {@link PeerRequest.ScanPage}: ascending by hash, and complete up to {@code coveredTo}. */
+    record PageScanned(List<KeyedObject> records, KeyHash coveredTo) implements PeerReply {}
+
+    /**
+     * To {@link PeerRequest.Vouch}, from one member or for a whole cluster.
+     *
+     * @param floor the lowest among them
+     * @param admitted how many nodes were ever members; it reveals one that came and went between two questions
+     * @param links the numbers of the clusters with which theirs is linked
+     */
+    record Vouched(List<Testimony> testimonies, long floor, int admitted, List<Integer> links) implements PeerReply {}
+
+    /** To {@link PeerRequest.RaiseFloor}: the version that the floor has to pass, and the floor. */
+    record FloorWatched(long above, long floor) implements PeerReply {}
 
     /** To {@link PeerRequest.Read}; null when the replica holds no record. */
     record ReadReply(@Nullable VersionedObject object) implements PeerReply {}
@@ -149,7 +166,7 @@ public sealed interface PeerReply {
         MALFORMED,
         /** A fallback already keeps the maximum of hints for the owner (rules.md A9). */
         HINTS_FULL,
-        /** The message arrived after the expiry time that its sender set (rules.md A16). */
+        /** The message arrived after the expiry time that its sender set (rules.md A16), or its object was read below the floor (G6). */
         EXPIRED,
         /** The row has changed since the epoch that the sender uses: it has to fetch the ring first. */
         STALE_RING,

@@ -1,5 +1,6 @@
 package dev.quorate.core.peer;
 
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
@@ -40,6 +41,8 @@ public sealed interface PeerRequest {
      *     the receiver is an owner
      * @param expiresAt hybrid time after which the receiver drops the object (rules.md A16), or {@link #NEVER}
      * @param moveAttempt the move for which the old owner of the slot sends this; null for all other requests
+     * @param asOf packed version of the receiver's cluster's ring that the sender knew before it read the object (rules.md G6); 0 from earlier releases
+     * @param conditional whether the receiver shall say if it holds another value
      */
     record Replicate(
             Key key,
@@ -48,27 +51,39 @@ public sealed interface PeerRequest {
             @Nullable NodeId hintFor,
             long expiresAt,
             long rowEpoch,
-            @Nullable MoveAttempt moveAttempt)
+            @Nullable MoveAttempt moveAttempt,
+            long asOf,
+            boolean conditional)
             implements Keyed {
         public static final long NEVER = 0;
 
-        /** A request that belongs to no move, as most do. */
-        public Replicate(
-                Key key, VersionedObject object, Cause cause, @Nullable NodeId hintFor, long expiresAt, long rowEpoch) {
-            this(key, object, cause, hintFor, expiresAt, rowEpoch, null);
-        }
-
-        /**
-         * The same request as part of a move. The attempt number tells whether it comes too late, which no clock could
-         * do better (rules.md A16).
-         */
-        public Replicate within(MoveAttempt receiving) {
-            return new Replicate(key, object, cause, hintFor, NEVER, rowEpoch, receiving);
+        /** For any row, and any node that may hold the key. */
+        public static Replicate of(Key key, VersionedObject object, Cause cause, long asOf) {
+            return new Replicate(key, object, cause, null, NEVER, ANY_ROW, null, asOf, false);
         }
 
         /** The request of a coordinator to another owner. */
-        public static Replicate toOwner(Key key, VersionedObject object, long rowEpoch) {
-            return new Replicate(key, object, Cause.CLIENT, null, NEVER, rowEpoch);
+        public static Replicate toOwner(
+                Key key, VersionedObject object, long rowEpoch, long asOf, boolean conditional) {
+            return new Replicate(key, object, Cause.CLIENT, null, NEVER, rowEpoch, null, asOf, conditional);
+        }
+
+        public Replicate underRow(long epoch) {
+            return new Replicate(key, object, cause, hintFor, expiresAt, epoch, moveAttempt, asOf, conditional);
+        }
+
+        /** The same request to a fallback of that owner. */
+        public Replicate keptFor(NodeId owner) {
+            return new Replicate(key, object, cause, owner, expiresAt, rowEpoch, moveAttempt, asOf, false);
+        }
+
+        public Replicate expiringAt(long hybridTime) {
+            return new Replicate(key, object, cause, hintFor, hybridTime, rowEpoch, moveAttempt, asOf, conditional);
+        }
+
+        /** The same request as part of a move. */
+        public Replicate within(MoveAttempt receiving) {
+            return new Replicate(key, object, cause, hintFor, expiresAt, rowEpoch, receiving, asOf, conditional);
         }
     }
 
@@ -158,6 +173,37 @@ public sealed interface PeerRequest {
 
     /** Answer as to a ping if no old writes wait for that linked cluster. Otherwise refuse: OVERLOADED while they are sent, NOT_READY without a stream. */
     record AskLinkBacklog(int cluster) implements PeerRequest {}
+
+    /**
+     * Send the records from {@code first} on that match, ended ones included. The range lies within one slot.
+     *
+     * @param bucketId 0 for all
+     * @param keysOnly leave out the bytes of values
+     */
+    record ScanPage(
+            KeyHash first, KeyHash last, long rowEpoch, int bucketId, Bytes prefix, boolean keysOnly, int maxKeys)
+            implements PeerRequest {}
+
+    /** Steps of a collection. A node that gets one from a linked cluster takes it for its whole cluster. */
+    sealed interface OfCollection extends PeerRequest {}
+
+    /**
+     * Say for each key whether the stored record is this object and has ended, or is absent.
+     *
+     * @param keys not empty; their first {@link dev.quorate.core.ring.ShardRange#MAX_BITS} bits are equal, so one shard has all
+     * @param since for the second question, when each member answered the first; otherwise empty
+     */
+    record Vouch(List<KeyDigest> keys, List<Testimony.Moment> since) implements OfCollection {}
+
+    /**
+     * Have the floor raised above a version, and say where it is now.
+     *
+     * @param above 0 for the latest ring that the voters have committed
+     */
+    record RaiseFloor(long above) implements OfCollection {}
+
+    /** Remove each record that still is this object. The keys are as in {@link Vouch}. */
+    record Collect(List<KeyDigest> keys) implements OfCollection {}
 
     /** Answer at once, in any state of the node. */
     record Ping() implements PeerRequest {

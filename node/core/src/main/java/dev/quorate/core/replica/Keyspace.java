@@ -4,39 +4,66 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.SipHash;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketCatalog;
+import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.KeyHasher;
-import java.util.Collection;
+import dev.quorate.core.ring.RingState;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The buckets of a cluster, and the hash that places their keys on the ring. */
+/** The buckets of the present ring with the dictionaries of the configuration, and the hash that places their keys. Confined to the event loop. */
 public final class Keyspace {
     private final SortedMap<Integer, Bucket> byId = new TreeMap<>();
     private final SortedMap<String, Bucket> byName = new TreeMap<>();
-    private final SortedMap<Integer, Long> digests;
+    private final List<Bucket> configured;
     private final Bytes hashSeed;
     private final KeyHasher hasher;
+    private BucketCatalog catalog = BucketCatalog.NONE;
+    private SortedMap<Integer, Long> digests = Collections.emptySortedMap();
 
-    public Keyspace(List<Bucket> buckets, Bytes hashSeed) {
+    /** Create it before other listeners of the ring that look at buckets. */
+    public Keyspace(List<Bucket> configured, Bytes hashSeed, CurrentRing ring) {
+        this.configured = configured;
+        this.hashSeed = hashSeed;
+        this.hasher = new KeyHasher(hashSeed);
+        follow(ring.state());
+        ring.onChange((before, now) -> {
+            if (!before.buckets().equals(now.buckets())) {
+                follow(now);
+            }
+        });
+    }
+
+    private void follow(RingState ring) {
+        catalog = ring.buckets().or(configured);
+        byId.clear();
+        byName.clear();
+        catalog.buckets().forEach(bucket -> byId.put(bucket.id(), bucket));
+        configured.forEach(
+                own -> byId.computeIfPresent(own.id(), (id, bucket) -> bucket.withDictionary(own.dictionary())));
         SortedMap<Integer, Long> digestById = new TreeMap<>();
-        for (Bucket bucket : buckets) {
-            byId.put(bucket.id(), bucket);
+        for (Bucket bucket : byId.values()) {
             byName.put(bucket.name(), bucket);
-            Bytes meaning = Bytes.utf8(bucket.name() + "/").concat(bucket.dictionary());
+            String life = bucket.longestLifeSeconds() == 0 ? "" : " " + bucket.longestLifeSeconds();
+            Bytes meaning = Bytes.utf8(bucket.name() + life + "/").concat(bucket.dictionary());
             digestById.put(
                     bucket.id(),
                     new SipHash(hashSeed).hash(meaning.unsafeArray()).high());
         }
-        this.digests = Collections.unmodifiableSortedMap(digestById);
-        this.hashSeed = hashSeed;
-        this.hasher = new KeyHasher(hashSeed);
+        digests = Collections.unmodifiableSortedMap(digestById);
     }
 
+    /** Null if it was dropped, or is not known yet. */
     public @Nullable Bucket bucketOf(Key key) {
         return byId.get(key.bucketId());
+    }
+
+    public boolean isDropped(Key key) {
+        return catalog.isDropped(key.bucketId());
     }
 
     /** @param name empty for the default bucket */
@@ -52,8 +79,8 @@ public final class Keyspace {
         return hasher.hash(key);
     }
 
-    public Collection<Bucket> buckets() {
-        return Collections.unmodifiableCollection(byId.values());
+    public List<Bucket> buckets() {
+        return List.copyOf(byId.values());
     }
 
     /** By id, a digest of all that gives the stored bytes of a bucket their meaning. N, R and W are not part of it. */

@@ -1,5 +1,6 @@
 package dev.quorate.core.replica;
 
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.version.VersionedObject;
 
 /** The decisions about linked clusters on which safety depends, each in one method without state. Overridden only by planted mistakes. */

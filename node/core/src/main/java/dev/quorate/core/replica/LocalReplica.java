@@ -1,20 +1,28 @@
 package dev.quorate.core.replica;
 
+import dev.quorate.core.model.Key;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.node.NodeServices;
+import dev.quorate.core.operation.Contest;
 import dev.quorate.core.peer.Compared.LeafHash;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.HybridClock;
+import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.storage.LeafRebuild;
 import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.storage.MerkleTree;
 import dev.quorate.core.storage.ReplicaTable;
+import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.StoredRecord;
+import dev.quorate.core.version.VersionedObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
 
 /**
  * What one shard holds as a replica: records with their hints and hash tree, and the state of its slots. Coordination, hints, anti-entropy and transfer all
@@ -34,6 +42,8 @@ public final class LocalReplica {
     private final ReplicationConfig config;
     private final SafetyRules rules;
     private final HybridClock hybridClock;
+    private final Lifetimes lifetimes;
+    private final Metrics.Counter refusedOld;
     private final MerkleTree tree;
     private final LeafRebuild rebuild;
     private final ReplicaTable records;
@@ -49,6 +59,7 @@ public final class LocalReplica {
             ShardRange range,
             Keyspace keyspace,
             ReplicationConfig config,
+            LifecycleConfig lifecycle,
             SafetyRules rules,
             boolean recovers) {
         this.node = node;
@@ -59,12 +70,21 @@ public final class LocalReplica {
         this.rules = rules;
         RecordCodec codec = rules.recordCodec();
         this.hybridClock = new HybridClock(node.clock(), node.metrics());
+        this.lifetimes = new Lifetimes(node, keyspace, lifecycle, rules.lifecycle());
+        this.refusedOld = node.metrics().counter("objects_refused_old_total", "Objects refused: read below the floor");
         this.tree = new MerkleTree(node.storage(), rules.objectDigest(keyspace.hashSeed()));
         this.rebuild = new LeafRebuild(node.storage(), tree, codec, node.loop(), node.metrics());
         this.records = new ReplicaTable(
-                node.storage(), node.loop(), codec, tree, rebuild, rules.queuesBehindReadForMerge(), node.metrics());
+                node.storage(),
+                node.loop(),
+                codec,
+                tree,
+                rebuild,
+                lifetimes::dueSeconds,
+                rules.queuesBehindReadForMerge(),
+                node.metrics());
         this.marks = new LinkMarks(node, records, rules.links());
-        int fenceSize = node.table().width() - keyspace.smallestQuorum() + 1;
+        IntSupplier fenceSize = () -> node.table().width() - keyspace.smallestQuorum() + 1;
         this.recovering = new RecoveringSlots(node, whole, range, fenceSize, recovers);
         this.moving = new MovingSlots(node, rules.transfers());
         this.ownership = new Ownership(node, range, keyspace, moving);
@@ -95,9 +115,35 @@ public final class LocalReplica {
         return leaves;
     }
 
+    public boolean holdsRecords() {
+        return tree.root(0, LeafSums.LEAVES).count() > 0;
+    }
+
     /** False only if the cluster seems to be empty: a node without slots cannot tell. */
     public boolean mayHoldRecords() {
-        return tree.root(0, LeafSums.LEAVES).count() > 0 || node.table().slotsOf(node.self()) == 0;
+        return holdsRecords() || node.table().slotsOf(node.self()) == 0;
+    }
+
+    /** Whether an object that was read under that ring must not be stored. Ask inside the update: the floor may rise while that waits for its read. */
+    public boolean refusesAsOld(long asOf) {
+        boolean old = rules.lifecycle().isBelowFloor(asOf, node.ring().state().floor());
+        if (old) {
+            refusedOld.increment();
+        }
+        return old;
+    }
+
+    /** Whether this node, which has stored a conditional write with these dots, knows another value of the key. */
+    public Contest contest(Key key, KeyHash hash, VersionedObject held, List<Dot> written) {
+        if (rules.lifecycle().holdsAnother(lifetimes.shown(held), written)) {
+            return Contest.CONTESTED;
+        }
+        // The receiver of a slot may own it already, and have taken other writes.
+        boolean mayLackWrites = recovering.mayLack(hash) || moving.proxyOf(ownership.slot(hash)) != null;
+        return ownership.owners(key, hash).contains(node.self())
+                        && rules.lifecycle().canTellAlone(mayLackWrites)
+                ? Contest.ALONE
+                : Contest.UNKNOWN;
     }
 
     /**
@@ -111,10 +157,13 @@ public final class LocalReplica {
         return node.storage().largestBatchBytes() - BESIDE_RECORD;
     }
 
-    /** Seconds since 2020, as contexts store them, limited to their range even if the wall clock is wrong. */
+    /** Since 2020. */
     public int nowSeconds() {
-        long seconds = node.clock().wallMillis() / 1000 - 1_577_836_800L;
-        return (int) Math.max(0, Math.min(seconds, Integer.MAX_VALUE));
+        return lifetimes.nowSeconds();
+    }
+
+    public Lifetimes lifetimes() {
+        return lifetimes;
     }
 
     public NodeContext node() {

@@ -94,6 +94,7 @@ public final class RecordRescue {
     private final class Rescue {
         private final Key key;
         private final KeyHash hash;
+        private final long asOf = node.asOf();
         private int outstanding;
         private boolean complete = true;
         private @Nullable VersionedObject merged;
@@ -157,7 +158,7 @@ public final class RecordRescue {
             if (!(lookup instanceof Lookup.Damaged)) {
                 return;
             }
-            if (node.storage().refusal(WriteKind.BACKGROUND) != null) {
+            if (node.storage().refusal(WriteKind.BACKGROUND) != null || local.refusesAsOld(asOf)) {
                 postponed.increment();
                 return;
             }

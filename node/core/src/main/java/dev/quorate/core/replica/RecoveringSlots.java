@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +54,7 @@ public final class RecoveringSlots {
     private final NodeContext node;
     private final NodeServices whole;
     private final ShardRange range;
-    private final int fenceSize;
+    private final IntSupplier fenceSize;
     private final boolean enabled;
     private BitSet recovering = new BitSet();
     private final SortedMap<Integer, SortedSet<NodeId>> exchangedWith = new TreeMap<>();
@@ -70,7 +71,7 @@ public final class RecoveringSlots {
      * @param fenceSize other owners that have to know that this node replaced a dead one before its acknowledgements
      *     count: {@code N - min(W, R) + 1} (rules.md A18)
      */
-    RecoveringSlots(NodeContext node, NodeServices whole, ShardRange range, int fenceSize, boolean enabled) {
+    RecoveringSlots(NodeContext node, NodeServices whole, ShardRange range, IntSupplier fenceSize, boolean enabled) {
         this.node = node;
         this.whole = whole;
         this.range = range;
@@ -299,7 +300,7 @@ public final class RecoveringSlots {
             }
         }
         // If fewer are left, an operator has accepted that with {@code unsafe}.
-        return know < Math.min(fenceSize, survivors);
+        return know < Math.min(fenceSize.getAsInt(), survivors);
     }
 
     private boolean knows(NodeId peer, Move takeover) {

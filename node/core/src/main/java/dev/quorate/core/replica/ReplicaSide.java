@@ -7,6 +7,7 @@ import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.MoveAttempt;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.HybridClock;
@@ -66,6 +67,11 @@ public final class ReplicaSide {
     }
 
     public void replicate(PeerRequest.Replicate request, KeyHash hash, Consumer<PeerReply> answer) {
+        if (local.lifetimes().isWithheld(request.key(), request.object())) {
+            // No node needs it, so its sender may drop its hint or mark.
+            answer.accept(PeerReply.Replicated.INSTANCE);
+            return;
+        }
         List<NodeId> owners = ownership.owners(request.key(), hash);
         NodeId fallbackFor = request.moveAttempt() != null || owners.contains(node.self()) ? null : request.hintFor();
         PeerReply.Refusal mayNot = mayNotHold(request, hash, owners, fallbackFor);
@@ -144,6 +150,12 @@ public final class ReplicaSide {
                 answer.accept(new PeerReply.Refused(PeerReply.Refusal.CORRUPT));
                 return;
             }
+            if (local.refusesAsOld(request.asOf())) {
+                // Not STALE_RING: the sender would send the same object again. After this refusal it reads its disk
+                // anew.
+                answer.accept(new PeerReply.Refused(PeerReply.Refusal.EXPIRED));
+                return;
+            }
             StoredRecord held = lookup instanceof Lookup.Found found ? found.record() : null;
             StoredRecord merged = local.rules().versions().merge(held, key, incoming);
             local.marks().merged(request, hash, held);
@@ -159,6 +171,7 @@ public final class ReplicaSide {
                 acknowledge(
                         request,
                         hash,
+                        merged.object(),
                         local.rules().noOpWaitsForBarrier() ? local.records().barrier(hash) : null,
                         answer);
             } else if (!local.fits(merged)) {
@@ -171,7 +184,12 @@ public final class ReplicaSide {
                     keeper.kept();
                 }
                 CompletionStage<Storage.Durable> durable = local.records().commit(hash, held, merged);
-                acknowledge(request, hash, local.rules().acknowledgesOnlyDurable() ? durable : null, answer);
+                acknowledge(
+                        request,
+                        hash,
+                        merged.object(),
+                        local.rules().acknowledgesOnlyDurable() ? durable : null,
+                        answer);
             }
         });
         if (!accepted) {
@@ -230,8 +248,10 @@ public final class ReplicaSide {
                 answer.accept(new PeerReply.Refused(PeerReply.Refusal.CORRUPT));
                 return;
             }
-            VersionedObject object =
-                    lookup instanceof Lookup.Found found ? found.record().object() : null;
+            VersionedObject object = lookup instanceof Lookup.Found found
+                            && !local.lifetimes().isWithheld(key, found.record().object())
+                    ? found.record().object()
+                    : null;
             PeerReply reply = new PeerReply.ReadReply(object);
             Bucket bucket = local.keyspace().bucketOf(key);
             if (bucket == null || bucket.readRepair() == Bucket.Repair.ASYNC) {
@@ -276,6 +296,7 @@ public final class ReplicaSide {
     private void acknowledge(
             PeerRequest.Replicate request,
             KeyHash hash,
+            VersionedObject merged,
             @Nullable CompletionStage<Storage.Durable> durable,
             Consumer<PeerReply> answer) {
         if (durable == null) {
@@ -286,7 +307,14 @@ public final class ReplicaSide {
             // A failed log has ended the process, or soon will. The write may have been applied, so no answer is the
             // only correct one.
             if (failure == null || local.rules().failedCommitIsDurable()) {
-                answer.accept(PeerReply.Replicated.INSTANCE);
+                answer.accept(
+                        request.conditional()
+                                ? new PeerReply.Replicated(local.contest(
+                                        request.key(),
+                                        hash,
+                                        merged,
+                                        request.object().dots()))
+                                : PeerReply.Replicated.INSTANCE);
             } else if (isStale(request, hash)) {
                 // The slot has another owner, which did not get this change from here, so the change does not count.
                 answer.accept(new PeerReply.Refused(PeerReply.Refusal.STALE_RING));

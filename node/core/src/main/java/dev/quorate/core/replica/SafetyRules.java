@@ -1,10 +1,11 @@
 package dev.quorate.core.replica;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.node.LoopRules;
 import dev.quorate.core.operation.Consistency;
-import dev.quorate.core.operation.Mode;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.Metrics;
@@ -29,6 +30,7 @@ public class SafetyRules {
     private final TransferRules transfers;
     private final LoopRules loops = new LoopRules();
     private final LinkRules links = new LinkRules();
+    private final LifecycleRules lifecycle = new LifecycleRules();
 
     public SafetyRules(VersionRules versions) {
         this(versions, new HintRules());
@@ -65,6 +67,10 @@ public class SafetyRules {
 
     public LoopRules loops() {
         return loops;
+    }
+
+    public LifecycleRules lifecycle() {
+        return lifecycle;
     }
 
     public LinkRules links() {

@@ -33,6 +33,19 @@ public final class CurrentRing {
         listeners.add(listener);
     }
 
+    /** Runs the task once: now, or as soon as the ring allows the feature. */
+    public void once(Feature feature, Runnable task) {
+        if (state.allows(feature)) {
+            task.run();
+            return;
+        }
+        onChange((before, now) -> {
+            if (!before.allows(feature) && now.allows(feature)) {
+                task.run();
+            }
+        });
+    }
+
     /** Adopts a committed state if it is later. The caller has made it durable. */
     public boolean adopt(RingState committed) {
         RingState before = state;

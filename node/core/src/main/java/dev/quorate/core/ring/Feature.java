@@ -10,13 +10,25 @@ public enum Feature {
     /** The consistency level that counts only the coordinator's datacenter. */
     LOCAL_QUORUM(2),
     /** Plans, voters and fallbacks are spread over datacenters. */
-    DATACENTERS_APART(2);
+    DATACENTERS_APART(2),
+    /** The ring has a floor, below which objects and disks are refused. */
+    FLOOR(3),
+    /** Deleted and expired keys are removed from all nodes. */
+    COLLECTING(3),
+    /** Values may expire. */
+    EXPIRY(3),
+    /** Buckets are part of the ring, and change at run time. */
+    BUCKETS(3),
+    /** Keys can be listed. */
+    SCANS(3),
+    /** Conditions of writes are checked on R owners. */
+    CONDITIONS(3);
 
     /** Of every first ring, and of releases that know no levels. */
     public static final int FIRST_LEVEL = 1;
 
     /** The highest level that this release supports. */
-    public static final int LATEST_LEVEL = 2;
+    public static final int LATEST_LEVEL = 3;
 
     private final int level;
 

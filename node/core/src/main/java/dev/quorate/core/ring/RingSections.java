@@ -3,8 +3,10 @@ package dev.quorate.core.ring;
 import dev.quorate.core.model.ByteReader;
 import dev.quorate.core.model.ByteWriter;
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Mode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class RingSections {
     private static final int LINKS = 1;
+    private static final int FLOOR = 2;
+    private static final int BUCKETS = 3;
     private static final int MAX_TEXT = 1024;
 
     private RingSections() {}
@@ -23,19 +27,97 @@ final class RingSections {
             out.varint(LINKS);
             out.sized(links(state.linksEver()));
         }
+        if (state.floor() != (base == null ? 0 : base.floor())) {
+            ByteWriter floor = new ByteWriter(Long.BYTES);
+            floor.fixed64(state.floor());
+            out.varint(FLOOR);
+            out.sized(floor.bytes());
+        }
+        if (!state.buckets().equals(base == null ? BucketCatalog.NONE : base.buckets())) {
+            out.varint(BUCKETS);
+            out.sized(buckets(state.buckets()));
+        }
     }
 
     /** Reads to the end of the input. */
     static void read(ByteReader in, RingEdit edit) {
         for (int tag = 0; in.left() > 0; ) {
-            tag = in.intBetween(tag + 1, LINKS, "section");
+            tag = in.intBetween(tag + 1, BUCKETS, "section");
             ByteReader section = new ByteReader(in.sized("bytes of a section"));
-            List<ClusterLink> links = links(section);
-            if (links.equals(edit.links)) {
+            List<Object> before = List.of(edit.links, edit.floor, edit.buckets);
+            switch (tag) {
+                case LINKS -> edit.links(links(section));
+                case FLOOR -> edit.floor(section.fixed64());
+                default -> edit.buckets(buckets(section));
+            }
+            section.end();
+            if (before.equals(List.of(edit.links, edit.floor, edit.buckets))) {
                 throw in.malformed("a section that changes nothing");
             }
-            edit.links(links);
         }
+    }
+
+    /** Constants of enums are stored as their ordinals. */
+    private static Bytes buckets(BucketCatalog catalog) {
+        ByteWriter out = new ByteWriter(256);
+        out.varint(catalog.buckets().size());
+        for (Bucket bucket : catalog.buckets()) {
+            out.text(bucket.name());
+            IntStream.of(
+                            bucket.id(),
+                            bucket.n(),
+                            bucket.r(),
+                            bucket.w(),
+                            bucket.blindWrites().ordinal(),
+                            bucket.readMode().ordinal(),
+                            bucket.writeMode().ordinal(),
+                            bucket.readRepair().ordinal(),
+                            bucket.expireAfterSeconds(),
+                            bucket.longestLifeSeconds())
+                    .forEach(out::varint);
+        }
+        catalog.dropped().forEach(out::varint);
+        return out.bytes();
+    }
+
+    private static BucketCatalog buckets(ByteReader in) {
+        List<Bucket> buckets = new ArrayList<>();
+        int id = 0;
+        for (int left = in.count(Integer.MAX_VALUE, "buckets"); left > 0; left--) {
+            String name = in.text(MAX_TEXT, "name of a bucket");
+            id = idAfter(id, in);
+            buckets.add(new Bucket(
+                    name,
+                    id,
+                    number(in),
+                    number(in),
+                    number(in),
+                    constant(in, Bucket.BlindWrites.values()),
+                    constant(in, Mode.values()),
+                    constant(in, Mode.values()),
+                    constant(in, Bucket.Repair.values()),
+                    Bytes.EMPTY,
+                    number(in),
+                    number(in)));
+        }
+        List<Integer> dropped = new ArrayList<>();
+        for (id = 0; in.left() > 0; ) {
+            id = idAfter(id, in);
+            dropped.add(id);
+        }
+        return new BucketCatalog(buckets, dropped);
+    }
+
+    private static int idAfter(int former, ByteReader in) {
+        return (int) in.between(former + 1L, Integer.MAX_VALUE, "id of a bucket");
+    }
+
+    private static int number(ByteReader in) {
+        return in.intBetween(0, Integer.MAX_VALUE, "setting of a bucket");
+    }
+
+    private static <E> E constant(ByteReader in, E[] all) {
+        return all[in.intBetween(0, all.length - 1, "setting of a bucket")];
     }
 
     private static Bytes links(List<ClusterLink> links) {

@@ -34,6 +34,8 @@ public final class RingState {
     private final int level;
     private final List<ClusterLink> linksEver;
     private final List<ClusterLink> links;
+    private final long floor;
+    private final BucketCatalog buckets;
     // By slot: the first of its unfinished moves, which is the only one that may run.
     private final SortedMap<Integer, Move> firstMoves = new TreeMap<>();
     private final SortedMap<Integer, List<Move>> movesBySlot = new TreeMap<>();
@@ -55,6 +57,24 @@ public final class RingState {
         this.linksEver = edit.links;
         this.links = linksEver.stream().filter(ClusterLink::isActive).toList();
         Check.argument(linksEver.isEmpty() || allows(Feature.LINKS), "a ring of level %d has links", level);
+        this.floor = edit.floor;
+        this.buckets = edit.buckets;
+        Check.argument(
+                floor == 0 || allows(Feature.FLOOR) && floor < version.packed(),
+                "ring %s of level %d has floor %d",
+                version,
+                level,
+                floor);
+        Check.argument(
+                buckets.equals(BucketCatalog.NONE) || allows(Feature.BUCKETS), "a ring of level %d has buckets", level);
+        for (Bucket bucket : buckets.buckets()) {
+            Check.argument(
+                    bucket.n() <= table.width(),
+                    "bucket '%s': n %d exceeds the ring's %d replicas",
+                    bucket.name(),
+                    bucket.n(),
+                    table.width());
+        }
         Check.argument(rowEpochs.length == table.slots(), "%d row epochs, %s", rowEpochs.length, table);
         Check.argument(!voters.isEmpty(), "the ring has no voters");
         for (Move move : moves) {
@@ -210,6 +230,19 @@ public final class RingState {
         return level >= feature.level();
     }
 
+    /**
+     * A packed version that every member has on its disk; 0 at first. An object that was read under an earlier ring, and a disk with one, may hold
+     * values whose tombstones are gone (rules.md G6, G10).
+     */
+    public long floor() {
+        return floor;
+    }
+
+    /** {@link BucketCatalog#NONE} below level 3: then those of the configuration count. */
+    public BucketCatalog buckets() {
+        return buckets;
+    }
+
     /** The clusters to which this one replicates. */
     public List<ClusterLink> links() {
         return links;
@@ -239,6 +272,8 @@ public final class RingState {
                 && nextMoveId == state.nextMoveId
                 && paused == state.paused
                 && level == state.level
+                && floor == state.floor
+                && buckets.equals(state.buckets)
                 && linksEver.equals(state.linksEver)
                 && table.equals(state.table)
                 && Arrays.equals(rowEpochs, state.rowEpochs)

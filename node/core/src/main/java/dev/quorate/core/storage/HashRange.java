@@ -62,7 +62,6 @@ public record HashRange(KeyHash first, KeyHash last) {
 
     /** The rest of the range after {@code covered}, which is not its last hash. */
     public HashRange after(KeyHash covered) {
-        long low = covered.low() + 1;
-        return new HashRange(new KeyHash(low == 0 ? covered.high() + 1 : covered.high(), low), last);
+        return new HashRange(covered.next(), last);
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * The digest of a record in the hash tree: SipHash-64 of the key's hash and, per sibling, its dot, kind and the
+ * The digest of a record in the hash tree: SipHash-64 of the key's hash and, per sibling, its dot, kind, expiry if it has one, and the
  * checksum of its value. The checksum is included so that one dot with two values is noticed (rules.md A14). Contexts
  * are not included, because replicas with equal siblings may have different ones. Confined to the event loop.
  */
@@ -29,7 +29,11 @@ public class ObjectDigest {
 
     public long of(KeyHash key, VersionedObject object) {
         List<Sibling> siblings = inOrder(object);
-        ByteBuffer bytes = ByteBuffer.allocate(KeyHash.LENGTH + siblings.size() * SIBLING_LENGTH);
+        int length = KeyHash.LENGTH;
+        for (int i = 0; i < siblings.size(); i++) {
+            length += SIBLING_LENGTH + (siblings.get(i).expires() ? Integer.BYTES : 0);
+        }
+        ByteBuffer bytes = ByteBuffer.allocate(length);
         bytes.putLong(key.high()).putLong(key.low());
         for (int i = 0; i < siblings.size(); i++) {
             Sibling sibling = siblings.get(i);
@@ -43,6 +47,9 @@ public class ObjectDigest {
                     .putLong(sibling.dot().sequence())
                     .put((byte) sibling.kind().ordinal())
                     .putInt((int) crc.getValue());
+            if (sibling.expires()) {
+                bytes.putInt(sibling.expirySeconds());
+            }
         }
         return hash.hash(bytes.array()).high();
     }

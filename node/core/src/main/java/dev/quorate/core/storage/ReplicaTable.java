@@ -32,6 +32,8 @@ public final class ReplicaTable {
     private final Storage storage;
     private final EventLoop loop;
     private final HintTable hints;
+    private final DueTable due;
+    private final RemovalLog removals = new RemovalLog();
     private final RecordCodec codec;
     private final MerkleTree tree;
     private final LeafRebuild rebuild;
@@ -51,8 +53,10 @@ public final class ReplicaTable {
             RecordCodec codec,
             MerkleTree tree,
             LeafRebuild rebuild,
+            DueTable.Schedule schedule,
             boolean queues,
             Metrics metrics) {
+        this.due = new DueTable(storage, schedule);
         this.storage = storage;
         this.loop = loop;
         this.codec = codec;
@@ -68,6 +72,14 @@ public final class ReplicaTable {
     /** The index of hints. Changes only by {@link #commit} and {@link #remove}. */
     public HintTable hints() {
         return hints;
+    }
+
+    public DueTable due() {
+        return due;
+    }
+
+    public RemovalLog removals() {
+        return removals;
     }
 
     /** From now on changes complete only when that forwarder allows it as well; null for none. */
@@ -140,6 +152,7 @@ public final class ReplicaTable {
         batch.andPut(Table.DATA, hash.toBytes(), codec.encode(record));
         Check.state(held == null || held.key().equals(record.key()), "a record replaces that of another key");
         hints.index(batch, hash, held, record);
+        due.index(batch, hash, held, record);
         addToLeaf(batch, hash, held, record);
         CompletionStage<Storage.Durable> durable = storage.commit(batch);
         boolean sameObject = held != null && held.object() == record.object();
@@ -148,6 +161,12 @@ public final class ReplicaTable {
 
     /** Removes the record, with its own interval. {@code held} as in {@link #commit}. */
     public CompletionStage<Storage.Durable> remove(KeyHash hash, StoredRecord held) {
+        removals.add(hash);
+        return erase(hash, held);
+    }
+
+    /** The same for a record that no node needs any more. Those come by the million, and would flood the {@link RemovalLog}. */
+    public CompletionStage<Storage.Durable> erase(KeyHash hash, StoredRecord held) {
         WriteBatch batch = new WriteBatch().andDelete(Table.DATA, hash.toBytes());
         hints.index(batch, hash, held, null);
         addToLeaf(batch, hash, held, null);
@@ -163,6 +182,10 @@ public final class ReplicaTable {
                 ? new WriteBatch().andDelete(Table.DATA, hash.toBytes())
                 : WriteBatch.put(Table.DATA, hash.toBytes(), codec.encode(record));
         hints.index(batch, hash, null, record);
+        if (record != null) {
+            due.index(batch, hash, null, record);
+        }
+        removals.add(hash);
         addToLeaf(batch, hash, null, record);
         rebuild.mark(batch, MerkleTree.leafOf(hash));
         CompletionStage<Storage.Durable> durable = storage.commit(batch);

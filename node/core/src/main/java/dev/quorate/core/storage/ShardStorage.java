@@ -4,6 +4,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.EventLoop;
+import dev.quorate.core.storage.Storage.WriteKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -63,6 +64,7 @@ public final class ShardStorage implements Storage {
             case HINTS, MARKS ->
                 shared().scan(table, common(keys, HintTable.narrowed(keys, hashes)), budget)
                         .thenApply(this::ownEntries);
+            case DUE -> shared().scan(table, keys, budget).thenApply(this::ownEntries);
             case META -> {
                 Bytes end = Objects.requireNonNull(keys.endExclusive(), "a shard scans its entries by name");
                 yield shared().scan(table, new KeyRange(stored(table, keys.from()), stored(table, end)), budget)

@@ -13,6 +13,8 @@ public enum Table {
     MERKLE(3),
     /** Owner (4 bytes) and key hash to a hint's age and size: {@link HintTable}. */
     HINTS(4),
+    /** Second (4 bytes) and key hash to nothing, for records that end: {@link DueTable}. */
+    DUE(5),
     /** Cluster number (4 bytes) and key hash to the age and size of a write that has not reached that cluster: {@link MarkTable}. */
     MARKS(6);
 

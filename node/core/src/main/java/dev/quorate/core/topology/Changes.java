@@ -1,6 +1,7 @@
 package dev.quorate.core.topology;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
@@ -190,8 +191,11 @@ final class Changes {
                 : new Step.To(ring.edit().paused(paused).build());
     }
 
-    /** @param levels by member, as {@link Topology#levelOf} */
-    static Change upgrade(ToIntFunction<NodeId> levels) {
+    /**
+     * @param levels by member, as {@link Topology#levelOf}
+     * @param configured the buckets that the ring takes over
+     */
+    static Change upgrade(ToIntFunction<NodeId> levels, List<Bucket> configured) {
         return ring -> {
             if (ring.level() >= Feature.LATEST_LEVEL) {
                 return Step.Done.INSTANCE;
@@ -205,7 +209,10 @@ final class Changes {
                 }
             }
             return unreachable.isEmpty() && older.isEmpty()
-                    ? new Step.To(ring.edit().level(Feature.LATEST_LEVEL).build())
+                    ? new Step.To(ring.edit()
+                            .level(Feature.LATEST_LEVEL)
+                            .buckets(ring.buckets().or(configured))
+                            .build())
                     : new Step.Not(Rejection.of(Reason.MEMBERS_NOT_UPGRADED)
                             .with("older", older)
                             .with("unreachable", unreachable));

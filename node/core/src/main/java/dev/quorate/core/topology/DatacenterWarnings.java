@@ -1,6 +1,7 @@
 package dev.quorate.core.topology;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.NodeEntry;
@@ -18,7 +19,7 @@ import java.util.stream.IntStream;
 final class DatacenterWarnings {
     private DatacenterWarnings() {}
 
-    static List<Warning> of(PlanDraft draft, List<Quorums> buckets) {
+    static List<Warning> of(PlanDraft draft, List<Bucket> buckets) {
         List<String> datacenters = draft.members(NodeStatus.NORMAL).stream()
                 .map(Member::datacenter)
                 .distinct()
@@ -38,11 +39,11 @@ final class DatacenterWarnings {
             warnings.add(Warning.of(Concern.REPLICAS_CHANGE_DATACENTER).with("slots", crossing));
         }
         int width = draft.ring.table().width();
-        for (Quorums bucket : buckets) {
+        for (Bucket bucket : buckets) {
             long together = several && bucket.n() < width ? slotsInOneDatacenter(draft, bucket.n()) : 0;
             if (together > 0) {
                 warnings.add(Warning.of(Concern.BUCKET_IN_ONE_DATACENTER)
-                        .with("bucket", bucket.bucket())
+                        .with("bucket", bucket.name())
                         .with("n", bucket.n())
                         .with("replicas", width)
                         .with("slots", together));

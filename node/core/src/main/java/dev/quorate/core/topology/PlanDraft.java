@@ -1,6 +1,7 @@
 package dev.quorate.core.topology;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
@@ -61,7 +62,7 @@ final class PlanDraft {
         record Impossible(Rejection rejection) implements Drafting {}
     }
 
-    static Drafting of(RingState ring, List<Quorums> buckets) {
+    static Drafting of(RingState ring, List<Bucket> buckets) {
         PlanDraft draft = new PlanDraft(ring);
         Rejection why = draft.applyStaged();
         if (why == null) {
@@ -188,7 +189,7 @@ final class PlanDraft {
         return members;
     }
 
-    private @Nullable Rejection place(List<Quorums> buckets) {
+    private @Nullable Rejection place(List<Bucket> buckets) {
         SlotTable table = ring.table();
         List<Member> owners = members(NodeStatus.NORMAL);
         long hosts = hosts(owners);
@@ -348,7 +349,7 @@ final class PlanDraft {
         steps.addAll(moves);
     }
 
-    private void countSurvivors(List<Quorums> buckets) {
+    private void countSurvivors(List<Bucket> buckets) {
         for (DraftStep step : steps) {
             if (step.kind == Move.MoveKind.RECOVER && !step.unsafe && isShort(step, buckets)) {
                 shortOfSurvivors.merge(step.from, 1, Integer::sum);
@@ -356,8 +357,8 @@ final class PlanDraft {
         }
     }
 
-    private boolean isShort(DraftStep step, List<Quorums> buckets) {
-        for (Quorums bucket : buckets) {
+    private boolean isShort(DraftStep step, List<Bucket> buckets) {
+        for (Bucket bucket : buckets) {
             if (step.position < bucket.n() && survivors(step, bucket.n()) < bucket.fence()) {
                 return true;
             }

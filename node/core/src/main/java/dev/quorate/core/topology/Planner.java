@@ -1,6 +1,7 @@
 package dev.quorate.core.topology;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
@@ -33,14 +34,18 @@ final class Planner {
      */
     static final long MILLIS_PER_MOVE = 300;
 
-    private final List<Quorums> buckets;
+    private final List<Bucket> configured;
 
-    Planner(List<Quorums> buckets) {
-        this.buckets = List.copyOf(buckets);
+    Planner(List<Bucket> configured) {
+        this.configured = List.copyOf(configured);
+    }
+
+    private List<Bucket> buckets(RingState ring) {
+        return ring.buckets().or(configured).buckets();
     }
 
     PlanOutcome plan(RingState ring, IntToLongFunction slotBytes, long bytesPerSecond) {
-        PlanDraft.Drafting result = PlanDraft.of(ring, buckets);
+        PlanDraft.Drafting result = PlanDraft.of(ring, buckets(ring));
         if (result instanceof PlanDraft.Drafting.Drafted drafted) {
             return new PlanOutcome.Planned(new Account(drafted.draft(), slotBytes, bytesPerSecond).plan());
         }
@@ -49,7 +54,7 @@ final class Planner {
 
     Change commit(long planId) {
         return ring -> {
-            PlanDraft.Drafting result = PlanDraft.of(ring, buckets);
+            PlanDraft.Drafting result = PlanDraft.of(ring, buckets(ring));
             if (result instanceof PlanDraft.Drafting.Impossible impossible) {
                 return new Step.Not(impossible.rejection());
             }
@@ -75,7 +80,7 @@ final class Planner {
     Change balanceLeaders() {
         return ring -> {
             SlotTable table = ring.table();
-            if (!ring.moves().isEmpty() || buckets.stream().anyMatch(bucket -> bucket.n() < table.width())) {
+            if (!ring.moves().isEmpty() || buckets(ring).stream().anyMatch(bucket -> bucket.n() < table.width())) {
                 return Step.Done.INSTANCE;
             }
             List<List<NodeId>> balanced = SlotAllocator.balancedLeaders(table);
@@ -303,7 +308,7 @@ final class Planner {
                         .with("hosts", PlanDraft.hosts(owners)));
             }
             warnAboutShares(warnings, owners, width);
-            warnings.addAll(DatacenterWarnings.of(draft, buckets));
+            warnings.addAll(DatacenterWarnings.of(draft, buckets(draft.ring)));
             draft.shortOfSurvivors.forEach(
                     (node, slots) -> warnings.add(RingPlan.Warning.of(RingPlan.Warning.Concern.TOO_FEW_SURVIVORS)
                             .with("node", node)

@@ -5,6 +5,11 @@ package dev.quorate.core.topology;
  * together. Production uses them as they are here.
  */
 public class RegisterRules {
+    /** Whether a disk that has records and this ring is a copy from before the floor (rules.md G10). Both are packed versions. */
+    public boolean isOldCopy(long ringOnDisk, long floor) {
+        return ringOnDisk < floor;
+    }
+
     private static final int TICKS_FOR_EACH_VOTER = 3;
 
     /**

@@ -61,7 +61,13 @@ public record Rejection(Reason reason, SortedMap<String, String> details) {
         /** The node that wants to join does not support the level of the ring. */
         RELEASE_TOO_OLD,
         /** The link cannot be added or removed; the detail "because" has the cause and the next step. */
-        LINK_REFUSED
+        LINK_REFUSED,
+        /** The change needs a higher level than the ring has. */
+        LEVEL_TOO_LOW,
+        /** No bucket has this name, or this name and id. */
+        BUCKET_UNKNOWN,
+        /** The bucket cannot be created, changed or dropped; "because" has the cause and the next step. */
+        BUCKET_REFUSED
     }
 
     public Rejection {

@@ -66,6 +66,7 @@ final class RingHousekeeper {
     private boolean flushing;
     private boolean busy;
     private int ticksBehind;
+    private long floorWantedAbove = -1;
     /**
      * The last ring in which the leaders of the slots were found to be balanced, so that this is not computed again
      * every second.
@@ -188,7 +189,17 @@ final class RingHousekeeper {
         collect(report, verdict -> answer.accept(new PeerReply.MoveReported(verdict, keeper.version())));
     }
 
+    /** Whether a collection has reported that it waits for a higher floor than this one. */
+    boolean wantsFloorAbove(long floor) {
+        return floorWantedAbove >= floor;
+    }
+
     private void collect(MoveReport report, Consumer<MoveReport.ReportOutcome> done) {
+        if (report instanceof MoveReport.FloorWanted wanted) {
+            floorWantedAbove = Math.max(floorWantedAbove, wanted.above());
+            done.accept(MoveReport.ReportOutcome.DONE);
+            return;
+        }
         if (collected.size() >= MAX_REPORTS) {
             refused.increment();
             done.accept(MoveReport.ReportOutcome.OVERLOADED);

@@ -55,6 +55,14 @@ final class RingKeeper {
     /** A request for a later ring than {@code before}, which {@code peer} is known to have. */
     private record Pull(NodeId peer, RingVersion before, Consumer<Boolean> done) {}
 
+    /** What this process found on its disk. */
+    private enum Disk {
+        LOADING,
+        EMPTY,
+        WITH_RECORDS,
+        OLD_COPY
+    }
+
     private final NodeContext context;
     private final NodeId self;
     private final CurrentRing ring;
@@ -65,6 +73,8 @@ final class RingKeeper {
     private final Metrics.Counter adoptions;
     private final Metrics.Counter pullsFailed;
     private final Metrics.Counter pullsRefused;
+    private final List<Consumer<RingVersion>> oldCopyListeners = new ArrayList<>();
+    private Disk disk = Disk.LOADING;
     private boolean storing;
     private @Nullable RingState next;
     private boolean pulling;
@@ -107,6 +117,33 @@ final class RingKeeper {
         });
     }
 
+    void diskLoaded(boolean withRecords) {
+        disk = withRecords ? Disk.WITH_RECORDS : Disk.EMPTY;
+        storeNext();
+    }
+
+    boolean startedWithRecords() {
+        return disk != Disk.EMPTY;
+    }
+
+    void onOldCopy(Consumer<RingVersion> listener) {
+        oldCopyListeners.add(listener);
+    }
+
+    /** With the later ring, the disk would look up to date to every peer, also after a restart. A removed node needs that ring to learn of its removal. */
+    private boolean mayStore(RingState committed) {
+        if (disk == Disk.EMPTY
+                || !committed.isActive(self)
+                || !rules.isOldCopy(version().packed(), committed.floor())) {
+            return true;
+        }
+        if (disk == Disk.WITH_RECORDS) {
+            disk = Disk.OLD_COPY;
+            oldCopyListeners.forEach(listener -> listener.accept(RingVersion.ofPacked(committed.floor())));
+        }
+        return false;
+    }
+
     RingState state() {
         return ring.state();
     }
@@ -129,10 +166,13 @@ final class RingKeeper {
         return null;
     }
 
-    /** Adopts a committed state; {@code then} runs when this node has it, or a later one, durably. */
+    /** Adopts a committed state; {@code then} runs when this node has it, or a later one, durably. An old copy of a disk adopts nothing. */
     void adopt(RingState committed, Runnable then) {
         if (committed.version().compareTo(version()) <= 0) {
             then.run();
+            return;
+        }
+        if (disk == Disk.OLD_COPY) {
             return;
         }
         waiting.add(new AwaitedVersion(committed.version(), then));
@@ -145,7 +185,7 @@ final class RingKeeper {
 
     private void storeNext() {
         RingState committed = next;
-        if (storing || committed == null) {
+        if (storing || committed == null || !mayStore(committed)) {
             return;
         }
         storing = true;

@@ -2,11 +2,13 @@ package dev.quorate.core.topology;
 
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.ClusterGreeting;
 import dev.quorate.core.peer.MoveReport;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Move;
@@ -20,6 +22,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
+import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,15 +39,19 @@ public final class Topology {
     private final Proposer proposer;
     private final Planner planner;
     private final RingHousekeeper housekeeper;
+    private final List<Bucket> configured;
+    private final BucketChanges bucketChanges;
     private boolean loaded;
 
-    /** @param buckets their quorums decide which dead owners can be replaced safely */
-    public Topology(NodeContext context, List<Quorums> buckets, RegisterRules rules) {
+    /** @param buckets of the configuration; they count until the ring has taken them over */
+    public Topology(NodeContext context, List<Bucket> buckets, RegisterRules rules) {
         this.context = context;
         this.keeper = new RingKeeper(context, rules);
         this.acceptor = new Acceptor(rules, context.ring(), context.storage(), context.loop(), context.metrics());
         this.proposer = new Proposer(context, rules, keeper, acceptor);
         this.planner = new Planner(buckets);
+        this.configured = List.copyOf(buckets);
+        this.bucketChanges = new BucketChanges(configured);
         this.housekeeper = new RingHousekeeper(context, rules, keeper, proposer, planner);
     }
 
@@ -78,6 +86,27 @@ public final class Topology {
     /** From now on this node proposes background changes whenever it is the leading voter. */
     public void start() {
         housekeeper.start();
+    }
+
+    /** From level 3 on, this node raises the floor whenever it is the leading voter. */
+    public void keepFloor(LifecycleConfig config, ToLongFunction<NodeId> announcedRing) {
+        context.ring()
+                .once(Feature.FLOOR, new FloorKeeper(context, config, announcedRing, housekeeper, proposer)::tick);
+    }
+
+    /** Until this is called, no ring is adopted whose floor is above the stored one. */
+    public void diskLoaded(boolean withRecords) {
+        keeper.diskLoaded(withRecords);
+    }
+
+    /** Whether this process may have found records on its disk. One that began with an empty disk is welcome with any ring. */
+    public boolean startedWithRecords() {
+        return keeper.startedWithRecords();
+    }
+
+    /** The listener receives the floor, if this node ever meets one above the ring that its disk had with records (rules.md G10). */
+    public void onOldCopy(Consumer<RingVersion> listener) {
+        keeper.onOldCopy(listener);
     }
 
     /**
@@ -242,12 +271,14 @@ public final class Topology {
 
     /** Raises the level of the ring to the highest one of this release, if all members support that. */
     public void upgrade(Duration timeout, Consumer<ChangeOutcome> done) {
-        proposer.submit(Changes.upgrade(this::levelOf), timeout, done);
+        proposer.submit(Changes.upgrade(this::levelOf, configured), timeout, done);
     }
 
     /** Why {@link #upgrade} would be refused now; null if it would not. */
     public @Nullable Rejection objectionToUpgrade() {
-        return Changes.upgrade(this::levelOf).on(state()) instanceof Change.Step.Not not ? not.rejection() : null;
+        return Changes.upgrade(this::levelOf, configured).on(state()) instanceof Change.Step.Not not
+                ? not.rejection()
+                : null;
     }
 
     /**
@@ -264,6 +295,22 @@ public final class Topology {
             Duration timeout,
             Consumer<ChangeOutcome> done) {
         proposer.submit(LinkChanges.add(link, own, theirs, merge), timeout, done);
+    }
+
+    /** @param keepsId false takes the next free id instead of the bucket's */
+    public void createBucket(Bucket bucket, boolean keepsId, Duration timeout, Consumer<ChangeOutcome> done) {
+        proposer.submit(bucketChanges.create(bucket, keepsId), timeout, done);
+    }
+
+    /** @param settings keeps id, n and the longest life; an {@link IllegalArgumentException} refuses the change */
+    public void updateBucket(
+            String name, UnaryOperator<Bucket> settings, Duration timeout, Consumer<ChangeOutcome> done) {
+        proposer.submit(bucketChanges.update(name, settings), timeout, done);
+    }
+
+    /** Only if the bucket of that name has that id. */
+    public void dropBucket(String name, int id, Duration timeout, Consumer<ChangeOutcome> done) {
+        proposer.submit(bucketChanges.drop(name, id), timeout, done);
     }
 
     public void removeLink(String name, Duration timeout, Consumer<ChangeOutcome> done) {

@@ -528,6 +528,7 @@ final class MoveSource {
         private final VersionedObject object;
         private final CompletionStage<Durable> durable;
         private final CompletableFuture<Durable> both = new CompletableFuture<>();
+        private final long asOf = node.asOf();
         private final NodeId to = move.to();
         private final MoveAttempt moveAttempt = moveAttempt();
         private DeadlineWheel.Handle again = DeadlineWheel.Handle.NONE;
@@ -542,14 +543,8 @@ final class MoveSource {
 
         void send() {
             sendings++;
-            PeerRequest request = new PeerRequest.Replicate(
-                    key,
-                    object,
-                    PeerRequest.Cause.CLIENT,
-                    null,
-                    PeerRequest.Replicate.NEVER,
-                    PeerRequest.Keyed.ANY_ROW,
-                    moveAttempt);
+            PeerRequest request = PeerRequest.Replicate.of(key, object, PeerRequest.Cause.CLIENT, asOf)
+                    .within(moveAttempt);
             node.peers().call(to, request, config.forwardTimeout(), new PeerCalls.Waiter() {
                 @Override
                 public void answered(PeerReply reply) {

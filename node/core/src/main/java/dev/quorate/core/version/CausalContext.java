@@ -41,6 +41,11 @@ public final class CausalContext {
         return actors.length == 0;
     }
 
+    /** When the latest of its writes was made, in seconds since 2020 by the clock of its coordinator; 0 if it is empty. */
+    public int latestSeconds() {
+        return Arrays.stream(seconds).max().orElse(0);
+    }
+
     /** The number of intervals: the unit in which contexts grow, are pruned and are limited. */
     public int entryCount() {
         return actors.length;

@@ -39,15 +39,16 @@ public final class ContextToken {
     /** @param clusterKey shared by all nodes, at least 16 bytes */
     public ContextToken(Bytes clusterKey) {
         Check.argument(clusterKey.length() >= 16, "a cluster key of %s bytes is too short", clusterKey.length());
-        signer = new SipHash(signingKey(clusterKey));
+        signer = signer(clusterKey, "context token " + VERSION);
     }
 
-    private static Bytes signingKey(Bytes clusterKey) {
+    /** Each purpose has a key of its own. */
+    static SipHash signer(Bytes clusterKey, String purpose) {
         try {
             Mac derivation = Mac.getInstance(DERIVATION);
             derivation.init(new SecretKeySpec(clusterKey.toByteArray(), DERIVATION));
-            byte[] derived = derivation.doFinal(("context token " + VERSION).getBytes(StandardCharsets.US_ASCII));
-            return Bytes.owning(Arrays.copyOf(derived, SipHash.KEY_LENGTH));
+            byte[] derived = derivation.doFinal(purpose.getBytes(StandardCharsets.US_ASCII));
+            return new SipHash(Bytes.owning(Arrays.copyOf(derived, SipHash.KEY_LENGTH)));
         } catch (GeneralSecurityException absent) {
             throw new IllegalStateException(
                     "this Java lacks " + DERIVATION + ", which every Java must provide", absent);

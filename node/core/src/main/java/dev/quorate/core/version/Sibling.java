@@ -8,8 +8,15 @@ import dev.quorate.core.model.Check;
  * values were deleted.
  *
  * @param hybridTime the coordinator's hybrid clock at the write, unsigned; no rule orders writes by it
+ * @param expirySeconds since 2020; from then on the value is not shown. {@link #NO_EXPIRY} for none. A touch raises it, so copies of one write may differ in it
  */
-public record Sibling(Dot dot, long hybridTime, Content kind, Bytes value) {
+public record Sibling(Dot dot, long hybridTime, Content kind, Bytes value, int expirySeconds) {
+    /** Later than every expiry. */
+    public static final int NO_EXPIRY = Integer.MAX_VALUE;
+
+    /** Unix time at which the seconds of expiries and contexts begin: 2020. */
+    public static final long EPOCH_SECONDS = 1_577_836_800L;
+
     /** Stored as one byte, the ordinal: only append new ones. */
     public enum Content {
         VALUE,
@@ -21,13 +28,36 @@ public record Sibling(Dot dot, long hybridTime, Content kind, Bytes value) {
     public Sibling {
         Check.argument(
                 kind != Content.TOMBSTONE || value.isEmpty(), "a tombstone with a value of %s bytes", value.length());
+        Check.argument(
+                expirySeconds == NO_EXPIRY || expirySeconds > 0 && kind != Content.TOMBSTONE,
+                "a %s with the expiry %s",
+                kind,
+                expirySeconds);
     }
 
-    /** Whether clients can see it. */
+    public Sibling(Dot dot, long hybridTime, Content kind, Bytes value) {
+        this(dot, hybridTime, kind, value, NO_EXPIRY);
+    }
+
+    public boolean expires() {
+        return expirySeconds != NO_EXPIRY;
+    }
+
+    public Sibling withExpiry(int seconds) {
+        return new Sibling(dot, hybridTime, kind, value, seconds);
+    }
+
+    /** The same write with its value in another form. */
+    public Sibling withValue(Content otherKind, Bytes other) {
+        return new Sibling(dot, hybridTime, otherKind, other, expirySeconds);
+    }
+
+    /** Whether clients can see it, until it expires. */
     public boolean isValue() {
         return kind != Content.TOMBSTONE;
     }
 
+    /** The expiry does not count. */
     boolean sameContent(Sibling other) {
         return this == other || (hybridTime == other.hybridTime && kind == other.kind && value.equals(other.value));
     }

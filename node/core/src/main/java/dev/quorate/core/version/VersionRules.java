@@ -63,9 +63,11 @@ public class VersionRules {
                 }
                 j++;
             } else {
-                Sibling one = left[i].sameContent(right[j]) ? left[i] : resolveConflict(left[i], right[j]);
-                isLeft &= one.sameContent(left[i]);
-                isRight &= one.sameContent(right[j]);
+                Sibling one = left[i].sameContent(right[j])
+                        ? laterExpiry(left[i], right[j])
+                        : resolveConflict(left[i], right[j]);
+                isLeft &= one.sameContent(left[i]) && one.expirySeconds() == left[i].expirySeconds();
+                isRight &= one.sameContent(right[j]) && one.expirySeconds() == right[j].expirySeconds();
                 kept[size++] = one;
                 i++;
                 j++;
@@ -216,6 +218,11 @@ public class VersionRules {
         return context.withoutEntries(dropped, droppedCount);
     }
 
+    /** Two copies of one write, of which one may have missed a touch (rules.md E2). */
+    protected Sibling laterExpiry(Sibling a, Sibling b) {
+        return a.expirySeconds() >= b.expirySeconds() ? a : b;
+    }
+
     /** One dot with two values: the choice must be the same on every node, and must be noticed. */
     protected Sibling resolveConflict(Sibling a, Sibling b) {
         Sibling kept = a.compareContent(b) >= 0 ? a : b;
@@ -260,7 +267,7 @@ public class VersionRules {
     }
 
     /**
-     * Whether both have the same writes. Read repair compares only this: contexts that differ by pruning must not cause
+     * Whether both have the same writes, with the same expiries. Read repair compares only this: contexts that differ by pruning must not cause
      * traffic.
      */
     public boolean sameDots(VersionedObject a, VersionedObject b) {
@@ -270,7 +277,7 @@ public class VersionRules {
             return false;
         }
         for (int i = 0; i < left.length; i++) {
-            if (left[i].dot().compareTo(right[i].dot()) != 0) {
+            if (left[i].dot().compareTo(right[i].dot()) != 0 || left[i].expirySeconds() != right[i].expirySeconds()) {
                 return false;
             }
         }

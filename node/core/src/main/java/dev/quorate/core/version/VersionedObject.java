@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 public final class VersionedObject {
     /** Index, sequence, clock, kind and length: limits what a count in a short message can make us allocate. */
     private static final int SMALLEST_SIBLING = 1 + 1 + Long.BYTES + 1 + 1;
+
+    /** In the byte of the kind: the expiry follows. */
+    private static final int EXPIRES = 0x80;
 
     private static final Sibling.Content[] KINDS = Sibling.Content.values();
 
@@ -90,6 +94,25 @@ public final class VersionedObject {
             }
         }
         return true;
+    }
+
+    /** When the last value expires, in seconds since 2020: 0 if all siblings are tombstones, {@link Sibling#NO_EXPIRY} if a value stays. */
+    public int endSeconds() {
+        int end = 0;
+        for (Sibling sibling : siblings) {
+            end = sibling.isValue() ? Math.max(end, sibling.expirySeconds()) : end;
+        }
+        return end;
+    }
+
+    /** The latest second that the context records for the write of this sibling. */
+    public int secondsOf(Sibling sibling) {
+        return context.secondsOf(entryOf(sibling));
+    }
+
+    /** The same context with each sibling replaced by one with the same dot. */
+    public VersionedObject map(UnaryOperator<Sibling> change) {
+        return of(context, siblings().stream().map(change).toList());
     }
 
     /** Ascending. */
@@ -193,6 +216,7 @@ public final class VersionedObject {
                     + Wire.varintSize(sibling.dot().sequence())
                     + Long.BYTES
                     + 1
+                    + (sibling.expires() ? Wire.varintSize(sibling.expirySeconds()) : 0)
                     + Wire.varintSize(length)
                     + length;
         }
@@ -204,7 +228,10 @@ public final class VersionedObject {
             position = Wire.varint(array, position, entryOf(sibling));
             position = Wire.varint(array, position, sibling.dot().sequence());
             position = Wire.fixed64(array, position, sibling.hybridTime());
-            array[position++] = (byte) sibling.kind().ordinal();
+            array[position++] = (byte) (sibling.kind().ordinal() | (sibling.expires() ? EXPIRES : 0));
+            if (sibling.expires()) {
+                position = Wire.varint(array, position, sibling.expirySeconds());
+            }
             position = Wire.varint(array, position, value.length);
             System.arraycopy(value, 0, array, position, value.length);
             position += value.length;
@@ -237,13 +264,22 @@ public final class VersionedObject {
             previousSequence = sequence;
             long hybridTime = reader.fixed64();
             int kind = reader.unsignedByte();
+            int expirySeconds = Sibling.NO_EXPIRY;
+            if (kind >= EXPIRES && kind - EXPIRES != Sibling.Content.TOMBSTONE.ordinal()) {
+                kind -= EXPIRES;
+                expirySeconds = (int) reader.varintBetween(1, Sibling.NO_EXPIRY - 1, "expiry");
+            }
             if (kind >= KINDS.length) {
                 throw reader.malformed("unknown kind " + kind);
             }
             int longest = kind == Sibling.Content.TOMBSTONE.ordinal() ? 0 : Integer.MAX_VALUE;
             int length = (int) reader.varintBetween(0, longest, "length of a value");
             siblings[i] = new Sibling(
-                    new Dot(context.actorOf(entry), sequence), hybridTime, KINDS[kind], reader.bytes(length));
+                    new Dot(context.actorOf(entry), sequence),
+                    hybridTime,
+                    KINDS[kind],
+                    reader.bytes(length),
+                    expirySeconds);
         }
         return siblings;
     }

@@ -1,5 +1,7 @@
 package dev.quorate.core.ring;
 
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +66,7 @@ final class AnyRingState {
             case 4 -> edit.voters(ring.voters(), random.nextBoolean() ? List.of(any) : List.of());
             case 5, 6 -> planMove(edit);
             case 7 -> endMove(edit);
-            case 8 -> edit.level(Feature.LATEST_LEVEL);
+            case 8 -> changeLifecycle(edit);
             case 9 -> changeLinks(edit);
             default -> prefer(edit);
         }
@@ -79,6 +81,29 @@ final class AnyRingState {
             case 4 -> new StagedChange.Weight(0.1 + random.nextDouble());
             default -> new StagedChange.Relabel("dc1", "r" + random.nextInt(4), "h" + random.nextInt(1000));
         };
+    }
+
+    /** Raises the level, and perhaps the floor; creates or drops a bucket. */
+    void changeLifecycle(RingEdit edit) {
+        edit.level(Feature.LATEST_LEVEL).floor(random.nextBoolean() ? edit.floor : edit.version.packed() - 1);
+        BucketCatalog catalog = edit.buckets;
+        int id = catalog.nextId();
+        edit.buckets(
+                catalog.buckets().size() > 1 && random.nextBoolean()
+                        ? catalog.without(catalog.buckets().get(0).id())
+                        : catalog.with(new Bucket(
+                                "b" + id,
+                                id,
+                                1,
+                                1,
+                                1,
+                                Bucket.BlindWrites.REJECT,
+                                Mode.SLOPPY,
+                                Mode.STRICT,
+                                Bucket.Repair.BLOCKING,
+                                Bytes.EMPTY,
+                                random.nextInt(100),
+                                100 * random.nextInt(3))));
     }
 
     /** Adds a link, removes one, or forgets all. */

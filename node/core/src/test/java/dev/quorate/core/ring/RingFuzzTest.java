@@ -20,6 +20,7 @@ class RingFuzzTest {
             RingEdit edit = any.changed(any.changed(BASE)).edit();
             for (int links = seed % 3; links > 0; links--) {
                 any.changeLinks(edit);
+                any.changeLifecycle(edit);
             }
             rings.add(edit.build());
         }

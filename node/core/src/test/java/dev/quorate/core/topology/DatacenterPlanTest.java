@@ -3,6 +3,7 @@ package dev.quorate.core.topology;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
@@ -14,7 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /** Plans for datacenters of three racks with one node each. */
 class DatacenterPlanTest {
-    private final Planner planner = new Planner(List.of(new Quorums("default", 3, 2, 2)));
+    private final Planner planner =
+            new Planner(List.of(new Bucket("default", 1, 3, 2, 2, Bucket.BlindWrites.OVERWRITE_SEEN)));
 
     @Test
     void belowLevelTwoNothingMovesForDatacentersAndPlansSaySo() {

@@ -21,16 +21,17 @@ class LevelAndLinkChangesTest {
                     .toList(),
             3,
             2));
-    private static final RingState UPGRADED = after(Changes.upgrade(node -> Feature.LATEST_LEVEL), FIRST);
+    private static final RingState UPGRADED =
+            after(Changes.upgrade(node -> Feature.LATEST_LEVEL, PlanWorld.BUCKETS), FIRST);
     private static final ClusterGreeting EAST = greeting("east-id", 1, false, true);
     private static final ClusterGreeting EMPTY_WEST = greeting("west-id", 2, false, false);
     private static final RingState LINKED = after(add("west", EMPTY_WEST, false), UPGRADED);
 
     @Test
     void anUpgradeNamesTheMembersThatAreOlderOrUnreachable() {
-        assertThat(refusal(Changes.upgrade(node -> node.number() - 1), FIRST))
+        assertThat(refusal(Changes.upgrade(node -> node.number() - 1, PlanWorld.BUCKETS), FIRST))
                 .isEqualTo("MEMBERS_NOT_UPGRADED {older=n2, unreachable=n1}");
-        assertThat(Changes.upgrade(node -> 0).on(UPGRADED)).isEqualTo(Change.Step.Done.INSTANCE);
+        assertThat(Changes.upgrade(node -> 0, PlanWorld.BUCKETS).on(UPGRADED)).isEqualTo(Change.Step.Done.INSTANCE);
     }
 
     @Test

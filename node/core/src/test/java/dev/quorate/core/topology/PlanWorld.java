@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.MoveReport;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeEntry;
@@ -18,7 +19,7 @@ import java.util.TreeSet;
 
 /** A ring that operators and nodes change by one committed change after another. */
 final class PlanWorld {
-    static final List<Quorums> BUCKETS = List.of(new Quorums("default", 3, 2, 2));
+    static final List<Bucket> BUCKETS = List.of(new Bucket("default", 1, 3, 2, 2, Bucket.BlindWrites.OVERWRITE_SEEN));
 
     final Planner planner = new Planner(BUCKETS);
     final Random random;

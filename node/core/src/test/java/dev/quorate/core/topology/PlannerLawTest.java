@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.MoveReport;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeStatus;
@@ -220,7 +221,7 @@ class PlannerLawTest {
 
     @Test
     void aDeadNodeIsNotReplacedWithTooFewSurvivorsUnlessStagedAsUnsafe() {
-        Planner careless = new Planner(List.of(new Quorums("fast", 3, 1, 1)));
+        Planner careless = new Planner(List.of(new Bucket("fast", 1, 3, 1, 1, Bucket.BlindWrites.OVERWRITE_SEEN)));
         PlanWorld world = new PlanWorld(1, 6, 1, 6);
         NodeId dead = new NodeId(4);
         world.make(Changes.stage(dead, new StagedChange.Replace(null, false)));
@@ -282,7 +283,7 @@ class PlannerLawTest {
             assertThat(world.ring.rowEpoch(slot)).isEqualTo(before.rowEpoch(slot));
         }
         assertThat(world.planner.balanceLeaders().on(world.ring)).isInstanceOf(Change.Step.Done.class);
-        Planner narrow = new Planner(List.of(new Quorums("narrow", 2, 1, 2)));
+        Planner narrow = new Planner(List.of(new Bucket("narrow", 1, 2, 1, 2, Bucket.BlindWrites.OVERWRITE_SEEN)));
         assertThat(narrow.balanceLeaders().on(before)).isInstanceOf(Change.Step.Done.class);
     }
 

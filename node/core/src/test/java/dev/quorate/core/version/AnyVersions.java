@@ -82,7 +82,10 @@ public final class AnyVersions {
                 dot,
                 dot.hashCode() * 0x9e3779b97f4a7c15L,
                 kind,
-                kind == Sibling.Content.TOMBSTONE ? Bytes.EMPTY : Bytes.utf8(salt + dot));
+                kind == Sibling.Content.TOMBSTONE ? Bytes.EMPTY : Bytes.utf8(salt + dot),
+                kind != Sibling.Content.TOMBSTONE && dot.sequence() % 3 == 0
+                        ? 1 + (int) (dot.sequence() % 1000)
+                        : Sibling.NO_EXPIRY);
     }
 
     /** Objects that have different values for one dot, as after the copy of a node. */

@@ -2,7 +2,7 @@ package dev.quorate.server.app;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.replica.Bucket;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;

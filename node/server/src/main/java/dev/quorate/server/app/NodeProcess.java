@@ -7,11 +7,13 @@ import dev.quorate.core.NodeState;
 import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.membership.MembershipConfig;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.server.config.Address;
 import dev.quorate.server.config.ConfigText;
 import dev.quorate.server.config.NodeSettings;
+import dev.quorate.server.grpc.BucketGrpcService;
 import dev.quorate.server.grpc.ClientOperations;
 import dev.quorate.server.grpc.ClusterGrpcService;
 import dev.quorate.server.grpc.ClusterIdentity;
@@ -108,19 +110,31 @@ public final class NodeProcess implements AutoCloseable {
     /** @param named receives the id of this node as soon as it is known */
     public static NodeProcess start(NodeSettings settings, FatalErrors fatal, Consumer<NodeId> named)
             throws IOException, IdentityException, InterruptedException {
+        return start(settings, LifecycleConfig.DEFAULTS, fatal, named);
+    }
+
+    /** For tests that cannot wait twenty minutes for a collection. */
+    static NodeProcess start(
+            NodeSettings settings, LifecycleConfig lifecycle, FatalErrors fatal, Consumer<NodeId> named)
+            throws IOException, IdentityException, InterruptedException {
         LmdbStorage.loadLibrary(settings.storage().directory());
         NettyEventLoop loop = new NettyEventLoop(
                 "node-" + settings.label(),
                 thrown -> fatal.stopProcess("a task of the event loop threw an exception", thrown));
         try {
-            return new NodeProcess(settings, loop, fatal, named);
+            return new NodeProcess(settings, lifecycle, loop, fatal, named);
         } catch (IOException | IdentityException | RuntimeException | InterruptedException failed) {
             loop.stop();
             throw failed;
         }
     }
 
-    private NodeProcess(NodeSettings given, NettyEventLoop loop, FatalErrors fatal, Consumer<NodeId> named)
+    private NodeProcess(
+            NodeSettings given,
+            LifecycleConfig lifecycle,
+            NettyEventLoop loop,
+            FatalErrors fatal,
+            Consumer<NodeId> named)
             throws IOException, IdentityException, InterruptedException {
         this.loop = loop;
         ClusterSettingsLoader loader = new ClusterSettingsLoader(given);
@@ -149,12 +163,16 @@ public final class NodeProcess implements AutoCloseable {
             undo.push(() -> loop.execute(transport::stop));
             LinkGrpcTransport links = new LinkGrpcTransport(transport);
             undo.push(() -> loop.execute(links::stop));
-            this.core = onLoop(() -> newCore(cluster, context, transport, links, identity));
+            this.core = onLoop(() -> newCore(cluster, lifecycle, context, transport, links, identity));
             LinkPort linkPort = new LinkPort(cluster, core, settings.insecure());
             AddressBook addressBook = new AddressBook(
                     settings, self, identity.nodeUuid(), core.whole().ring());
-            ClusterIdentity clusterIdentity =
-                    ClusterIdentity.of(cluster, core.shard()::boot, core.whole().ring(), addressBook::location);
+            ClusterIdentity clusterIdentity = ClusterIdentity.of(
+                    cluster,
+                    core.shard()::boot,
+                    core.whole().topology()::startedWithRecords,
+                    core.whole().ring(),
+                    addressBook::location);
             GrpcListeners listeners = new GrpcListeners(settings, context);
             this.kv = new KvGrpcService(
                     new ClientOperations(context, core, listeners.admission()),
@@ -191,6 +209,7 @@ public final class NodeProcess implements AutoCloseable {
                     new ClusterGrpcService(cluster, addressBook::nodes, storage::stats, transferBytesPerSecond, core),
                     new InspectGrpcService(core, context.defects()),
                     new RepairGrpcService(self, core),
+                    new BucketGrpcService(core),
                     new LinkGrpcService(core, linkPort, links),
                     new HintGrpcService(self, core, context.defects()),
                     new NodeGrpcService(
@@ -212,6 +231,7 @@ public final class NodeProcess implements AutoCloseable {
 
     private NodeCore newCore(
             ClusterSettings cluster,
+            LifecycleConfig lifecycle,
             ServerContext context,
             PeerGrpcTransport transport,
             LinkGrpcTransport links,
@@ -229,7 +249,8 @@ public final class NodeProcess implements AutoCloseable {
                 settings.handoff(),
                 settings.transfer(),
                 settings.links(),
-                RING_PATIENCE);
+                RING_PATIENCE,
+                lifecycle);
         NodeEnvironment environment = new NodeEnvironment(
                 context.clock(),
                 loop,
@@ -258,14 +279,20 @@ public final class NodeProcess implements AutoCloseable {
         // Without a connection to its peers the node could neither ask for the changes that it missed, nor reach a
         // quorum.
         awaitZero(network::untriedPeers, PEERS_LIMIT);
+        requireWelcome();
+        await("start serving", core::serve);
+        requireWelcome();
+        ClusterSettingsLoader.requireMember(cluster, onLoop(core.whole().ring()::state));
+        runOnLoop(() -> ringLog.started(core.whole().ring().state()));
+        runOnLoop(() -> ringLog.compareBuckets(core.whole().ring().state(), cluster.buckets()));
+        runOnLoop(health::look);
+    }
+
+    private void requireWelcome() throws IdentityException, InterruptedException {
         String refused = onLoop(network::goneBecause);
         if (!refused.isEmpty()) {
             throw new IdentityException(refused);
         }
-        await("start serving", core::serve);
-        ClusterSettingsLoader.requireMember(cluster, onLoop(core.whole().ring()::state));
-        runOnLoop(() -> ringLog.started(core.whole().ring().state()));
-        runOnLoop(health::look);
     }
 
     private boolean serves() {

@@ -67,6 +67,10 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
     }
 
     void start() {
+        core.whole()
+                .topology()
+                .onOldCopy(floor -> onRefusedAsGone(
+                        identity.self(), ClusterIdentity.oldCopy(identity.self().toString(), floor)));
         transport.start(identity, this, addressBook.peers(), addressBook.seeds());
         links.follow(linkPort, identity.ring().state().links());
     }
@@ -90,7 +94,10 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
     void ringChanged(RingState before, RingState now) {
         transport.meet(addressBook.peers());
         links.follow(linkPort, now.links());
-        if (before.level() != now.level() || !before.links().equals(now.links()) || !now.isActive(identity.self())) {
+        if (before.level() != now.level()
+                || !before.links().equals(now.links())
+                || !before.buckets().equals(now.buckets())
+                || !now.isActive(identity.self())) {
             service.endStreamsOfClusters();
         }
         for (NodeEntry entry : before.active()) {
@@ -103,6 +110,10 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
                 // It went back to its former release just before the upgrade. Its next greeting is refused.
                 transport.reconnect(entry.id(), "the cluster was upgraded");
                 service.endStreamsOf(entry.id(), "The cluster was upgraded.");
+            } else if (before.version().packed() < now.floor()) {
+                // This node began with an empty disk, and judged greetings without knowing the floor.
+                transport.reconnect(entry.id(), "this node has received the ring");
+                service.endStreamsOf(entry.id(), "This node has received the ring.");
             }
         }
     }

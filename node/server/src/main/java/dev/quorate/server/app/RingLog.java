@@ -1,9 +1,13 @@
 package dev.quorate.server.app;
 
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +33,24 @@ final class RingLog {
                 ring.active().size(),
                 ring.voters(),
                 ring.moves().size());
+    }
+
+    /** From level 3 on, the buckets of the file no longer count. An operator who has edited them has to learn that. */
+    void compareBuckets(RingState ring, List<Bucket> configured) {
+        BucketCatalog catalog = ring.buckets().or(configured);
+        for (Bucket bucket : configured) {
+            if (!catalog.wasUsed(bucket.id())) {
+                LOG.warn(
+                        "bucket {} of the configuration does not exist, since the ring holds the buckets: run 'kvctl bucket create {} --id {}'",
+                        bucket.name(),
+                        bucket.name(),
+                        bucket.id());
+            } else if (!catalog.buckets().contains(bucket.withDictionary(Bytes.EMPTY))) {
+                LOG.info(
+                        "bucket {} differs from the configuration; the ring counts: see 'kvctl bucket ls'",
+                        bucket.name());
+            }
+        }
     }
 
     void changed(RingState before, RingState now) {

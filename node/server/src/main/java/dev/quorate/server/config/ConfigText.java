@@ -1,8 +1,8 @@
 package dev.quorate.server.config;
 
 import dev.quorate.core.hints.HintConfig;
-import dev.quorate.core.replica.Bucket;
 import dev.quorate.core.replica.ReplicationConfig;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.transfer.TransferConfig;
 import dev.quorate.server.lmdb.StorageConfig;
 import dev.quorate.server.zstd.ZstdDictionary;

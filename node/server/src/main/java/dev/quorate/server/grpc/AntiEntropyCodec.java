@@ -14,6 +14,7 @@ import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.storage.LeafSums;
 import dev.quorate.proto.peer.v1.CompareLeaves;
 import dev.quorate.proto.peer.v1.CompareRoots;
+import dev.quorate.proto.peer.v1.KeyDigests;
 import dev.quorate.proto.peer.v1.Leaves;
 import dev.quorate.proto.peer.v1.LeavesCompared;
 import dev.quorate.proto.peer.v1.RangeSynced;
@@ -67,25 +68,38 @@ final class AntiEntropyCodec {
     }
 
     static SyncRange message(PeerRequest.SyncRange request) {
-        SyncRange.Builder message = SyncRange.newBuilder()
+        KeyDigests held = message(request.held());
+        return SyncRange.newBuilder()
                 .setHashesOnly(request.hashesOnly())
                 .setFirst(ProtoValues.wrap(request.first().toBytes()))
-                .setLast(ProtoValues.wrap(request.last().toBytes()));
-        ByteBuffer hashes = ByteBuffer.allocate(KeyHash.LENGTH * request.held().size());
-        for (KeyDigest held : request.held()) {
-            hashes.putLong(held.hash().high()).putLong(held.hash().low());
-            message.addDigests(held.digest());
+                .setLast(ProtoValues.wrap(request.last().toBytes()))
+                .setHeld(held.getHashes())
+                .addAllDigests(held.getDigestsList())
+                .build();
+    }
+
+    static KeyDigests message(List<KeyDigest> keys) {
+        KeyDigests.Builder message = KeyDigests.newBuilder();
+        ByteBuffer hashes = ByteBuffer.allocate(KeyHash.LENGTH * keys.size());
+        for (KeyDigest key : keys) {
+            hashes.putLong(key.hash().high()).putLong(key.hash().low());
+            message.addDigests(key.digest());
         }
-        return message.setHeld(ByteString.copyFrom(hashes.flip())).build();
+        return message.setHashes(ByteString.copyFrom(hashes.flip())).build();
+    }
+
+    static List<KeyDigest> digests(ByteString hashBytes, List<Long> digests) {
+        List<KeyHash> hashes = hashes(hashBytes);
+        sameSize(hashes.size(), digests.size());
+        List<KeyDigest> keys = new ArrayList<>(hashes.size());
+        for (int i = 0; i < hashes.size(); i++) {
+            keys.add(new KeyDigest(hashes.get(i), digests.get(i)));
+        }
+        return keys;
     }
 
     static PeerRequest request(SyncRange message) {
-        List<KeyHash> hashes = hashes(message.getHeld());
-        sameSize(hashes.size(), message.getDigestsCount());
-        List<KeyDigest> held = new ArrayList<>(hashes.size());
-        for (int i = 0; i < hashes.size(); i++) {
-            held.add(new KeyDigest(hashes.get(i), message.getDigests(i)));
-        }
+        List<KeyDigest> held = digests(message.getHeld(), message.getDigestsList());
         KeyHash first = hash(message.getFirst());
         KeyHash last = hash(message.getLast());
         Check.argument(first.compareTo(last) <= 0, "a range from %s to %s", first, last);
@@ -115,11 +129,7 @@ final class AntiEntropyCodec {
     static RangeSynced message(PeerReply.RangeSynced reply) {
         RangeSynced.Builder message = RangeSynced.newBuilder()
                 .setCoveredTo(ProtoValues.wrap(reply.coveredTo().toBytes()));
-        for (KeyedObject record : reply.records()) {
-            message.addRecords(ReplicaRecord.newBuilder()
-                    .setKey(PeerCodec.key(record.key()))
-                    .setObject(ProtoValues.wrap(record.object().encoded())));
-        }
+        reply.records().forEach(record -> message.addRecords(message(record)));
         ByteBuffer wanted = ByteBuffer.allocate(KeyHash.LENGTH * reply.wanted().size());
         for (KeyHash hash : reply.wanted()) {
             wanted.putLong(hash.high()).putLong(hash.low());
@@ -127,12 +137,22 @@ final class AntiEntropyCodec {
         return message.setWanted(ByteString.copyFrom(wanted.flip())).build();
     }
 
+    static ReplicaRecord message(KeyedObject record) {
+        return ReplicaRecord.newBuilder()
+                .setKey(PeerCodec.key(record.key()))
+                .setObject(ProtoValues.wrap(record.object().encoded()))
+                .build();
+    }
+
+    static List<KeyedObject> records(List<ReplicaRecord> messages) {
+        return messages.stream()
+                .map(record -> new KeyedObject(PeerCodec.key(record.getKey()), PeerCodec.object(record.getObject())))
+                .toList();
+    }
+
     static PeerReply reply(RangeSynced message) {
-        List<KeyedObject> records = new ArrayList<>(message.getRecordsCount());
-        for (ReplicaRecord record : message.getRecordsList()) {
-            records.add(new KeyedObject(PeerCodec.key(record.getKey()), PeerCodec.object(record.getObject())));
-        }
-        return new PeerReply.RangeSynced(records, hashes(message.getWanted()), hash(message.getCoveredTo()));
+        return new PeerReply.RangeSynced(
+                records(message.getRecordsList()), hashes(message.getWanted()), hash(message.getCoveredTo()));
     }
 
     private static Leaves leaves(List<LeafHash> leaves) {
@@ -168,7 +188,7 @@ final class AntiEntropyCodec {
         return hashes;
     }
 
-    private static KeyHash hash(ByteString bytes) {
+    static KeyHash hash(ByteString bytes) {
         return KeyHash.fromBytes(Bytes.owning(bytes.toByteArray()));
     }
 

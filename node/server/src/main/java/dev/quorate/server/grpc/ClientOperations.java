@@ -4,6 +4,7 @@ import com.google.rpc.Status;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
@@ -17,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /** Passes clients' operations of all kinds of calls to core: with admission, latency, and a status for each failure. */
 public final class ClientOperations {
     /** Receives the outcome: exactly one call, on the loop, perhaps before the operation's method returns. */
-    interface Caller {
-        void answered(ClientAnswer answer);
+    interface Caller<A> {
+        void answered(A answer);
 
         void failed(Status status);
     }
@@ -30,6 +31,7 @@ public final class ClientOperations {
     private final boolean repeated;
     private final Metrics.Histogram getNanos;
     private final Metrics.Histogram writeNanos;
+    private final Metrics.Histogram scanNanos;
     private final Metrics.Counter failures;
 
     public ClientOperations(ServerContext context, NodeCore core, Admission admission) {
@@ -41,6 +43,7 @@ public final class ClientOperations {
         this.repeated = false;
         this.getNanos = metrics.histogram("client_get_nanos", "Duration of clients' reads");
         this.writeNanos = metrics.histogram("client_write_nanos", "Duration of clients' writes");
+        this.scanNanos = metrics.histogram("client_scan_nanos", "Duration of pages of scans");
         this.failures = metrics.counter("client_failures_total", "Failed client operations");
     }
 
@@ -52,6 +55,7 @@ public final class ClientOperations {
         this.repeated = repeated;
         this.getNanos = all.getNanos;
         this.writeNanos = all.writeNanos;
+        this.scanNanos = all.scanNanos;
         this.failures = all.failures;
     }
 
@@ -70,20 +74,27 @@ public final class ClientOperations {
     }
 
     /** @param timeout null for the default */
-    void get(Result<ClientGet> request, @Nullable Duration timeout, long size, Caller caller) {
+    void get(Result<ClientGet> request, @Nullable Duration timeout, long size, Caller<ClientAnswer> caller) {
         request.match(
                 get -> run("get", getNanos, () -> core.router().get(get, timeout), timeout, size, caller),
                 failure -> refuse(failure, caller));
     }
 
     /** @param timeout null for the default */
-    void write(Result<ClientWrite> request, @Nullable Duration timeout, long size, Caller caller) {
+    void write(Result<ClientWrite> request, @Nullable Duration timeout, long size, Caller<ClientAnswer> caller) {
         boolean again = client == null ? admission.isRepeated() : repeated;
         (again ? request.match(KvCodec::repeated, Result::<ClientWrite>failed) : request)
                 .match(
                         write -> run(
                                 "write", writeNanos, () -> core.router().write(write, timeout), timeout, size, caller),
                         failure -> refuse(failure, caller));
+    }
+
+    /** @param timeout null for the default */
+    void scan(Result<ClientScan> request, @Nullable Duration timeout, long size, Caller<ClientScan.ScanAnswer> caller) {
+        request.match(
+                scan -> run("scan", scanNanos, () -> core.router().scan(scan, timeout), timeout, size, caller),
+                failure -> refuse(failure, caller));
     }
 
     /** Admits a call of many operations; returns null, or why it is refused. */
@@ -112,19 +123,19 @@ public final class ClientOperations {
         return core.shard().load();
     }
 
-    private boolean refuse(Failure failure, Caller caller) {
+    private boolean refuse(Failure failure, Caller<?> caller) {
         failures.increment();
         caller.failed(StatusMapping.of(failure));
         return false;
     }
 
-    private boolean run(
+    private <A> boolean run(
             String name,
             Metrics.Histogram latency,
-            Supplier<CompletionStage<Result<ClientAnswer>>> operation,
+            Supplier<CompletionStage<Result<A>>> operation,
             @Nullable Duration timeout,
             long size,
-            Caller caller) {
+            Caller<A> caller) {
         if (timeout != null && (timeout.isNegative() || timeout.isZero())) {
             return refuse(Failure.of(Failure.Kind.DEADLINE).with("cause", "the request arrived too late"), caller);
         }
@@ -137,7 +148,7 @@ public final class ClientOperations {
         from.began(ofStream);
         context.capacity().hold(size);
         long startNanos = context.clock().nanos();
-        CompletionStage<Result<ClientAnswer>> stage;
+        CompletionStage<Result<A>> stage;
         long heldBefore = context.capacity().heldBytes();
         try {
             stage = operation.get();
@@ -155,7 +166,7 @@ public final class ClientOperations {
             ended(latency, startNanos, size);
             from.read(-read);
             from.ended(ofStream);
-            if (result instanceof Result.Answered<ClientAnswer> answered) {
+            if (result instanceof Result.Answered<A> answered) {
                 from.answered(bytesOf(answered.answer()));
             }
             try {
@@ -169,10 +180,10 @@ public final class ClientOperations {
         return true;
     }
 
-    private void tell(String name, @Nullable Result<ClientAnswer> result, @Nullable Throwable thrown, Caller caller) {
-        if (result instanceof Result.Answered<ClientAnswer> answered) {
+    private <A> void tell(String name, @Nullable Result<A> result, @Nullable Throwable thrown, Caller<A> caller) {
+        if (result instanceof Result.Answered<A> answered) {
             caller.answered(answered.answer());
-        } else if (result instanceof Result.Failed<ClientAnswer> failed) {
+        } else if (result instanceof Result.Failed<A> failed) {
             refuse(failed.failure(), caller);
         } else {
             failures.increment();
@@ -186,9 +197,12 @@ public final class ClientOperations {
         context.capacity().hold(-size);
     }
 
-    private static long bytesOf(ClientAnswer answer) {
+    private static long bytesOf(Object answer) {
+        if (answer instanceof ClientScan.ScanAnswer page) {
+            return page.keys().stream().mapToLong(ClientScan.ScannedKey::bytes).sum();
+        }
         long bytes = 0;
-        for (Sibling sibling : answer.siblings()) {
+        for (Sibling sibling : ((ClientAnswer) answer).siblings()) {
             bytes += sibling.value().length();
         }
         return bytes;

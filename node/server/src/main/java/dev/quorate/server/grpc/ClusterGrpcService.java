@@ -1,6 +1,7 @@
 package dev.quorate.server.grpc;
 
 import dev.quorate.core.NodeCore;
+import dev.quorate.core.lifecycle.Collector;
 import dev.quorate.core.membership.MemberView;
 import dev.quorate.core.membership.MemberView.Verdict;
 import dev.quorate.core.model.NodeId;
@@ -115,6 +116,12 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
                 .setPaused(ring.paused())
                 .addAllVoters(ProtoValues.names(ring.voters()))
                 .addAllNewVoters(ProtoValues.names(ring.newVoters()));
+        Collector.CollectionStatus collection = core.shard().collector().status();
+        if (collection.overdueSeconds() > 0) {
+            response.setCollectionOverdueSeconds(collection.overdueSeconds())
+                    .addAllCollectionWaitsForNodes(ProtoValues.names(collection.nodes()))
+                    .addAllCollectionWaitsForLinks(collection.links());
+        }
         SortedMap<NodeId, MemberView> views = new TreeMap<>();
         core.whole().membership().members().forEach(view -> views.put(view.node(), view));
         SortedMap<NodeId, Integer> arriving = new TreeMap<>();

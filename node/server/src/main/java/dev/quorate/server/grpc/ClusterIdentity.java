@@ -1,12 +1,13 @@
 package dev.quorate.server.grpc;
 
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.replica.Bucket;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.RingVersion;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.peer.v1.PeerGreeting;
 import java.nio.ByteBuffer;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -22,11 +24,18 @@ import java.util.function.Supplier;
  * where the others do not look for it, so they are refused at the first message. Rings may differ, since nodes adopt a new one at different times, but not
  * under the same version. Confined to the event loop.
  *
+ * @param startedWithRecords whether this process found records on its disk
  * @param digest of the settings that must be equal
  * @param proof of the nodes' addresses
  */
 public record ClusterIdentity(
-        String clusterId, NodeId self, LongSupplier boot, CurrentRing ring, long digest, PeerProof proof) {
+        String clusterId,
+        NodeId self,
+        LongSupplier boot,
+        BooleanSupplier startedWithRecords,
+        CurrentRing ring,
+        long digest,
+        PeerProof proof) {
     /** Raised by changes of the peer protocol that older nodes would misread. */
     static final int PROTOCOL_VERSION = 3;
 
@@ -34,6 +43,7 @@ public record ClusterIdentity(
     public static ClusterIdentity of(
             ClusterSettings cluster,
             LongSupplier boot,
+            BooleanSupplier startedWithRecords,
             CurrentRing ring,
             Supplier<Optional<PeerProof.Location>> location) {
         MessageDigest sha256 = sha256();
@@ -52,7 +62,7 @@ public record ClusterIdentity(
         }
         long digest = ByteBuffer.wrap(sha256.digest()).getLong();
         PeerProof proof = new PeerProof(cluster.clusterKey(), location);
-        return new ClusterIdentity(cluster.clusterId(), cluster.node(), boot, ring, digest, proof);
+        return new ClusterIdentity(cluster.clusterId(), cluster.node(), boot, startedWithRecords, ring, digest, proof);
     }
 
     /** Releases without levels send none. */
@@ -90,6 +100,7 @@ public record ClusterIdentity(
                 .setExpectedNode(peer.number())
                 .setRingVersion(state.version().packed())
                 .setRingDigest(state.table().digest())
+                .setHoldsRecords(startedWithRecords.getAsBoolean())
                 .build());
     }
 
@@ -147,6 +158,10 @@ public record ClusterIdentity(
                     + ", and this cluster was upgraded to level " + state.level()
                     + ": install the release of the other nodes there");
         }
+        if (greeting.getHoldsRecords() && Long.compareUnsigned(theirs, state.floor()) < 0) {
+            return Optional.of(new ConnectionEnd(
+                    ConnectionEnd.Reason.NODE_REMOVED, oldCopy(other, RingVersion.ofPacked(state.floor()))));
+        }
         // A node with a later ring may be a member there; an earlier ring proves nothing.
         if (entry == null && Long.compareUnsigned(theirs, own) <= 0) {
             return mismatch(other + " is no other member of this cluster as node " + self + " knows it: check members");
@@ -157,6 +172,14 @@ public record ClusterIdentity(
                             + state.version() + ": configure the same in both");
         }
         return Optional.empty();
+    }
+
+    /** Why a node whose disk is below the floor must not serve, and the next step (rules.md G10). */
+    public static String oldCopy(String node, RingVersion floor) {
+        return "the data directory of " + node + " is a copy from before ring " + floor
+                + ": what was deleted since would return."
+                + " Start it with an empty storage.dir, and the other owners fill it; if it joined with 'join', then run 'kvctl cluster replace "
+                + node + " --by NEW'";
     }
 
     private static Optional<ConnectionEnd> mismatch(String words) {

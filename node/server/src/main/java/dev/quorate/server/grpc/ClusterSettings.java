@@ -2,10 +2,10 @@ package dev.quorate.server.grpc;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.operation.Mode;
-import dev.quorate.core.replica.Bucket;
 import dev.quorate.core.replica.ReplicationConfig;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.RingCodec;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.proto.peer.v1.BucketSettings;

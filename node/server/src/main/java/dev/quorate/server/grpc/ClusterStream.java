@@ -34,6 +34,7 @@ final class ClusterStream implements Counterpart {
     private final Map<Long, OpenCall> calls = new LinkedHashMap<>();
     private Contact greeted = Contact.NOT_YET;
     private long lastOperationId;
+    private long ringVersion;
 
     /**
      * @param link with an empty cluster id, any cluster may answer that could be linked with this one
@@ -136,6 +137,15 @@ final class ClusterStream implements Counterpart {
     @Override
     public ConnectionEnd refused(ConnectionEnd end, String address) {
         return ConnectionEnd.mismatch(address + " runs a release without links: install this one there");
+    }
+
+    @Override
+    public void heardOfRing(long version) {
+        ringVersion = version;
+    }
+
+    long ringVersion() {
+        return ringVersion;
     }
 
     @Override

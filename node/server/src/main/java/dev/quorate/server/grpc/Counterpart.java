@@ -33,6 +33,9 @@ interface Counterpart {
     /** No address has worked in this round. */
     default void unreachable() {}
 
+    /** Another cluster has named the packed version of its ring, before the answers of the same message. */
+    default void heardOfRing(long version) {}
+
     void answered(long connection, long operationId, PeerReply reply);
 
     void lost(long connection);

@@ -2,12 +2,14 @@ package dev.quorate.server.grpc;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
-import dev.quorate.core.replica.Bucket;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.DeleteRequest;
@@ -18,8 +20,11 @@ import dev.quorate.proto.kv.v1.Mode;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.ReadOptions;
+import dev.quorate.proto.kv.v1.ScanRequest;
+import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.proto.kv.v1.WriteOptions;
+import java.time.Duration;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -28,11 +33,19 @@ final class KvCodec {
     private KvCodec() {}
 
     static Result<ClientGet> get(GetRequest request) {
-        return get(request.getBucket(), request.getKey(), request.getOptions());
+        return get(
+                request.getBucket(),
+                request.getKey(),
+                request.getOptions(),
+                ProtoValues.duration(request.hasTouch(), request.getTouch()));
     }
 
     /** One key of many. */
     static Result<ClientGet> get(String bucket, ByteString key, ReadOptions options) {
+        return get(bucket, key, options, null);
+    }
+
+    private static Result<ClientGet> get(String bucket, ByteString key, ReadOptions options, @Nullable Duration touch) {
         dev.quorate.core.operation.Consistency consistency = consistency(options.getConsistency());
         if (consistency == null) {
             return Result.failed(unknownConsistency(options.getConsistencyValue()));
@@ -46,7 +59,59 @@ final class KvCodec {
                 consistency,
                 count(options.hasR(), options.getR()),
                 count(options.hasPr(), options.getPr()),
-                mode(options.getMode())));
+                mode(options.getMode()),
+                touch));
+    }
+
+    static Result<ClientScan> scan(ScanRequest request) {
+        ReadOptions options = request.getOptions();
+        dev.quorate.core.operation.Consistency consistency = consistency(options.getConsistency());
+        if (consistency == null) {
+            return Result.failed(unknownConsistency(options.getConsistencyValue()));
+        }
+        if (request.getAllBuckets() && !request.getBucket().isEmpty()) {
+            return Result.failed(StatusMapping.invalidField("bucket", "it must be empty with all_buckets"));
+        }
+        KeyHash first = hash(request.getFirstHash(), KeyHash.LOWEST);
+        KeyHash last = hash(request.getLastHash(), KeyHash.HIGHEST);
+        if (first == null || last == null) {
+            return Result.failed(StatusMapping.invalidField(
+                    first == null ? "first_hash" : "last_hash", "it must be empty or have 16 bytes"));
+        }
+        ClientScan.Detail values =
+                request.getLatestOnly() ? ClientScan.Detail.LATEST_VALUE : ClientScan.Detail.ALL_VALUES;
+        return Result.of(new ClientScan(
+                request.getAllBuckets() ? null : bucketName(request.getBucket()),
+                ProtoValues.copyOf(request.getPrefix()),
+                request.getKeysOnly() ? ClientScan.Detail.KEY : values,
+                first,
+                last,
+                count(true, request.getPageSize()).orElseThrow(),
+                ProtoValues.copyOf(request.getPageToken()),
+                consistency,
+                count(options.hasR(), options.getR())));
+    }
+
+    private static @Nullable KeyHash hash(ByteString bytes, KeyHash ifEmpty) {
+        if (bytes.isEmpty()) {
+            return ifEmpty;
+        }
+        return bytes.size() == KeyHash.LENGTH ? AntiEntropyCodec.hash(bytes) : null;
+    }
+
+    static ScanResponse scanResponse(ClientScan.ScanAnswer answer) {
+        ScanResponse.Builder response =
+                ScanResponse.newBuilder().setNextPageToken(ProtoValues.wrap(answer.nextPageToken()));
+        for (ClientScan.ScannedKey key : answer.keys()) {
+            ScanResponse.Entry.Builder entry = ScanResponse.Entry.newBuilder()
+                    .setBucket(key.bucket())
+                    .setKey(ProtoValues.wrap(key.key()))
+                    .setContext(ProtoValues.wrap(key.contextToken()))
+                    .setPartial(key.partial());
+            key.siblings().forEach(sibling -> entry.addSiblings(sibling(sibling)));
+            response.addEntries(entry);
+        }
+        return response.build();
     }
 
     static Result<ClientWrite> put(PutRequest request) {
@@ -84,7 +149,9 @@ final class KvCodec {
                 ProtoValues.copyOf(options.getRequestId()),
                 // Unsigned on the wire; which of two billion attempts it is decides nothing.
                 options.getAttempt() < 0 ? Integer.MAX_VALUE : options.getAttempt(),
-                mode(options.getMode())));
+                mode(options.getMode()),
+                options.getIfCurrent(),
+                ProtoValues.duration(options.hasExpireAfter(), options.getExpireAfter())));
     }
 
     /**
@@ -138,6 +205,10 @@ final class KvCodec {
         Sibling.Builder message = Sibling.newBuilder()
                 .setVersionId(sibling.dot().toString())
                 .setUpdateTime(ProtoValues.timestamp(millis));
+        if (sibling.expires()) {
+            message.setExpireTime(ProtoValues.timestamp(
+                    1000 * (dev.quorate.core.version.Sibling.EPOCH_SECONDS + sibling.expirySeconds())));
+        }
         return switch (sibling.kind()) {
             case VALUE -> message.setValue(ProtoValues.wrap(sibling.value())).build();
             case TOMBSTONE -> message.build();
@@ -166,11 +237,11 @@ final class KvCodec {
     }
 
     /** Null leaves it to the bucket. */
-    private static dev.quorate.core.operation.@Nullable Mode mode(Mode mode) {
+    static dev.quorate.core.model.@Nullable Mode mode(Mode mode) {
         return switch (mode) {
             case MODE_UNSPECIFIED, UNRECOGNIZED -> null;
-            case MODE_STRICT -> dev.quorate.core.operation.Mode.STRICT;
-            case MODE_SLOPPY -> dev.quorate.core.operation.Mode.SLOPPY;
+            case MODE_STRICT -> dev.quorate.core.model.Mode.STRICT;
+            case MODE_SLOPPY -> dev.quorate.core.model.Mode.SLOPPY;
         };
     }
 

@@ -20,6 +20,8 @@ import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.ScanRequest;
+import dev.quorate.proto.kv.v1.ScanResponse;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -89,6 +91,12 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
     }
 
     @Override
+    public void scan(ScanRequest request, StreamObserver<ScanResponse> observer) {
+        var call = new UnaryCall<>(observer, KvCodec::scanResponse);
+        operations.scan(KvCodec.scan(request), timeLeft(), request.getSerializedSize(), call);
+    }
+
+    @Override
     public void multiGet(MultiGetRequest request, StreamObserver<MultiGetResponse> observer) {
         @Nullable Deadline deadline = Context.current().getDeadline();
         ClientOperations own = operations.ofCaller();
@@ -98,7 +106,7 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
             items.add(done -> {
                 Result<ClientGet> get = KvCodec.get(request.getBucket(), key, request.getOptions());
                 MultiGetResponse.Builder outcome = MultiGetResponse.newBuilder().setIndex(index);
-                own.get(get, timeLeft(deadline), key.size(), new ClientOperations.Caller() {
+                own.get(get, timeLeft(deadline), key.size(), new ClientOperations.Caller<>() {
                     @Override
                     public void answered(ClientAnswer answer) {
                         done.accept(
@@ -125,7 +133,7 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
             items.add(done -> {
                 Result<ClientWrite> decoded = decode(write);
                 var outcome = MultiWriteResponse.newBuilder().setIndex(index);
-                own.write(decoded, timeLeft(deadline), write.getSerializedSize(), new ClientOperations.Caller() {
+                own.write(decoded, timeLeft(deadline), write.getSerializedSize(), new ClientOperations.Caller<>() {
                     @Override
                     public void answered(ClientAnswer answer) {
                         if (write.hasDelete()) {
@@ -206,10 +214,10 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
     }
 
     /** Takes the outcome of a call with one answer. */
-    private record UnaryCall<T>(StreamObserver<T> observer, Function<ClientAnswer, T> encoder)
-            implements ClientOperations.Caller {
+    private record UnaryCall<A, T>(StreamObserver<T> observer, Function<A, T> encoder)
+            implements ClientOperations.Caller<A> {
         @Override
-        public void answered(ClientAnswer answer) {
+        public void answered(A answer) {
             Answers.send(observer, encoder.apply(answer));
         }
 

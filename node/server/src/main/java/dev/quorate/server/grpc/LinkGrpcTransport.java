@@ -67,6 +67,12 @@ public final class LinkGrpcTransport implements LinkTransport {
     }
 
     @Override
+    public long ringOf(int cluster) {
+        ClusterStream stream = streams.get(cluster);
+        return stream == null ? 0 : stream.ringVersion();
+    }
+
+    @Override
     public void tryAnotherNode(int cluster) {
         Optional.ofNullable(streams.get(cluster)).ifPresent(ClusterStream::tryAnotherNode);
     }

@@ -3,11 +3,12 @@ package dev.quorate.server.grpc;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.Key;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.Contest;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
-import dev.quorate.core.operation.Mode;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
@@ -111,6 +112,10 @@ final class PeerCodec {
                     .setSlot(begin.slot())
                     .setHandover(handover(begin.moveAttempt()))
                     .setHeld(begin.held()));
+        } else if (request instanceof PeerRequest.ScanPage page) {
+            operation.setScanPage(LifecycleCodec.message(page));
+        } else if (request instanceof PeerRequest.OfCollection step) {
+            LifecycleCodec.put(step, operation);
         } else if (request instanceof PeerRequest.OfTopology ofTopology) {
             RingMessageCodec.put(ofTopology, operation);
         } else {
@@ -143,7 +148,8 @@ final class PeerCodec {
                                 positive(get.getR()),
                                 notNegative(get.getPr()),
                                 mode(get.getSloppy()),
-                                get.getLocalQuorum()),
+                                get.getLocalQuorum(),
+                                notNegative(get.getTouchSeconds())),
                         get.getRowEpoch());
             }
             case FORWARD_WRITE ->
@@ -173,6 +179,11 @@ final class PeerCodec {
                         notNegative(operation.getMoveBegin().getSlot()),
                         handover(operation.getMoveBegin().getHandover()),
                         operation.getMoveBegin().getHeld());
+            case VOUCH -> LifecycleCodec.request(operation.getVouch());
+            case COLLECT -> LifecycleCodec.request(operation.getCollect());
+            case RAISE_FLOOR ->
+                new PeerRequest.RaiseFloor(operation.getRaiseFloor().getAbove());
+            case SCAN_PAGE -> LifecycleCodec.request(operation.getScanPage());
             case PREPARE_RING -> RingMessageCodec.request(operation.getPrepareRing());
             case ACCEPT_RING -> RingMessageCodec.request(operation.getAcceptRing());
             case READ_ACCEPTED -> PeerRequest.ReadAccepted.INSTANCE;
@@ -186,8 +197,14 @@ final class PeerCodec {
 
     static PeerAnswer answer(long id, PeerReply reply) {
         PeerAnswer.Builder answer = PeerAnswer.newBuilder().setId(id);
-        if (reply instanceof PeerReply.Replicated) {
-            answer.setReplicated(REPLICATED);
+        if (reply instanceof PeerReply.Replicated stored) {
+            answer.setReplicated(
+                    stored.contest() == Contest.UNKNOWN
+                            ? REPLICATED
+                            : Replicated.newBuilder()
+                                    .setAlone(stored.contest() == Contest.ALONE)
+                                    .setBeside(stored.contest() == Contest.CONTESTED)
+                                    .build());
         } else if (reply instanceof PeerReply.ReadReply read) {
             ReadReply.Builder message = ReadReply.newBuilder();
             if (read.object() != null) {
@@ -232,7 +249,7 @@ final class PeerCodec {
             answer.setRangeSynced(AntiEntropyCodec.message(range));
         } else if (reply instanceof PeerReply.MoveBegun) {
             answer.setMoveBegun(MoveBegun.getDefaultInstance());
-        } else if (!RingMessageCodec.put(reply, answer)) {
+        } else if (!LifecycleCodec.put(reply, answer) && !RingMessageCodec.put(reply, answer)) {
             throw new IllegalStateException("no encoding for " + reply.getClass());
         }
         return answer.build();
@@ -240,7 +257,16 @@ final class PeerCodec {
 
     static PeerReply reply(PeerAnswer answer) {
         return switch (answer.getAnswerCase()) {
-            case REPLICATED -> PeerReply.Replicated.INSTANCE;
+            case REPLICATED ->
+                new PeerReply.Replicated(contest(
+                        answer.getReplicated().getAlone(),
+                        answer.getReplicated().getBeside()));
+            case VOUCHED -> LifecycleCodec.reply(answer.getVouched());
+            case FLOOR_WATCHED ->
+                new PeerReply.FloorWatched(
+                        answer.getFloorWatched().getAbove(),
+                        answer.getFloorWatched().getFloor());
+            case SCAN_PAGE -> LifecycleCodec.reply(answer.getScanPage());
             case READ ->
                 new PeerReply.ReadReply(
                         answer.getRead().hasObject() ? object(answer.getRead().getObject()) : null);
@@ -315,6 +341,8 @@ final class PeerCodec {
                         })
                 .setHintFor(number(request.hintFor()))
                 .setExpiresAt(request.expiresAt())
+                .setAsOf(request.asOf())
+                .setConditional(request.conditional())
                 .setRowEpoch(request.rowEpoch());
         MoveAttempt handover = request.moveAttempt();
         if (handover != null) {
@@ -351,7 +379,16 @@ final class PeerCodec {
                 node(message.getHintFor()),
                 message.getExpiresAt(),
                 message.getRowEpoch(),
-                message.hasHandover() ? handover(message.getHandover()) : null);
+                message.hasHandover() ? handover(message.getHandover()) : null,
+                message.getAsOf(),
+                message.getConditional());
+    }
+
+    private static Contest contest(boolean alone, boolean contested) {
+        if (contested) {
+            return Contest.CONTESTED;
+        }
+        return alone ? Contest.ALONE : Contest.UNKNOWN;
     }
 
     /** No node has number 0. */
@@ -368,6 +405,7 @@ final class PeerCodec {
                 .setKey(key(command.key()))
                 .setR(command.r())
                 .setPr(command.pr())
+                .setTouchSeconds(command.touchSeconds())
                 .setSloppy(command.mode() == Mode.SLOPPY)
                 .setLocalQuorum(command.localQuorum());
     }
@@ -378,6 +416,8 @@ final class PeerCodec {
                 .setW(command.w())
                 .setPw(command.pw())
                 .setIfAbsent(command.ifAbsent())
+                .setIfCurrent(command.ifCurrent())
+                .setExpireAfterSeconds(command.expireAfterSeconds())
                 .setReturnSiblings(command.returnSiblings())
                 .setRequestId(ProtoValues.wrap(command.requestId()))
                 .setAttempt(command.attempt())
@@ -394,6 +434,7 @@ final class PeerCodec {
     }
 
     private static WriteCommand command(ForwardWrite message) {
+        Check.argument(message.hasValue() || message.getExpireAfterSeconds() == 0, "a delete that expires");
         return new WriteCommand(
                 key(message.getKey()),
                 kind(message),
@@ -406,7 +447,9 @@ final class PeerCodec {
                 ProtoValues.copyOf(message.getRequestId()),
                 notNegative(message.getAttempt()),
                 mode(message.getSloppy()),
-                message.getLocalQuorum());
+                message.getLocalQuorum(),
+                message.getIfCurrent(),
+                notNegative(message.getExpireAfterSeconds()));
     }
 
     private static Sibling.Content kind(ForwardWrite message) {
@@ -450,7 +493,9 @@ final class PeerCodec {
         Forwarded.Builder account = Forwarded.newBuilder()
                 .setCoordinator(report.coordinator().number())
                 .setRequired(report.required())
-                .setPrimaries(report.primaries());
+                .setPrimaries(report.primaries())
+                .setAlone(report.contest() == Contest.ALONE)
+                .setContested(report.contest() == Contest.CONTESTED);
         for (NodeId node : report.acknowledged()) {
             account.addAcknowledged(node.number());
         }
@@ -490,7 +535,8 @@ final class PeerCodec {
                 nodes(message.getAcknowledgedList()),
                 message.getRequired(),
                 notNegative(message.getPrimaries()),
-                nodes(message.getHintedList()));
+                nodes(message.getHintedList()),
+                contest(message.getAlone(), message.getContested()));
     }
 
     private static List<NodeId> nodes(List<Integer> numbers) {

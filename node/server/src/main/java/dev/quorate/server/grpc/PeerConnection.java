@@ -210,6 +210,9 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
             }
             establish(response.getGreeting());
         }
+        if (response.getRingVersion() != 0) {
+            peer.heardOfRing(response.getRingVersion());
+        }
         for (PeerAnswer answer : response.getAnswersList()) {
             PeerReply reply;
             try {

@@ -172,6 +172,7 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
         largestOperation = PeerLimits.largestOperation(theirs);
         observer.onNext(ExchangeResponse.newBuilder()
                 .setGreeting(service.limits.addTo(own))
+                .setRingVersion(own.hasLink() ? service.identity.epoch() : 0)
                 .setLoad(service.load.getAsInt())
                 .build());
     }

@@ -14,6 +14,7 @@ record PeerTraffic(
         Metrics.Counter membership,
         Metrics.Counter transfers,
         Metrics.Counter topology,
+        Metrics.Counter collection,
         Metrics.Counter linkRecords,
         Metrics.Counter linkComparisons) {
     static PeerTraffic of(Metrics metrics) {
@@ -24,6 +25,7 @@ record PeerTraffic(
                 metrics.counter("peer_membership_bytes_total", "Traffic for gossip and probes"),
                 metrics.counter("peer_transfer_bytes_total", "Traffic for transfers"),
                 metrics.counter("peer_topology_bytes_total", "Traffic for ring changes"),
+                metrics.counter("peer_collection_bytes_total", "Traffic for collecting tombstones"),
                 metrics.counter("link_received_bytes_total", "Traffic for received records"),
                 metrics.counter("link_comparison_bytes_total", "Traffic for answered comparisons"));
     }
@@ -50,6 +52,9 @@ record PeerTraffic(
         if (request instanceof PeerRequest.AskHintCredits) {
             return hints;
         }
+        if (request instanceof PeerRequest.OfCollection) {
+            return collection;
+        }
         if (request instanceof PeerRequest.OfTopology) {
             return topology;
         }
@@ -59,8 +64,8 @@ record PeerTraffic(
 
     /** For a request of another cluster. */
     Metrics.Counter linkCounter(PeerRequest request) {
-        if (request instanceof PeerRequest.Ping) {
-            return membership;
+        if (request instanceof PeerRequest.Ping || request instanceof PeerRequest.OfCollection) {
+            return counter(request);
         }
         return request instanceof PeerRequest.Replicate ? linkRecords : linkComparisons;
     }

@@ -8,6 +8,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Between core's plain values and protobuf's. Bytes need no copy on the way out, one on the way in. */
 final class ProtoValues {
@@ -34,6 +35,12 @@ final class ProtoValues {
                 .setSeconds(nanos / 1_000_000_000)
                 .setNanos((int) (nanos % 1_000_000_000))
                 .build();
+    }
+
+    /** Null if it is absent. One that exceeds the range of the type stays far beyond every limit. */
+    static java.time.@Nullable Duration duration(boolean present, Duration message) {
+        long seconds = Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, message.getSeconds()));
+        return present ? java.time.Duration.ofSeconds(seconds, message.getNanos()) : null;
     }
 
     static List<String> names(Collection<NodeId> nodes) {

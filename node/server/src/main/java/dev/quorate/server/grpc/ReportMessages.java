@@ -2,6 +2,7 @@ package dev.quorate.server.grpc;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.Contest;
 import dev.quorate.proto.kv.v1.Report;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,7 +38,9 @@ final class ReportMessages {
                 .setPrimaries(report.primaries())
                 .setFallbacks(report.fallbacks())
                 .setRequired(report.required())
-                .setStrict(report.strict());
+                .setStrict(report.strict())
+                .setAlone(report.contest() == Contest.ALONE)
+                .setContested(report.contest() == Contest.CONTESTED);
         for (NodeId node : report.acknowledged()) {
             message.addNodesBytes(name(node));
         }

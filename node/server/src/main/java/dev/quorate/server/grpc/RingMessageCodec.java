@@ -93,6 +93,7 @@ final class RingMessageCodec {
                         yield new MoveReport.Again(move.getSlot(), move.getMove(), move.getAttempt());
                     }
                     case LEFT -> new MoveReport.Left(new NodeId(message.getLeft()));
+                    case FLOOR -> new MoveReport.FloorWanted(message.getFloor());
                     case REPORT_NOT_SET -> throw new IllegalArgumentException("a report of no known kind");
                 });
     }
@@ -228,6 +229,8 @@ final class RingMessageCodec {
             message.setAgain(attempt(again.slot(), again.moveId(), again.attempt()));
         } else if (report instanceof MoveReport.Left left) {
             message.setLeft(left.node().number());
+        } else if (report instanceof MoveReport.FloorWanted wanted) {
+            message.setFloor(wanted.above());
         }
         return message.build();
     }

@@ -196,6 +196,14 @@ final class StatusMapping {
             case LINK_REFUSED ->
                 refused("No link was changed: " + rejection.details().getOrDefault("because", "see 'kvctl link status'")
                         + ".");
+            case LEVEL_TOO_LOW -> needsLevel("A change of buckets", d);
+            case BUCKET_UNKNOWN ->
+                new Form(
+                        Code.NOT_FOUND,
+                        "There is no such bucket" + why + ". Nothing was changed: see 'kvctl bucket ls'.");
+            case BUCKET_REFUSED ->
+                refused("No bucket was changed: " + rejection.details().getOrDefault("because", "see 'kvctl bucket ls'")
+                        + ".");
             case CONFIRMATION_WRONG ->
                 refused("The confirmation does not match the nodes that are given up" + why + ". Nothing was changed.");
         };
@@ -225,9 +233,20 @@ final class StatusMapping {
                     VOTERS_PRESENT,
                     CONFIRMATION_WRONG,
                     MEMBERS_NOT_UPGRADED,
-                    LINK_REFUSED -> "CHANGE_REFUSED";
+                    LINK_REFUSED,
+                    BUCKET_REFUSED -> "CHANGE_REFUSED";
+            case LEVEL_TOO_LOW -> "NOT_BUILT";
+            case BUCKET_UNKNOWN -> "BUCKET_NOT_FOUND";
             case RELEASE_TOO_OLD -> "CLUSTER_MISMATCH";
         };
+    }
+
+    private static Form needsLevel(String feature, Details d) {
+        return new Form(
+                Code.UNIMPLEMENTED,
+                feature + " needs level " + d.or("needed", "3") + ", and the cluster has level "
+                        + d.or("level", "1 or 2")
+                        + ". Nothing was done: install this release on all nodes, then run 'kvctl cluster upgrade'.");
     }
 
     private static Form refused(String message) {
@@ -298,7 +317,9 @@ final class StatusMapping {
                                 + ". Nothing was written: wait for the nodes, or use a smaller R or W.");
             case NODE_DRAINING ->
                 unavailable(
-                        1, "Node" + d.in(" ", "node", "") + " is shutting down. Nothing was done: ask another node.");
+                        1,
+                        "Node" + d.in(" ", "node", "") + " is shutting down" + d.in(": ", "cause", "")
+                                + ". Nothing was done: ask another node.");
             case NODE_STARTING ->
                 unavailable(
                         200,
@@ -349,8 +370,11 @@ final class StatusMapping {
                         "This bucket refuses writes without a context. Nothing was written: read the key and send its"
                                 + " context, or create the key with if_absent.");
             case PRECONDITION_FAILED ->
-                refused("if_absent was set, and the key has " + d.or("siblings", "at least 1")
-                        + " value(s). Nothing was written.");
+                refused(d.or("condition", "if_absent") + " was set, and the key has " + d.or("siblings", "at least 1")
+                        + (d.or("condition", "").equals("if_current")
+                                ? " value(s) that the context does not cover. Nothing was written: read the key again."
+                                : " value(s). Nothing was written."));
+            case NOT_BUILT -> needsLevel(d.or("feature", "The request"), d);
             case QUORUM_INVALID ->
                 invalid("options", "The requested quorum is not valid: " + d.or("cause", d.all()) + ".");
             case REQUEST_INVALID ->

@@ -3,7 +3,7 @@ package dev.quorate.server.grpc;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.replica.Bucket;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.proto.kv.v1.GetTopologyRequest;
@@ -83,7 +83,8 @@ public final class TopologyGrpcService extends TopologyServiceGrpc.TopologyServi
                 .setEpoch(epoch())
                 .setLog2Slots(table.log2Slots())
                 .setHashSeed(ProtoValues.wrap(cluster.hashSeed()))
-                .setRowWidth(table.width());
+                .setRowWidth(table.width())
+                .setLevel(core.whole().ring().state().level());
         SortedMap<NodeId, Integer> positions = new TreeMap<>();
         active.forEach(member -> positions.put(member.id(), positions.size()));
         for (int slot = 0; slot < table.slots(); slot++) {
@@ -91,7 +92,7 @@ public final class TopologyGrpcService extends TopologyServiceGrpc.TopologyServi
                 topology.addOwners(Objects.requireNonNull(positions.get(owner), "owners are members"));
             }
         }
-        for (Bucket bucket : cluster.buckets()) {
+        for (Bucket bucket : core.shard().replica().keyspace().buckets()) {
             topology.addBuckets(Topology.Bucket.newBuilder()
                     .setName(bucket.name())
                     .setId(bucket.id())

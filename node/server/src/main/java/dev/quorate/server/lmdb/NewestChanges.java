@@ -82,8 +82,8 @@ final class NewestChanges {
     private static int prefixBytes(Table table) {
         return switch (table) {
             case DATA, META, MERKLE -> 0;
-            // The owner, or the cluster.
-            case HINTS, MARKS -> Integer.BYTES;
+            // The owner, the second, or the cluster.
+            case HINTS, DUE, MARKS -> Integer.BYTES;
         };
     }
 

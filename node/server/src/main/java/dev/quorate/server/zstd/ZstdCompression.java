@@ -1,8 +1,8 @@
 package dev.quorate.server.zstd;
 
 import dev.quorate.core.model.Bytes;
-import dev.quorate.core.replica.Bucket;
 import dev.quorate.core.replica.ValueCompression;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.runtime.Metrics;
 import java.util.HashMap;
 import java.util.List;

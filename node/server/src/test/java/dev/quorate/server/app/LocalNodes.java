@@ -1,5 +1,6 @@
 package dev.quorate.server.app;
 
+import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.server.config.Address;
 import dev.quorate.server.config.ConfigFile;
@@ -38,16 +39,22 @@ final class LocalNodes implements AutoCloseable {
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final SortedMap<String, ManagedChannel> byAddress = new TreeMap<>();
     private final String extraYaml;
+    private final LifecycleConfig lifecycle;
     final ConcurrentLinkedQueue<String> fatal = new ConcurrentLinkedQueue<>();
 
-    private LocalNodes(Path folder, String extraYaml) {
+    private LocalNodes(Path folder, String extraYaml, LifecycleConfig lifecycle) {
+        this.lifecycle = lifecycle;
         this.folder = folder;
         this.extraYaml = extraYaml;
     }
 
     /** @param extraYaml appended to every node's file */
     static LocalNodes start(Path folder, int count, String extraYaml) throws Exception {
-        LocalNodes nodes = new LocalNodes(folder, extraYaml);
+        return start(folder, count, extraYaml, LifecycleConfig.DEFAULTS);
+    }
+
+    static LocalNodes start(Path folder, int count, String extraYaml, LifecycleConfig lifecycle) throws Exception {
+        LocalNodes nodes = new LocalNodes(folder, extraYaml, lifecycle);
         for (int number = 1; number <= count; number++) {
             nodes.firstPorts.put(number, freePort());
         }
@@ -70,7 +77,8 @@ final class LocalNodes implements AutoCloseable {
         Files.writeString(file, yaml);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         NodeSettings settings = ConfigFile.read(file, Map.of(), fatal::add);
-        NodeProcess node = NodeProcess.start(settings, (what, cause) -> fatal.add(what + ": " + cause));
+        NodeProcess node =
+                NodeProcess.start(settings, lifecycle, (what, cause) -> fatal.add(what + ": " + cause), named -> {});
         running.put(number, node);
         return node;
     }

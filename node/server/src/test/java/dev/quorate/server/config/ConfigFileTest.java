@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.replica.Bucket;
 import dev.quorate.core.replica.ReplicationConfig;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.server.lmdb.StorageConfig;
 import dev.quorate.server.zstd.Carts;
 import java.io.IOException;

@@ -13,6 +13,7 @@ import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.membership.MembershipConfig;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.Consistency;
@@ -20,9 +21,9 @@ import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.LinkTransport;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.PeerTransport;
-import dev.quorate.core.replica.Bucket;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.replica.SafetyRules;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
@@ -32,6 +33,7 @@ import dev.quorate.core.runtime.Clock;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.LoadShedder;
 import dev.quorate.core.storage.Storage;
+import dev.quorate.core.storage.Storage.WriteKind;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.transfer.TransferConfig;
@@ -180,7 +182,8 @@ class DefectTest {
                         HintConfig.DEFAULTS,
                         TransferConfig.DEFAULTS,
                         LinkConfig.DEFAULTS,
-                        Duration.ZERO),
+                        Duration.ZERO,
+                        LifecycleConfig.DEFAULTS),
                 new NodeEnvironment(
                         new SystemClock(),
                         loop,
@@ -254,7 +257,7 @@ class DefectTest {
         public void setMessageCompression(boolean enable) {}
     }
 
-    private final class Caller implements ClientOperations.Caller {
+    private final class Caller implements ClientOperations.Caller<ClientAnswer> {
         @Override
         public void answered(ClientAnswer answer) {
             throw new AssertionError("answered " + answer);

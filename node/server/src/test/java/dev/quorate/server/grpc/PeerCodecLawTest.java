@@ -9,11 +9,12 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.Contest;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
-import dev.quorate.core.operation.Mode;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
@@ -32,6 +33,7 @@ import dev.quorate.core.peer.MoveAttempt;
 import dev.quorate.core.peer.MoveReport;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.peer.Testimony;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
@@ -57,6 +59,7 @@ import dev.quorate.proto.peer.v1.Replicate;
 import dev.quorate.proto.peer.v1.ReplicateCause;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -209,7 +212,9 @@ class PeerCodecLawTest {
                         anyNodeOrNone(random),
                         random.nextBoolean() ? PeerRequest.Replicate.NEVER : random.nextLong(),
                         random.nextInt(100),
-                        random.nextBoolean() ? null : anyHandover(random));
+                        random.nextBoolean() ? null : anyHandover(random),
+                        random.nextLong(),
+                        random.nextBoolean());
             case 1 ->
                 new PeerRequest.Read(
                         anyKey(random),
@@ -217,7 +222,7 @@ class PeerCodecLawTest {
                         random.nextInt(100),
                         random.nextBoolean() ? null : anyHandover(random));
             case 12 -> new PeerRequest.Inspect(anyKey(random));
-            case 2 -> PeerRequest.Ping.INSTANCE;
+            case 2 -> anySmallRequest(random);
             case 4 ->
                 random.nextBoolean()
                         ? new PeerRequest.AskLinkBacklog(random.nextInt(1000))
@@ -229,7 +234,8 @@ class PeerCodecLawTest {
                                 1 + random.nextInt(5),
                                 random.nextInt(5),
                                 anyMode(random),
-                                random.nextBoolean()),
+                                random.nextBoolean(),
+                                random.nextInt(1000)),
                         random.nextInt(100));
             default -> {
                 Sibling.Content kind = anyKind(random);
@@ -246,10 +252,52 @@ class PeerCodecLawTest {
                                 anyBytes(random, 0, 64),
                                 random.nextInt(3),
                                 anyMode(random),
-                                random.nextBoolean()),
+                                random.nextBoolean(),
+                                random.nextBoolean(),
+                                kind == Sibling.Content.TOMBSTONE ? 0 : random.nextInt(1000)),
                         random.nextInt(100));
             }
         };
+    }
+
+    private static PeerRequest anySmallRequest(Random random) {
+        KeyHash first = new KeyHash(1, random.nextLong());
+        KeyHash last = new KeyHash(2, random.nextLong());
+        List<KeyDigest> keys = List.of(new KeyDigest(first, random.nextLong()), new KeyDigest(last, random.nextLong()));
+        return switch (random.nextInt(6)) {
+            case 0 -> new PeerRequest.Vouch(keys, random.nextBoolean() ? List.of() : List.of(anyMoment(random)));
+            case 1 -> new PeerRequest.Collect(keys);
+            case 2 -> new PeerRequest.RaiseFloor(random.nextLong());
+            case 3 -> new PeerRequest.ReportMove(new MoveReport.FloorWanted(random.nextInt(1000)));
+            case 4 ->
+                new PeerRequest.ScanPage(
+                        first,
+                        last,
+                        random.nextInt(100),
+                        random.nextInt(5),
+                        anyBytes(random, 0, 9),
+                        random.nextBoolean(),
+                        1 + random.nextInt(1000));
+            default -> PeerRequest.Ping.INSTANCE;
+        };
+    }
+
+    private static PeerReply anySmallReply(Random random) {
+        Testimony testimony =
+                new Testimony(anyMoment(random), BitSet.valueOf(new long[] {random.nextLong()}), new BitSet());
+        return switch (random.nextInt(4)) {
+            case 0 -> new PeerReply.Vouched(List.of(testimony), random.nextLong(), random.nextInt(100), List.of(2, 7));
+            case 1 -> new PeerReply.FloorWatched(random.nextLong(), random.nextLong());
+            case 2 ->
+                new PeerReply.PageScanned(
+                        List.of(new KeyedObject(anyKey(random), anyObject(random))),
+                        new KeyHash(random.nextLong(), random.nextLong()));
+            default -> PeerReply.Pong.INSTANCE;
+        };
+    }
+
+    private static Testimony.Moment anyMoment(Random random) {
+        return new Testimony.Moment(new NodeId(1 + random.nextInt(1000)), random.nextLong(), random.nextLong());
     }
 
     private static MoveAttempt anyHandover(Random random) {
@@ -293,12 +341,12 @@ class PeerCodecLawTest {
                         List.of(new KeyHash(random.nextLong(), random.nextLong())),
                         new KeyHash(random.nextLong(), random.nextLong()));
             case 6 -> new PeerReply.GossipReply(anyNews(random), List.of(new NodeId(3), new NodeId(7)));
-            case 0 -> PeerReply.Replicated.INSTANCE;
+            case 0 -> new PeerReply.Replicated(Contest.values()[random.nextInt(Contest.values().length)]);
             case 1 -> new PeerReply.ReadReply(random.nextInt(4) == 0 ? null : anyObject(random));
             case 2 ->
                 new PeerReply.Refused(PeerReply.Refusal.values()[random.nextInt(PeerReply.Refusal.values().length)]);
             case 12 -> new PeerReply.Inspected(random.nextInt(4) == 0 ? null : anyObject(random), anyNodes(random));
-            case 3 -> PeerReply.Pong.INSTANCE;
+            case 3 -> anySmallReply(random);
             case 5 ->
                 new PeerReply.HintCredits(
                         random.nextInt(100),

@@ -5,8 +5,8 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.Bucket;
 import dev.quorate.core.replica.ReplicationConfig;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.NodeEntry;
@@ -67,7 +67,7 @@ final class PeerFixture {
                 Bytes.owning(new byte[16]),
                 List.of(new Bucket("default", 1, 2, 2, 2, Bucket.BlindWrites.OVERWRITE_SEEN)),
                 ReplicationConfig.DEFAULTS);
-        return ClusterIdentity.of(settings, () -> 0x1_0000_0001L, ring, location);
+        return ClusterIdentity.of(settings, () -> 0x1_0000_0001L, () -> true, ring, location);
     }
 
     /** What the transport tells its node. */

@@ -8,8 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.operation.Mode;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
@@ -371,7 +371,9 @@ class PeerGrpcServiceTest {
                         Bytes.EMPTY,
                         1,
                         Mode.STRICT,
-                        false),
+                        false,
+                        false,
+                        0),
                 1);
         for (int id = 1; id <= 20; id++) {
             caller.out.onNext(ExchangeRequest.newBuilder()

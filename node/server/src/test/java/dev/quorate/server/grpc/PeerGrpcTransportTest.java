@@ -127,8 +127,8 @@ class PeerGrpcTransportTest {
     @Test
     void aRequestThatThePeerCannotReceiveIsNotSentAndTheLinkStays() throws Exception {
         connect();
-        PeerRequest tooLarge = PeerRequest.Replicate.toOwner(
-                new Key(1, Bytes.utf8("k")), LargeObject.of(7 << 20), PeerRequest.Keyed.ANY_ROW);
+        PeerRequest tooLarge = PeerRequest.Replicate.of(
+                new Key(1, Bytes.utf8("k")), LargeObject.of(7 << 20), PeerRequest.Cause.CLIENT, 1);
         assertThat(onLoop(() -> transport.send(N2, 1, tooLarge, TIMEOUT))).isEqualTo(PeerTransport.TOO_LARGE);
         assertThat(onLoop(() -> transport.send(N2, 2, REQUEST, TIMEOUT))).isPositive();
         assertThat(peer.nextBatch().getOperationsList())

@@ -19,8 +19,7 @@ class PeerTrafficTest {
 
     private static PeerRequest.Replicate replicate(Cause cause) {
         Key key = new Key(1, Bytes.utf8("k"));
-        return new PeerRequest.Replicate(
-                key, VersionedObject.of(CausalContext.EMPTY, List.of()), cause, null, PeerRequest.Replicate.NEVER, 1);
+        return PeerRequest.Replicate.of(key, VersionedObject.of(CausalContext.EMPTY, List.of()), cause, 1);
     }
 
     @Test

@@ -1,8 +1,8 @@
-package dev.quorate.core.replica;
+package dev.quorate.core.ring;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
-import dev.quorate.core.operation.Mode;
+import dev.quorate.core.model.Mode;
 
 /**
  * A bucket and its defaults.
@@ -16,6 +16,8 @@ import dev.quorate.core.operation.Mode;
  * @param readRepair whether a read waits for the repair of stale replicas
  * @param dictionary for the compression of values, which cannot be read without it; empty if the bucket does not
  *     compress
+ * @param expireAfterSeconds for puts that name no expiry; 0 for none
+ * @param longestLifeSeconds within which every value expires, so that nodes can forget alone; 0 for none. It never changes
  */
 public record Bucket(
         String name,
@@ -27,7 +29,9 @@ public record Bucket(
         Mode readMode,
         Mode writeMode,
         Repair readRepair,
-        Bytes dictionary) {
+        Bytes dictionary,
+        int expireAfterSeconds,
+        int longestLifeSeconds) {
     /** The effect of a write without a context on the values that its coordinator holds. */
     public enum BlindWrites {
         /** Replaces them, so that {@code put a; put b; get} gives b. */
@@ -48,6 +52,24 @@ public record Bucket(
 
     public static final String DEFAULT_NAME = "default";
 
+    /** Ten years: expiries are stored as seconds since 2020, in 31 bits. */
+    public static final int MAX_LIFE_SECONDS = 3650 * 86_400;
+
+    /** Without expiry, as in the configuration. */
+    public Bucket(
+            String name,
+            int id,
+            int n,
+            int r,
+            int w,
+            BlindWrites blindWrites,
+            Mode readMode,
+            Mode writeMode,
+            Repair readRepair,
+            Bytes dictionary) {
+        this(name, id, n, r, w, blindWrites, readMode, writeMode, readRepair, dictionary, 0, 0);
+    }
+
     /**
      * With sloppy writes and strict reads: writes work while any W nodes are reachable, and a read never misses an
      * earlier strict write.
@@ -63,6 +85,55 @@ public record Bucket(
         Check.argument(n >= 1 && n <= 16, "bucket '%s': n %d is not 1 to 16", name, n);
         Check.argument(r >= 1 && r <= n, "bucket '%s': r %d is not 1 to n %d", name, r, n);
         Check.argument(w >= 1 && w <= n, "bucket '%s': w %d is not 1 to n %d", name, w, n);
+        Check.argument(
+                longestLifeSeconds >= 0 && longestLifeSeconds <= MAX_LIFE_SECONDS,
+                "bucket '%s': a longest life of %d s is not within 3650 days",
+                name,
+                longestLifeSeconds);
+        int limit = longestLifeSeconds == 0 ? MAX_LIFE_SECONDS : longestLifeSeconds;
+        Check.argument(
+                expireAfterSeconds >= 0 && expireAfterSeconds <= limit,
+                "bucket '%s': an expiry after %d s is not within the longest life, %d s",
+                name,
+                expireAfterSeconds,
+                limit);
+    }
+
+    public Bucket withDictionary(Bytes other) {
+        return new Bucket(
+                name,
+                id,
+                n,
+                r,
+                w,
+                blindWrites,
+                readMode,
+                writeMode,
+                readRepair,
+                other,
+                expireAfterSeconds,
+                longestLifeSeconds);
+    }
+
+    public Bucket withId(int other) {
+        return new Bucket(
+                name,
+                other,
+                n,
+                r,
+                w,
+                blindWrites,
+                readMode,
+                writeMode,
+                readRepair,
+                dictionary,
+                expireAfterSeconds,
+                longestLifeSeconds);
+    }
+
+    /** Other owners that must know the new row before a dead one's successor may count (rules.md A18). */
+    public int fence() {
+        return n - Math.min(w, r) + 1;
     }
 
     public boolean compresses() {

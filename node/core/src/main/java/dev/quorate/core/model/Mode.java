@@ -1,4 +1,4 @@
-package dev.quorate.core.operation;
+package dev.quorate.core.model;
 
 /** The nodes that count towards the quorum of an operation. */
 public enum Mode {

@@ -1,0 +1,289 @@
+package dev.quorate.core.coordination;
+
+import dev.quorate.core.coordination.SlotScan.ScanQuorum;
+import dev.quorate.core.coordination.SlotScan.SlotPage;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Key;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.ClientScan;
+import dev.quorate.core.operation.ClientScan.ScanAnswer;
+import dev.quorate.core.operation.ClientScan.ScannedKey;
+import dev.quorate.core.operation.Consistency;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.GetCommand.GetAnswer;
+import dev.quorate.core.operation.Report;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.peer.Compared.KeyedObject;
+import dev.quorate.core.peer.OwnNode;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.version.ScanToken;
+import dev.quorate.core.version.Sibling;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers one page of a scan. It goes through the slots in the order of the hashes, and its whole state is the next hash: so any node continues a scan,
+ * also after slots have moved or were split. Confined to the event loop.
+ */
+final class ScanCoordinator {
+    private static final int PAGE_BYTES = 1 << 20;
+    private static final Duration PAGE_TIME = Duration.ofMillis(200);
+
+    /** One at a time, an empty ring of 1024 slots would take seconds. */
+    private static final int MAX_SLOTS_AT_ONCE = 16;
+
+    /** Before a slot is asked again whose owners are changing or busy. */
+    private static final Duration RETRY = Duration.ofMillis(50);
+
+    private final LocalReplica local;
+    private final NodeContext node;
+    private final ClientGate gate;
+    private final LocalDatacenter datacenter;
+    private final Capacity capacity;
+    private final ScanToken tokens;
+    private final Metrics.Counter pages;
+
+    ScanCoordinator(
+            LocalReplica local, ClientGate gate, LocalDatacenter datacenter, Capacity capacity, ScanToken tokens) {
+        this.local = local;
+        this.node = local.node();
+        this.gate = gate;
+        this.datacenter = datacenter;
+        this.capacity = capacity;
+        this.tokens = tokens;
+        this.pages = node.metrics().counter("scan_pages_total", "Pages of scans coordinated");
+    }
+
+    /** {@code done} is called exactly once, at the latest when {@code timeout} has passed. */
+    void scan(ClientScan scan, OwnNode own, Duration timeout, Consumer<Result<ScanAnswer>> done) {
+        try {
+            gate.require(Feature.SCANS, "Scan");
+            PageAttempt attempt = new PageAttempt(scan, own, timeout, done);
+            pages.increment();
+            attempt.askSlots();
+        } catch (ClientGate.RefusedException refused) {
+            done.accept(Result.failed(refused.failure()));
+        }
+    }
+
+    private List<ScanQuorum> quorums(ClientScan scan, List<Bucket> buckets) throws ClientGate.RefusedException {
+        if (scan.consistency() == Consistency.LOCAL_QUORUM) {
+            throw new ClientGate.RefusedException(Failure.of(Failure.Kind.QUORUM_INVALID)
+                    .with("cause", "a scan has no local quorum; use quorum or one"));
+        }
+        SortedMap<Integer, Integer> byReplicas = new TreeMap<>();
+        for (Bucket bucket : buckets) {
+            byReplicas.merge(
+                    bucket.n(),
+                    ClientGate.quorum("r", scan.r(), scan.consistency(), bucket.r(), bucket.n()),
+                    Math::max);
+        }
+        return byReplicas.entrySet().stream()
+                .map(quorum -> new ScanQuorum(quorum.getKey(), quorum.getValue()))
+                .toList();
+    }
+
+    private final class PageAttempt {
+        private final ClientScan scan;
+        private final OwnNode own;
+        private final Consumer<Result<ScanAnswer>> done;
+        private final int bucketId;
+        private final List<ScanQuorum> quorums;
+        private final Bytes identity;
+        private final int pageSize;
+        private final long deadlineNanos;
+        private final long endNanos;
+        private final KeyHash start;
+        private final List<ScannedKey> keys = new ArrayList<>();
+        private KeyHash next;
+        private long bytes;
+        private int slotsAtOnce = 1;
+        private boolean finished;
+
+        PageAttempt(ClientScan scan, OwnNode own, Duration timeout, Consumer<Result<ScanAnswer>> done)
+                throws ClientGate.RefusedException {
+            this.scan = scan;
+            this.own = own;
+            this.done = done;
+            String name = scan.bucket();
+            List<Bucket> buckets = name == null ? local.keyspace().buckets() : List.of(gate.bucket(name));
+            this.bucketId = name == null ? 0 : buckets.get(0).id();
+            this.quorums = quorums(scan, buckets);
+            if (scan.first().compareTo(scan.last()) > 0) {
+                throw ClientGate.invalid("first_hash", "it is above last_hash");
+            }
+            if (scan.prefix().length() > Key.MAX_LENGTH) {
+                throw ClientGate.invalid(
+                        "prefix", "it has " + scan.prefix().length() + " bytes, and keys at most " + Key.MAX_LENGTH);
+            }
+            this.identity = Bytes.utf8(bucketId + " " + scan.detail() + " " + scan.first() + scan.last())
+                    .concat(scan.prefix());
+            KeyHash resumed = scan.pageToken().isEmpty() ? scan.first() : tokens.open(identity, scan.pageToken());
+            if (resumed == null) {
+                throw ClientGate.invalid(
+                        "page_token",
+                        "it is damaged, or belongs to another scan, cluster or bucket; repeat the fields of the first page, or begin again");
+            }
+            this.start = resumed;
+            this.next = resumed;
+            this.pageSize = scan.pageSize() == 0
+                    ? ClientScan.MAX_PAGE_SIZE
+                    : Math.min(scan.pageSize(), ClientScan.MAX_PAGE_SIZE);
+            this.deadlineNanos = node.clock().nanos() + timeout.toNanos();
+            this.endNanos = node.clock().nanos() + Math.min(PAGE_TIME.toNanos(), timeout.toNanos() / 2);
+        }
+
+        void askSlots() {
+            List<PeerRequest.ScanPage> requests = new ArrayList<>();
+            for (KeyHash first = next; requests.size() < slotsAtOnce; ) {
+                KeyHash last =
+                        Collections.min(List.of(first.lastOfSlot(node.table().log2Slots()), scan.last()));
+                requests.add(new PeerRequest.ScanPage(
+                        first,
+                        last,
+                        local.ownership().rowEpoch(first),
+                        bucketId,
+                        scan.prefix(),
+                        scan.detail() == ClientScan.Detail.KEY,
+                        pageSize - keys.size()));
+                if (last.equals(scan.last())) {
+                    break;
+                }
+                first = last.next();
+            }
+            SortedMap<KeyHash, Result<SlotPage>> results = new TreeMap<>();
+            for (PeerRequest.ScanPage request : requests) {
+                new SlotScan(local, datacenter, own, request, quorums, deadlineNanos, result -> {
+                            capacity.hold(bytesOf(result));
+                            results.put(request.first(), result);
+                            if (results.size() == requests.size()) {
+                                results.values().forEach(each -> capacity.hold(-bytesOf(each)));
+                                take(requests, List.copyOf(results.values()));
+                            }
+                        })
+                        .ask();
+            }
+        }
+
+        private static long bytesOf(Result<SlotPage> result) {
+            return result.match(SlotPage::bytes, failure -> 0L);
+        }
+
+        /** What follows a slot that is not complete is dropped, and asked for again. */
+        private void take(List<PeerRequest.ScanPage> requests, List<Result<SlotPage>> results) {
+            int before = keys.size();
+            boolean complete = true;
+            for (int i = 0; i < results.size() && complete && !finished; i++) {
+                if (results.get(i) instanceof Result.Failed<SlotPage> failed) {
+                    failed(failed.failure());
+                    return;
+                }
+                SlotPage page = ((Result.Answered<SlotPage>) results.get(i)).answer();
+                take(page);
+                complete = page.coveredTo().equals(requests.get(i).last());
+            }
+            if (finished) {
+                return;
+            }
+            if (keys.size() == pageSize || node.timeUntil(endNanos).isZero()) {
+                answer(tokens.seal(identity, next));
+                return;
+            }
+            // As many slots as the rest of the page probably needs.
+            int needed = (pageSize - keys.size()) * results.size() / Math.max(1, keys.size() - before);
+            slotsAtOnce = complete ? Math.max(1, Math.min(needed, Math.min(2 * slotsAtOnce, MAX_SLOTS_AT_ONCE))) : 1;
+            node.loop().execute(this::askSlots);
+        }
+
+        private void take(SlotPage page) {
+            for (Map.Entry<KeyHash, KeyedObject> record : page.records().entrySet()) {
+                ScannedKey key = shown(record.getKey(), record.getValue());
+                if (finished) {
+                    return;
+                }
+                if (key != null) {
+                    if (keys.size() == pageSize || !keys.isEmpty() && bytes + key.bytes() > PAGE_BYTES) {
+                        answer(tokens.seal(identity, record.getKey()));
+                        return;
+                    }
+                    keys.add(key);
+                    bytes += key.bytes();
+                }
+            }
+            if (page.coveredTo().equals(scan.last())) {
+                answer(Bytes.EMPTY);
+            } else {
+                next = page.coveredTo().next();
+            }
+        }
+
+        /** Null if the key has no value; or if that cannot be read, and then the scan has failed. */
+        private @Nullable ScannedKey shown(KeyHash hash, KeyedObject record) {
+            Bucket bucket = local.keyspace().bucketOf(record.key());
+            List<Sibling> values = local.lifetimes().shown(record.object());
+            if (bucket == null || values.isEmpty()) {
+                return null;
+            }
+            if (scan.detail() == ClientScan.Detail.KEY) {
+                return new ScannedKey(bucket.name(), record.key().bytes(), List.of(), Bytes.EMPTY, false);
+            }
+            Report none = new Report(node.self(), List.of(), 0, 0, List.of());
+            GetAnswer read = scan.detail() == ClientScan.Detail.LATEST_VALUE && values.size() > 1
+                    ? gate.part(
+                            record.object(),
+                            List.of(Collections.max(values, Comparator.comparingLong(Sibling::hybridTime))),
+                            none)
+                    : new GetAnswer(record.object(), none);
+            Result<ClientAnswer> result = gate.answer(record.key(), hash, read);
+            if (result instanceof Result.Failed<ClientAnswer> unreadable) {
+                finish(Result.failed(unreadable.failure()));
+            }
+            // The last value may have expired this moment.
+            return result instanceof Result.Answered<ClientAnswer> answered
+                            && !answered.answer().siblings().isEmpty()
+                    ? new ScannedKey(
+                            bucket.name(),
+                            record.key().bytes(),
+                            answered.answer().siblings(),
+                            answered.answer().contextToken(),
+                            answered.answer().partial())
+                    : null;
+        }
+
+        private void failed(Failure failure) {
+            if (!next.equals(start)) {
+                answer(tokens.seal(identity, next));
+            } else if (failure.kind() == Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE
+                    || node.timeUntil(deadlineNanos).compareTo(RETRY.multipliedBy(2)) < 0) {
+                finish(Result.failed(failure));
+            } else {
+                slotsAtOnce = 1;
+                node.timers().after(RETRY, this::askSlots);
+            }
+        }
+
+        private void answer(Bytes token) {
+            finish(Result.of(new ScanAnswer(keys, token)));
+        }
+
+        private void finish(Result<ScanAnswer> result) {
+            finished = true;
+            done.accept(result);
+        }
+    }
+}

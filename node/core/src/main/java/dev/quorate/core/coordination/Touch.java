@@ -1,0 +1,142 @@
+package dev.quorate.core.coordination;
+
+import dev.quorate.core.model.Key;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.GetCommand;
+import dev.quorate.core.operation.GetCommand.GetAnswer;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.runtime.DeadlineWheel;
+import dev.quorate.core.storage.Lookup;
+import dev.quorate.core.storage.Storage;
+import dev.quorate.core.storage.Storage.WriteKind;
+import dev.quorate.core.version.StoredRecord;
+import dev.quorate.core.version.VersionedObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The second half of a read that moves expiries: stores what was read, with later expiries, here and on W owners. It mints no dot, so it makes no
+ * sibling, and a concurrent delete wins. Confined to the event loop.
+ */
+final class Touch implements WriteFanOut.QuorumListener {
+    private final WriteCoordinator coordinator;
+    private final LocalReplica local;
+    private final NodeContext node;
+    private final GetCommand command;
+    private final KeyHash hash;
+    private final long asOf;
+    private final long deadlineNanos;
+    private final Consumer<Result<GetAnswer>> done;
+    private DeadlineWheel.Handle timer = DeadlineWheel.Handle.NONE;
+    private @Nullable WriteFanOut fanOut;
+    private @Nullable GetAnswer answer;
+    private boolean finished;
+
+    /** Create it before the read begins. */
+    Touch(
+            WriteCoordinator coordinator,
+            GetCommand command,
+            KeyHash hash,
+            Duration timeout,
+            Consumer<Result<GetAnswer>> done) {
+        this.coordinator = coordinator;
+        this.local = coordinator.local;
+        this.node = local.node();
+        this.command = command;
+        this.hash = hash;
+        this.asOf = node.asOf();
+        this.deadlineNanos = node.clock().nanos() + timeout.toNanos();
+        this.done = done;
+    }
+
+    void follow(Result<GetAnswer> read) {
+        GetAnswer found = read.match(answered -> answered, failure -> null);
+        VersionedObject object = found == null ? null : found.object();
+        Bucket bucket = local.keyspace().bucketOf(command.key());
+        VersionedObject touched = object == null || bucket == null
+                ? null
+                : local.lifetimes().touched(bucket, object, command.touchSeconds());
+        if (found == null || bucket == null || touched == null) {
+            finish(read);
+            return;
+        }
+        answer = new GetAnswer(touched, found.report());
+        timer = node.timers().after(node.timeUntil(deadlineNanos), this::missedQuorum);
+        if (!local.records().update(command.key(), hash, lookup -> store(bucket, touched, lookup))) {
+            refuse(Failure.Kind.OVERLOADED, "too many writes of this key are waiting");
+        }
+    }
+
+    private void store(Bucket bucket, VersionedObject touched, Lookup lookup) {
+        if (finished) {
+            return;
+        }
+        Key key = command.key();
+        StoredRecord held = lookup instanceof Lookup.Found found ? found.record() : null;
+        StoredRecord merged = local.rules().versions().merge(held, key, touched);
+        List<NodeId> owners = local.ownership().owners(key, hash);
+        int w = command.localQuorum() ? coordinator.localQuorum(owners) : bucket.w();
+        WriteFanOut sending = new WriteFanOut(
+                coordinator,
+                key,
+                hash,
+                owners,
+                bucket.writeMode(),
+                deadlineNanos,
+                coordinator.quorumFor(command.localQuorum(), w, 0, owners),
+                this);
+        Failure pressure = coordinator.refusedByStorage(WriteKind.CLIENT_PUT);
+        if (pressure != null) {
+            finish(Result.failed(pressure));
+        } else if (lookup instanceof Lookup.Damaged
+                || !sending.hasOwnPosition()
+                || !sending.mayHoldHere(held)
+                || local.recovering().isUnfenced(local.ownership().slot(hash))
+                || !local.fits(merged)
+                || local.refusesAsOld(asOf)) {
+            refuse(Failure.Kind.NODE_STARTING, "it cannot store the new expiry now");
+        } else {
+            fanOut = sending;
+            CompletionStage<Storage.Durable> durable = local.marks().commitMarked(hash, held, sending.plan(merged));
+            sending.start(merged.object(), asOf, false);
+            coordinator.whenDurable(durable, sending::heldHere);
+        }
+    }
+
+    @Override
+    public void decided(WriteQuorum.WriteDecision decision) {
+        if (decision == WriteQuorum.WriteDecision.MET) {
+            finish(Result.of(Objects.requireNonNull(answer)));
+        } else {
+            missedQuorum();
+        }
+    }
+
+    private void missedQuorum() {
+        refuse(Failure.Kind.QUORUM_NOT_MET, "too few owners stored the new expiry");
+    }
+
+    private void refuse(Failure.Kind kind, String cause) {
+        finish(Result.failed(Failure.of(kind).with("node", node.self()).with("cause", cause)));
+    }
+
+    private void finish(Result<GetAnswer> result) {
+        if (!finished) {
+            finished = true;
+            timer.cancel();
+            if (fanOut != null) {
+                fanOut.over();
+            }
+            done.accept(result);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package dev.quorate.core.lifecycle;
+
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.peer.Compared.KeyDigest;
+import dev.quorate.core.ring.ShardRange;
+import dev.quorate.core.storage.DueTable;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The ended keys of one run, in batches that one message carries. They are kept as plain numbers: a run has up to a million, which then take 24 MB.
+ */
+final class Candidates {
+    private static final int BATCH_KEYS = 4096;
+    private static final int WORDS = 3;
+
+    /** Keys that one shard of any node has together. */
+    static final class KeyBatch {
+        private long[] words = new long[WORDS * 4];
+        private int size;
+        private int oldestSeconds = DueTable.NEVER;
+
+        int size() {
+            return size;
+        }
+
+        /** When its oldest key ended. */
+        int oldestSeconds() {
+            return oldestSeconds;
+        }
+
+        /** Those at the given positions. */
+        List<KeyDigest> keys(BitSet positions) {
+            return positions.stream()
+                    .mapToObj(i ->
+                            new KeyDigest(new KeyHash(words[WORDS * i], words[WORDS * i + 1]), words[WORDS * i + 2]))
+                    .toList();
+        }
+
+        BitSet all() {
+            BitSet all = new BitSet(size);
+            all.set(0, size);
+            return all;
+        }
+    }
+
+    private final List<KeyBatch> batches = new ArrayList<>();
+    private final SortedMap<Integer, KeyBatch> open = new TreeMap<>();
+    private int size;
+
+    void add(DueTable.Reminder reminder, long digest) {
+        KeyHash hash = reminder.hash();
+        int part = hash.slot(ShardRange.MAX_BITS);
+        KeyBatch batch = open.get(part);
+        if (batch == null || batch.size == BATCH_KEYS) {
+            batch = new KeyBatch();
+            open.put(part, batch);
+            batches.add(batch);
+        }
+        int at = WORDS * batch.size++;
+        if (at == batch.words.length) {
+            batch.words = Arrays.copyOf(batch.words, 2 * at);
+        }
+        batch.words[at] = hash.high();
+        batch.words[at + 1] = hash.low();
+        batch.words[at + 2] = digest;
+        batch.oldestSeconds = Math.min(batch.oldestSeconds, reminder.seconds());
+        size++;
+    }
+
+    int size() {
+        return size;
+    }
+
+    List<KeyBatch> batches() {
+        return batches;
+    }
+}

@@ -1,0 +1,238 @@
+package dev.quorate.core.lifecycle;
+
+import dev.quorate.core.lifecycle.Candidates.KeyBatch;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.peer.Compared.KeyDigest;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.peer.Testimony;
+import dev.quorate.core.replica.LifecycleRules;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.storage.DueTable;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Removes ended keys from all members of this cluster and of the linked ones (rules.md G1 to G9).
+ *
+ * <p>When all have answered the first question, no disk holds a value that these objects superseded. Copies under way were read earlier, so once every
+ * floor has passed the rings of that time, every node refuses them. The second question shows that none was stored in between. Only the leader knows of
+ * the run: whatever goes wrong, the key waits for the next one. Confined to the event loop.
+ */
+final class CollectionRun {
+    /** Looks at the floor before a run gives up; it usually needs one or two delays, 8 or 16 looks. */
+    private static final int MAX_FLOOR_LOOKS = 40;
+
+    /** Takes a step for a whole cluster; {@code then} is called once, with null if there is no answer. */
+    interface ClusterCalls {
+        void take(int cluster, PeerRequest.OfCollection step, Consumer<@Nullable PeerReply> then);
+    }
+
+    /** @param positions of the keys to which no member objected */
+    private record VouchedBatch(KeyBatch batch, BitSet positions, List<PeerReply.Vouched> byCluster) {}
+
+    private final NodeContext node;
+    private final LifecycleRules rules;
+    private final Duration floorTick;
+    private final BackgroundPace pace;
+    private final ClusterCalls calls;
+    private final List<Integer> clusters;
+    private final List<Integer> links;
+    private final Iterator<KeyBatch> batches;
+    private final ArrayDeque<VouchedBatch> vouched = new ArrayDeque<>();
+    private final SortedSet<Integer> inTheWay = new TreeSet<>();
+    // By position in clusters.
+    private final long[] ringsToPass;
+    private Runnable done = () -> {};
+    private int postponed;
+    private int oldestLeftSeconds = DueTable.NEVER;
+
+    CollectionRun(LocalReplica local, int ownCluster, BackgroundPace pace, ClusterCalls calls, Candidates candidates) {
+        this.node = local.node();
+        this.rules = local.rules().lifecycle();
+        this.floorTick = local.lifetimes().config().floorTick();
+        this.pace = pace;
+        this.calls = calls;
+        this.links = MemberPoll.linksOf(node.ring().state());
+        this.clusters = Stream.concat(Stream.of(ownCluster), rules.linksToAsk(links).stream())
+                .toList();
+        this.batches = candidates.batches().iterator();
+        this.ringsToPass = new long[clusters.size()];
+        ringsToPass[0] = rules.ringToPass(node.asOf());
+    }
+
+    /** Keys that wait for the next run. */
+    int postponed() {
+        return postponed;
+    }
+
+    /** When the oldest of them ended, or an earlier time; {@link DueTable#NEVER} if there is none. */
+    int oldestLeftSeconds() {
+        return oldestLeftSeconds;
+    }
+
+    /** The clusters that did not answer, or have a link that this one lacks. */
+    SortedSet<Integer> inTheWay() {
+        return inTheWay;
+    }
+
+    void run(Runnable then) {
+        done = then;
+        askFirst();
+    }
+
+    private void askFirst() {
+        if (!batches.hasNext()) {
+            watchFloors(0);
+            return;
+        }
+        KeyBatch batch = batches.next();
+        PeerRequest.Vouch question = new PeerRequest.Vouch(batch.keys(batch.all()), List.of());
+        askAll(cluster -> question, PeerReply.Vouched.class, answers -> {
+            if (answers == null || !areAllAsked(answers)) {
+                postpone(batch, batch.size());
+                batches.forEachRemaining(rest -> postpone(rest, rest.size()));
+                giveUp();
+                return;
+            }
+            BitSet positions = batch.all();
+            answers.forEach(
+                    answer -> answer.testimonies().forEach(testimony -> positions.andNot(testimony.objecting())));
+            postpone(batch, batch.size() - positions.cardinality());
+            if (!positions.isEmpty()) {
+                vouched.add(new VouchedBatch(batch, positions, answers));
+            }
+            pace.after(batch.size(), 0, this::askFirst);
+        });
+    }
+
+    /** A cluster that is not asked could bring an old value back through one that is (rules.md L10). */
+    private boolean areAllAsked(List<PeerReply.Vouched> answers) {
+        for (int i = 1; i < answers.size(); i++) {
+            if (!rules.asksAllOf(answers.get(i).links(), clusters)) {
+                inTheWay.add(clusters.get(i));
+                return false;
+            }
+        }
+        return answers.get(0).links().equals(links);
+    }
+
+    private void watchFloors(int looks) {
+        if (vouched.isEmpty() || looks == MAX_FLOOR_LOOKS) {
+            giveUp();
+            return;
+        }
+        askAll(cluster -> new PeerRequest.RaiseFloor(ringsToPass[cluster]), PeerReply.FloorWatched.class, answers -> {
+            for (int i = 0; answers != null && i < answers.size(); i++) {
+                ringsToPass[i] = answers.get(i).above();
+            }
+            boolean passed = answers != null && answers.stream().allMatch(answer -> answer.floor() > answer.above());
+            // Also after it has passed, so that all members have that ring.
+            node.timers().after(floorTick, passed ? this::askAgain : () -> watchFloors(looks + 1));
+        });
+    }
+
+    private void askAgain() {
+        VouchedBatch first = vouched.peek();
+        if (first == null) {
+            done.run();
+            return;
+        }
+        if (!rules.asksTwice()) {
+            collect(first.positions);
+            return;
+        }
+        List<KeyDigest> keys = first.batch.keys(first.batch.all());
+        IntFunction<PeerRequest.OfCollection> question = cluster -> new PeerRequest.Vouch(
+                keys,
+                first.byCluster.get(cluster).testimonies().stream()
+                        .map(Testimony::moment)
+                        .toList());
+        askAll(question, PeerReply.Vouched.class, answers -> {
+            if (answers == null || !areAllAsked(answers)) {
+                giveUp();
+                return;
+            }
+            BitSet confirmed = (BitSet) first.positions.clone();
+            for (int i = 0; i < answers.size(); i++) {
+                confirm(confirmed, first.byCluster.get(i), answers.get(i), ringsToPass[i]);
+            }
+            collect(confirmed);
+        });
+    }
+
+    /** Clears the positions of the keys for which a cluster does not repeat its first answer. */
+    private void confirm(BitSet positions, PeerReply.Vouched first, PeerReply.Vouched second, long ringToPass) {
+        if (second.floor() <= ringToPass || !rules.hasSameMembers(first, second)) {
+            positions.clear();
+            return;
+        }
+        SortedMap<NodeId, BitSet> held = new TreeMap<>();
+        first.testimonies().forEach(testimony -> held.put(testimony.moment().node(), testimony.holding()));
+        for (Testimony testimony : second.testimonies()) {
+            positions.andNot(testimony.objecting());
+            positions.andNot(
+                    rules.changed(held.getOrDefault(testimony.moment().node(), new BitSet()), testimony.holding()));
+        }
+    }
+
+    private void collect(BitSet confirmed) {
+        VouchedBatch first = vouched.remove();
+        postpone(first.batch, first.positions.cardinality() - confirmed.cardinality());
+        Runnable next = () -> pace.after(first.batch.size() + confirmed.cardinality(), 0, this::askAgain);
+        if (confirmed.isEmpty()) {
+            next.run();
+        } else {
+            PeerRequest.Collect request = new PeerRequest.Collect(first.batch.keys(confirmed));
+            askAll(cluster -> request, PeerReply.Pong.class, answers -> next.run());
+        }
+    }
+
+    /** @param then receives the answers by position in {@link #clusters}; null if one is missing */
+    private <R extends PeerReply> void askAll(
+            IntFunction<PeerRequest.OfCollection> step, Class<R> expected, Consumer<@Nullable List<R>> then) {
+        SortedMap<Integer, Optional<R>> answers = new TreeMap<>();
+        for (int i = 0; i < clusters.size(); i++) {
+            int position = i;
+            calls.take(clusters.get(i), step.apply(i), reply -> {
+                answers.put(
+                        position,
+                        Optional.ofNullable(reply).filter(expected::isInstance).map(expected::cast));
+                if (!expected.isInstance(reply)) {
+                    inTheWay.add(clusters.get(position));
+                }
+                if (answers.size() == clusters.size()) {
+                    List<R> given =
+                            answers.values().stream().flatMap(Optional::stream).toList();
+                    then.accept(given.size() == clusters.size() ? given : null);
+                }
+            });
+        }
+    }
+
+    private void giveUp() {
+        vouched.forEach(each -> postpone(each.batch, each.positions.cardinality()));
+        vouched.clear();
+        done.run();
+    }
+
+    private void postpone(KeyBatch batch, int keys) {
+        if (keys > 0) {
+            postponed += keys;
+            oldestLeftSeconds = Math.min(oldestLeftSeconds, batch.oldestSeconds());
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package dev.quorate.core.lifecycle;
+
+import dev.quorate.core.link.Links;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.LifecycleConfig;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.peer.OwnNode;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.ClusterLink;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Member;
+import dev.quorate.core.runtime.LoopLag;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.storage.DueTable;
+import dev.quorate.core.storage.ShardEntries;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Frees the space of one shard's deleted and expired keys, and of dropped buckets. Below level 3 nothing runs here. Confined to the event loop. */
+public final class Collector {
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
+
+    /**
+     * @param overdueSeconds for how long the oldest key has been due that the latest walk or run left behind; 0 if there is none
+     * @param nodes the members that this node does not reach
+     * @param links the names of those that are not open, or held the latest run up
+     */
+    public record CollectionStatus(long overdueSeconds, List<NodeId> nodes, List<String> links) {}
+
+    private final LocalReplica local;
+    private final NodeContext node;
+    private final LifecycleConfig config;
+    private final int ownCluster;
+    private final Links links;
+    private final Vouching vouching;
+    private final MemberPoll members;
+    private final BackgroundPace pace;
+    private final Sweep sweep;
+    private final Metrics.Counter postponed;
+    private DueTable.@Nullable Reminder walked;
+    private int oldestLeftSeconds = DueTable.NEVER;
+    private SortedSet<Integer> inTheWay = new TreeSet<>();
+
+    /** @param own this shard, as peers reach it */
+    public Collector(LocalReplica local, int ownCluster, Links links, LoopLag lag, OwnNode own) {
+        this.local = local;
+        this.node = local.node();
+        this.config = local.lifetimes().config();
+        this.ownCluster = ownCluster;
+        this.links = links;
+        this.vouching = new Vouching(local);
+        this.members = new MemberPoll(local, own);
+        this.pace = new BackgroundPace(local, lag);
+        this.sweep = new Sweep(local, vouching, pace);
+        this.postponed =
+                node.metrics().counter("tombstones_postponed_total", "Keys that a collection left for the next one");
+        node.metrics()
+                .gauge(
+                        "tombstones_waiting_seconds",
+                        "How long the oldest uncollected key has been due",
+                        this::overdueSeconds);
+    }
+
+    public static void divide(ShardEntries entries) {
+        Sweep.divide(entries);
+    }
+
+    public void start() {
+        node.ring().once(Feature.COLLECTING, () -> {
+            sweep.start();
+            walkLater();
+        });
+    }
+
+    /** Answers a leader, or a node that asks for one in a linked cluster. */
+    public void onPeerRequest(PeerRequest.OfCollection request, Consumer<PeerReply> answer) {
+        if (request instanceof PeerRequest.Vouch vouch) {
+            vouching.vouch(vouch, answer);
+        } else if (request instanceof PeerRequest.Collect collect) {
+            vouching.collect(collect, answer);
+        } else {
+            answer.accept(new PeerReply.Refused(PeerReply.Refusal.MALFORMED));
+        }
+    }
+
+    private void walkLater() {
+        node.timers().after(config.interval(), this::walk);
+    }
+
+    /** While no run can succeed, a walk continues where the last one ended: what waits may grow for weeks, and is not read again and again. */
+    private void walk() {
+        boolean gathers = unreachable().isEmpty()
+                && local
+                        .rules()
+                        .lifecycle()
+                        .linksToAsk(MemberPoll.linksOf(node.ring().state()))
+                        .stream()
+                        .allMatch(links::isOpen);
+        DueWalk walk = new DueWalk(local, vouching, pace, gathers, gathers ? null : walked);
+        walk.run(() -> {
+            walked = walk.position();
+            if (walk.candidates().size() == 0) {
+                oldestLeftSeconds = Math.min(gathers ? DueTable.NEVER : oldestLeftSeconds, walk.oldestLeftSeconds());
+                inTheWay.clear();
+                walkLater();
+                return;
+            }
+            CollectionRun run = new CollectionRun(local, ownCluster, pace, this::take, walk.candidates());
+            run.run(() -> {
+                postponed.add(run.postponed());
+                oldestLeftSeconds = Math.min(run.oldestLeftSeconds(), walk.oldestLeftSeconds());
+                inTheWay = run.inTheWay();
+                walkLater();
+            });
+        });
+    }
+
+    private void take(int cluster, PeerRequest.OfCollection step, Consumer<@Nullable PeerReply> then) {
+        if (cluster == ownCluster) {
+            members.take(step, CALL_TIMEOUT, then::accept);
+        } else {
+            links.call(cluster, step, then);
+        }
+    }
+
+    private List<NodeId> unreachable() {
+        return node.table().members().stream()
+                .map(Member::id)
+                .filter(member -> !node.reachable(member))
+                .toList();
+    }
+
+    private long overdueSeconds() {
+        return Math.max(0, local.nowSeconds() - config.ripening().toSeconds() - oldestLeftSeconds);
+    }
+
+    public CollectionStatus status() {
+        List<String> names = node.ring().state().links().stream()
+                .filter(link -> !links.isOpen(link.number()) || inTheWay.contains(link.number()))
+                .map(ClusterLink::name)
+                .toList();
+        return new CollectionStatus(overdueSeconds(), unreachable(), names);
+    }
+}

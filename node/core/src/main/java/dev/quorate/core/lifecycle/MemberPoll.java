@@ -1,0 +1,111 @@
+package dev.quorate.core.lifecycle;
+
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.Compared.KeyDigest;
+import dev.quorate.core.peer.MoveReport;
+import dev.quorate.core.peer.OwnNode;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.peer.Testimony;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.ClusterLink;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.NodeStatus;
+import dev.quorate.core.ring.RingState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Takes a step of a collection for this whole cluster, for a leader here or in a linked cluster. It keeps no state. Confined to the event loop. */
+public record MemberPoll(LocalReplica local, OwnNode own) {
+    /** {@code answer} is called once. If one member does not answer a question, it is refused. */
+    public void take(PeerRequest.OfCollection step, Duration timeout, Consumer<PeerReply> answer) {
+        RingState ring = local.node().ring().state();
+        if (!ring.allows(Feature.COLLECTING)) {
+            answer.accept(PeerReply.Refused.NOT_READY);
+        } else if (step instanceof PeerRequest.Vouch vouch) {
+            askAll(
+                    ring,
+                    vouch.keys(),
+                    member -> onlyFor(member, vouch),
+                    timeout,
+                    replies -> answer.accept(joined(ring, replies)));
+        } else if (step instanceof PeerRequest.Collect collect) {
+            askAll(ring, collect.keys(), member -> collect, timeout, replies -> answer.accept(PeerReply.Pong.INSTANCE));
+        } else if (step instanceof PeerRequest.RaiseFloor raise && raise.above() != 0) {
+            answer.accept(watchFloor(raise.above()));
+        } else {
+            local.whole()
+                    .readRing(
+                            timeout,
+                            latest -> answer.accept(latest == 0 ? PeerReply.Refused.NOT_READY : watchFloor(latest)));
+        }
+    }
+
+    private static PeerRequest onlyFor(NodeId member, PeerRequest.Vouch vouch) {
+        return new PeerRequest.Vouch(
+                vouch.keys(),
+                vouch.since().stream()
+                        .filter(moment -> moment.node().equals(member))
+                        .toList());
+    }
+
+    /** Reported each time, since the leading voter may have changed. */
+    private PeerReply watchFloor(long above) {
+        long floor = local.node().ring().state().floor();
+        if (floor <= above) {
+            local.whole().report(new MoveReport.FloorWanted(above), outcome -> {});
+        }
+        return new PeerReply.FloorWatched(above, floor);
+    }
+
+    private void askAll(
+            RingState ring,
+            List<KeyDigest> keys,
+            Function<NodeId, PeerRequest> request,
+            Duration timeout,
+            Consumer<Collection<PeerReply>> then) {
+        List<NodeId> members =
+                local.rules().lifecycle().witnesses(ring.table(), keys.get(0).hash());
+        SortedMap<NodeId, PeerReply> replies = new TreeMap<>();
+        for (NodeId member : members) {
+            local.node().ask(member, own, request.apply(member), timeout, reply -> {
+                replies.put(member, reply == null ? PeerReply.Refused.NOT_READY : reply);
+                if (replies.size() == members.size()) {
+                    then.accept(replies.values());
+                }
+            });
+        }
+    }
+
+    /** The floor of {@code ring} counts too: only a ring that has it names all members and links of the time before it. */
+    private PeerReply joined(RingState ring, Collection<PeerReply> replies) {
+        List<Testimony> testimonies = new ArrayList<>();
+        long floor = ring.floor();
+        for (PeerReply reply : replies) {
+            if (!(reply instanceof PeerReply.Vouched vouched)
+                    || vouched.testimonies().size() != 1) {
+                return PeerReply.Refused.NOT_READY;
+            }
+            testimonies.addAll(vouched.testimonies());
+            floor = local.rules().lifecycle().commonFloor(floor, vouched.floor());
+        }
+        return vouched(testimonies, floor, ring);
+    }
+
+    static PeerReply vouched(List<Testimony> testimonies, long floor, RingState ring) {
+        int admitted = (int) ring.nodes().values().stream()
+                .filter(entry -> entry.status() != NodeStatus.JOINING)
+                .count();
+        return new PeerReply.Vouched(testimonies, floor, admitted, linksOf(ring));
+    }
+
+    static List<Integer> linksOf(RingState ring) {
+        return ring.links().stream().map(ClusterLink::number).toList();
+    }
+}

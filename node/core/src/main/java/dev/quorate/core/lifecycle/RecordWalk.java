@@ -1,0 +1,61 @@
+package dev.quorate.core.lifecycle;
+
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.storage.Lookup;
+import java.util.List;
+
+/**
+ * Looks at many records, each inside an update, so that what follows from a look cannot race with a write. It takes a few at a time, so the reads of
+ * clients do not queue behind it. Confined to the event loop.
+ */
+final class RecordWalk {
+    private static final int AT_ONCE = 64;
+    private static final Lookup BUSY = new Lookup.Damaged("too many updates of the key wait");
+
+    /** Receives a record with the position of its hash. */
+    interface RecordVisitor {
+        void visit(int index, Lookup lookup);
+    }
+
+    private final LocalReplica local;
+    private final List<KeyHash> hashes;
+    private final RecordVisitor visitor;
+    private final Runnable done;
+    private int begun;
+    private int ended;
+
+    private RecordWalk(LocalReplica local, List<KeyHash> hashes, RecordVisitor visitor, Runnable done) {
+        this.local = local;
+        this.hashes = hashes;
+        this.visitor = visitor;
+        this.done = done;
+    }
+
+    static void over(LocalReplica local, List<KeyHash> hashes, RecordVisitor visitor, Runnable done) {
+        new RecordWalk(local, hashes, visitor, done).next();
+    }
+
+    private void next() {
+        if (begun == hashes.size()) {
+            done.run();
+            return;
+        }
+        int first = begun;
+        int end = Math.min(first + AT_ONCE, hashes.size());
+        begun = end;
+        for (int i = first; i < end; i++) {
+            int index = i;
+            if (!local.records().update(hashes.get(index), lookup -> visit(index, lookup))) {
+                visit(index, BUSY);
+            }
+        }
+    }
+
+    private void visit(int index, Lookup lookup) {
+        visitor.visit(index, lookup);
+        if (++ended == begun) {
+            local.node().loop().execute(this::next);
+        }
+    }
+}

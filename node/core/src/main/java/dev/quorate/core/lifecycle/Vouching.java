@@ -1,0 +1,105 @@
+package dev.quorate.core.lifecycle;
+
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.peer.Compared.KeyDigest;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.peer.Testimony;
+import dev.quorate.core.replica.LifecycleRules;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.storage.Lookup;
+import dev.quorate.core.storage.Storage;
+import dev.quorate.core.version.StoredRecord;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** One member's part in a collection. It remembers nothing of it: the leader brings back what the second answer needs. Confined to the event loop. */
+final class Vouching {
+    private final LocalReplica local;
+    private final NodeContext node;
+    private final LifecycleRules rules;
+    private final Metrics.Counter collected;
+
+    Vouching(LocalReplica local) {
+        this.local = local;
+        this.node = local.node();
+        this.rules = local.rules().lifecycle();
+        this.collected = node.metrics().counter("tombstones_collected_total", "Deleted and expired records removed");
+    }
+
+    /**
+     * Neither answer waits for the disk. A crash after the first changes the boot number, and before the second the ring with the floor was synced
+     * after the record, in the same log.
+     */
+    void vouch(PeerRequest.Vouch request, Consumer<PeerReply> answer) {
+        List<KeyHash> hashes = hashes(request.keys());
+        Testimony.Moment now = new Testimony.Moment(
+                node.self(),
+                local.whole().boots().current(),
+                local.records().removals().count());
+        // Taken before the look-ups: what arrives after them is refused by this floor.
+        RingState ring = node.ring().state();
+        BitSet holding = new BitSet();
+        BitSet objecting = new BitSet();
+        RecordWalk.over(
+                local,
+                hashes,
+                (index, lookup) -> {
+                    if (!(lookup instanceof Lookup.Absent)) {
+                        boolean same = lookup instanceof Lookup.Found found
+                                && is(found.record(), request.keys().get(index))
+                                && local.lifetimes().hasEnded(found.record().object());
+                        (same ? holding : objecting).set(index);
+                    }
+                },
+                () -> {
+                    for (Testimony.Moment first : request.since()) {
+                        if (first.node().equals(node.self()) && !rules.isSameProcess(first.boot(), now.boot())) {
+                            objecting.set(0, hashes.size());
+                        } else if (first.node().equals(node.self()) && rules.remembersRemovals()) {
+                            objecting.or(local.records().removals().removedSince(first.removals(), hashes));
+                        }
+                    }
+                    answer.accept(
+                            MemberPoll.vouched(List.of(new Testimony(now, holding, objecting)), ring.floor(), ring));
+                });
+    }
+
+    /** A record that stays here returns to the others by anti-entropy, and the next run removes it everywhere. */
+    void collect(PeerRequest.Collect request, Consumer<PeerReply> answer) {
+        List<KeyHash> hashes = hashes(request.keys());
+        RecordWalk.over(
+                local,
+                hashes,
+                (index, lookup) -> {
+                    if (lookup instanceof Lookup.Found found
+                            && is(found.record(), request.keys().get(index))
+                            && erase(hashes.get(index), found.record())) {
+                        collected.increment();
+                    }
+                },
+                () -> answer.accept(PeerReply.Pong.INSTANCE));
+    }
+
+    /** Removes a record with its hints, also on a full disk. Returns false if storage takes nothing now. */
+    boolean erase(KeyHash hash, StoredRecord held) {
+        if (node.storage().refusal(Storage.WriteKind.CLIENT_DELETE) != null) {
+            return false;
+        }
+        // A removal that a crash undoes is made again.
+        var unused = local.records().erase(hash, held);
+        return true;
+    }
+
+    private boolean is(StoredRecord record, KeyDigest key) {
+        return local.tree().digest(key.hash(), record.object()) == key.digest();
+    }
+
+    private static List<KeyHash> hashes(List<KeyDigest> keys) {
+        return keys.stream().map(KeyDigest::hash).toList();
+    }
+}

@@ -1,0 +1,43 @@
+package dev.quorate.core.node;
+
+import dev.quorate.core.model.Check;
+import java.time.Duration;
+
+/**
+ * The times of collection. They are no settings; only tests shorten them.
+ *
+ * @param ripening from the end of a record to its collection, so that hints and repairs have usually reached all owners
+ * @param takeOver after so much longer, any node that holds the record leads: the first owner may not reach a member that this one reaches
+ * @param interval between two looks at what is due
+ * @param floorDelay how long all members have had a ring before it becomes the floor; far longer than any request lives
+ * @param floorInterval the floor rises this often even if nothing is deleted, so that old copies of disks are noticed
+ * @param grace after a bucket's longest life, before nodes forget alone; twice the difference between clocks that is tolerated (rules.md E6)
+ */
+public record LifecycleConfig(
+        Duration ripening,
+        Duration takeOver,
+        Duration interval,
+        Duration floorDelay,
+        Duration floorInterval,
+        Duration grace) {
+    public static final LifecycleConfig DEFAULTS = new LifecycleConfig(
+            Duration.ofMinutes(10),
+            Duration.ofMinutes(30),
+            Duration.ofMinutes(1),
+            Duration.ofMinutes(2),
+            Duration.ofHours(1),
+            Duration.ofMinutes(10));
+
+    public LifecycleConfig {
+        Check.argument(
+                grace.compareTo(ripening) <= 0,
+                "a record must be forgettable when it is looked at: grace %s exceeds %s",
+                grace,
+                ripening);
+    }
+
+    /** Between two looks at the floor, by those who wait for it and by the voter that raises it. */
+    public Duration floorTick() {
+        return floorDelay.dividedBy(8);
+    }
+}

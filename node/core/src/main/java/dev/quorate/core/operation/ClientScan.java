@@ -1,0 +1,50 @@
+package dev.quorate.core.operation;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.version.Sibling;
+import java.util.List;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An unchecked request of a client for one page of keys.
+ *
+ * @param bucket null for all
+ * @param pageSize 0 for the largest
+ * @param pageToken empty for the first page
+ */
+public record ClientScan(
+        @Nullable String bucket,
+        Bytes prefix,
+        Detail detail,
+        KeyHash first,
+        KeyHash last,
+        int pageSize,
+        Bytes pageToken,
+        Consistency consistency,
+        OptionalInt r) {
+    public static final int MAX_PAGE_SIZE = 1000;
+
+    /** What is given of each key. */
+    public enum Detail {
+        KEY,
+        LATEST_VALUE,
+        ALL_VALUES
+    }
+
+    /** @param nextPageToken empty after the last page */
+    public record ScanAnswer(List<ScannedKey> keys, Bytes nextPageToken) {}
+
+    /** The last three as in {@link ClientAnswer}; empty for {@link Detail#KEY}. */
+    public record ScannedKey(String bucket, Bytes key, List<Sibling> siblings, Bytes contextToken, boolean partial) {
+        /** Approximately its share of an answer. */
+        public long bytes() {
+            return key.length()
+                    + contextToken.length()
+                    + siblings.stream()
+                            .mapToLong(sibling -> sibling.value().length())
+                            .sum();
+        }
+    }
+}

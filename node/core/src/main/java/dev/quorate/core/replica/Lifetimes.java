@@ -1,0 +1,119 @@
+package dev.quorate.core.replica;
+
+import dev.quorate.core.model.Key;
+import dev.quorate.core.node.LifecycleConfig;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.runtime.HybridClock;
+import dev.quorate.core.storage.DueTable;
+import dev.quorate.core.version.Sibling;
+import dev.quorate.core.version.StoredRecord;
+import dev.quorate.core.version.VersionedObject;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * When values expire and records end. The wall clock decides: the hybrid clock never goes back, so one that was once ahead would end everything early.
+ * Passing an expiry changes no record. Confined to the event loop.
+ */
+public final class Lifetimes {
+    private final NodeContext node;
+    private final Keyspace keyspace;
+    private final LifecycleConfig config;
+    private final LifecycleRules rules;
+
+    Lifetimes(NodeContext node, Keyspace keyspace, LifecycleConfig config, LifecycleRules rules) {
+        this.node = node;
+        this.keyspace = keyspace;
+        this.config = config;
+        this.rules = rules;
+    }
+
+    public LifecycleConfig config() {
+        return config;
+    }
+
+    /** Seconds since 2020, as contexts store them, limited to their range even if the wall clock is wrong. */
+    public int nowSeconds() {
+        return secondsOf(node.clock().wallMillis());
+    }
+
+    private static int secondsOf(long unixMillis) {
+        return (int) Math.max(0, Math.min(unixMillis / 1000 - Sibling.EPOCH_SECONDS, Sibling.NO_EXPIRY - 1));
+    }
+
+    /** Rounded up, so that no value expires early. */
+    public int expiryAfter(int seconds) {
+        return (int) Math.min(nowSeconds() + 1L + seconds, Sibling.NO_EXPIRY - 1);
+    }
+
+    /** The values that have not expired, ascending by dot, in a list of the caller's own. */
+    public List<Sibling> shown(VersionedObject object) {
+        List<Sibling> values = object.values();
+        for (int i = values.size() - 1; i >= 0; i--) {
+            // Most values do not expire, and need no look at the clock.
+            if (values.get(i).expires() && !rules.isShown(values.get(i), nowSeconds())) {
+                values.remove(i);
+            }
+        }
+        return values;
+    }
+
+    /** Whether each sibling is a tombstone or has expired. */
+    public boolean hasEnded(VersionedObject object) {
+        return object.endSeconds() <= nowSeconds();
+    }
+
+    /** The object after a touch; null if no value would gain a tenth of that time, so that a session that is read all the time is seldom written. */
+    public @Nullable VersionedObject touched(Bucket bucket, VersionedObject object, int seconds) {
+        int nowSeconds = nowSeconds();
+        int wanted = expiryAfter(seconds);
+        UnaryOperator<Sibling> extension = sibling -> {
+            if (!sibling.expires() || !rules.isShown(sibling, nowSeconds)) {
+                return sibling;
+            }
+            // Each of the two may be later than the write, and the lower one keeps the expiry within what a later
+            // context says.
+            int written = Math.min(secondsOf(HybridClock.millisOf(sibling.hybridTime())), object.secondsOf(sibling));
+            int expiry = bucket.longestLifeSeconds() == 0
+                    ? wanted
+                    : (int) Math.min(wanted, rules.latestExpiry(bucket, written));
+            long gain = (long) expiry - sibling.expirySeconds();
+            return gain > 0 && (10 * gain >= seconds || expiry < wanted) ? sibling.withExpiry(expiry) : sibling;
+        };
+        return object.siblings().stream().allMatch(sibling -> extension.apply(sibling) == sibling)
+                ? null
+                : rules.touched(object, extension);
+    }
+
+    /** Whether this node may remove the object without asking any other: its bucket was dropped, or all that it superseded has expired everywhere. */
+    public boolean isForgettable(Key key, VersionedObject object) {
+        Bucket bucket = keyspace.bucketOf(key);
+        if (bucket == null) {
+            return keyspace.isDropped(key);
+        }
+        long pastEnds = rules.pastEndsSeconds(bucket, object);
+        return pastEnds != Sibling.NO_EXPIRY
+                && hasEnded(object)
+                && nowSeconds() > pastEnds + config.grace().toSeconds();
+    }
+
+    /** Whether the object is neither sent, asked for, stored nor read any more. */
+    public boolean isWithheld(Key key, VersionedObject object) {
+        return isForgettable(key, object) && !rules.exchangesForgettable();
+    }
+
+    /** When the record ends; in a bucket with a longest life, when its past does too. Not before now: a tombstone ends when it is stored. */
+    public int dueSeconds(StoredRecord record) {
+        int end = record.object().endSeconds();
+        if (end == Sibling.NO_EXPIRY || !node.ring().state().allows(Feature.COLLECTING)) {
+            return DueTable.NEVER;
+        }
+        Bucket bucket = keyspace.bucketOf(record.key());
+        long pastEnds =
+                bucket == null || bucket.longestLifeSeconds() == 0 ? 0 : rules.pastEndsSeconds(bucket, record.object());
+        return (int) Math.min(Math.max(Math.max(end, pastEnds), nowSeconds()), DueTable.NEVER - 1);
+    }
+}

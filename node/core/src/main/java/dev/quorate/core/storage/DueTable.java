@@ -1,0 +1,67 @@
+package dev.quorate.core.storage;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.version.Sibling;
+import dev.quorate.core.version.StoredRecord;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records that have ended or will end, by time. An entry is a reminder, not a fact: each such record has one at or before its time, and whatever
+ * meets an entry looks at the record, then uses, moves or drops it. So writing or touching a session again adds nothing here.
+ */
+public record DueTable(Storage storage, Schedule schedule) {
+    /** For a record that needs no entry. */
+    public static final int NEVER = Sibling.NO_EXPIRY;
+
+    private static final Storage.ScanBudget PAGE = new Storage.ScanBudget(1024, 1 << 20);
+
+    /** Says when a record ends. */
+    public interface Schedule {
+        /** In seconds since 2020, and not before now; or {@link #NEVER}. */
+        int dueSeconds(StoredRecord record);
+    }
+
+    /** One entry. */
+    public record Reminder(int seconds, KeyHash hash) {
+        private static Reminder of(Bytes key) {
+            return new Reminder(key.asReadOnlyBuffer().getInt(), HintTable.hashIn(key));
+        }
+
+        private Bytes key() {
+            return HintTable.prefix(seconds).concat(hash.toBytes());
+        }
+    }
+
+    /** @param last the place to continue; null at the end */
+    public record DuePage(
+            List<Reminder> reminders, @Nullable Reminder last) {}
+
+    /** Adds what the change of a record needs to its batch. {@code held} is null if there was none, or it had no entry. */
+    public void index(WriteBatch batch, KeyHash hash, @Nullable StoredRecord held, StoredRecord record) {
+        int seconds = schedule.dueSeconds(record);
+        if (seconds != NEVER && (held == null || schedule.dueSeconds(held) > seconds)) {
+            batch.andPut(Table.DUE, new Reminder(seconds, hash).key(), Bytes.EMPTY);
+        }
+    }
+
+    public void delete(WriteBatch batch, Reminder reminder) {
+        batch.andDelete(Table.DUE, reminder.key());
+    }
+
+    /** Entries before that second, oldest first. {@code after} null begins. */
+    public CompletionStage<DuePage> page(@Nullable Reminder after, int beforeSeconds) {
+        Storage.KeyRange due = new Storage.KeyRange(Bytes.EMPTY, HintTable.prefix(beforeSeconds));
+        return storage.scan(Table.DUE, after == null ? due : due.after(after.key()), PAGE)
+                .thenApply(page -> {
+                    Bytes last = page.resumeAfter();
+                    return new DuePage(
+                            page.entries().stream()
+                                    .map(entry -> Reminder.of(entry.key()))
+                                    .toList(),
+                            last == null ? null : Reminder.of(last));
+                });
+    }
+}

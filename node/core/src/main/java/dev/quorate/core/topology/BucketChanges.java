@@ -1,0 +1,115 @@
+package dev.quorate.core.topology;
+
+import dev.quorate.core.model.Check;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketCatalog;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Move;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.topology.Change.Step;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+
+/** Creates, changes and drops buckets. Pure functions. */
+final class BucketChanges {
+    /** Each takes up to 100 bytes of every ring. */
+    static final int MAX_BUCKETS = 1000;
+
+    /** Dropped ids stay in the ring for ever, with two bytes each. */
+    static final int MAX_IDS = 10_000;
+
+    private final List<Bucket> configured;
+
+    BucketChanges(List<Bucket> configured) {
+        this.configured = configured;
+    }
+
+    /** @param keepsId false takes the next free id instead of the bucket's */
+    Change create(Bucket asked, boolean keepsId) {
+        return change((ring, catalog) -> {
+            Bucket present = catalog.named(asked.name());
+            if (present != null) {
+                return present.equals(keepsId ? asked : asked.withId(present.id()))
+                        ? Step.Done.INSTANCE
+                        : refused("bucket " + asked.name()
+                                + " exists with other settings; see 'kvctl bucket ls' and 'kvctl bucket set'");
+            }
+            if (keepsId && catalog.wasUsed(asked.id())) {
+                return refused("id " + asked.id() + " belongs to another bucket, or to a dropped one; "
+                        + catalog.nextId() + " is free");
+            }
+            if (asked.n() > ring.table().width()) {
+                return refused("n must be at most the ring's " + ring.table().width() + " replicas, not " + asked.n());
+            }
+            if (catalog.buckets().size() >= MAX_BUCKETS
+                    || catalog.buckets().size() + catalog.dropped().size() >= MAX_IDS) {
+                return refused("a cluster has at most " + MAX_BUCKETS + " buckets, and " + MAX_IDS
+                        + " with the dropped ones; use key prefixes instead");
+            }
+            return to(ring, catalog, catalog.with(keepsId ? asked : asked.withId(catalog.nextId())));
+        });
+    }
+
+    /** @param settings may throw {@link IllegalArgumentException} with words for the operator */
+    Change update(String name, UnaryOperator<Bucket> settings) {
+        return change((ring, catalog) -> {
+            Bucket present = catalog.named(name);
+            if (present == null) {
+                return unknown(name);
+            }
+            Bucket changed;
+            try {
+                changed = settings.apply(present);
+            } catch (IllegalArgumentException invalid) {
+                return refused(String.valueOf(invalid.getMessage()));
+            }
+            Check.state(
+                    changed.id() == present.id()
+                            && changed.n() == present.n()
+                            && changed.longestLifeSeconds() == present.longestLifeSeconds(),
+                    "id, n and longest life of a bucket never change");
+            return to(ring, catalog, catalog.with(changed));
+        });
+    }
+
+    /** Names the id too: the change may run again after another bucket has taken the name. */
+    Change drop(String name, int id) {
+        return change((ring, catalog) -> {
+            if (name.equals(Bucket.DEFAULT_NAME) || catalog.buckets().size() == 1 && catalog.named(name) != null) {
+                return refused("neither the bucket " + Bucket.DEFAULT_NAME + " nor the last one can be dropped");
+            }
+            if (catalog.isDropped(id)) {
+                return Step.Done.INSTANCE;
+            }
+            Bucket present = catalog.named(name);
+            return present == null || present.id() != id ? unknown(name) : to(ring, catalog, catalog.without(id));
+        });
+    }
+
+    private Change change(BiFunction<RingState, BucketCatalog, Step> step) {
+        return ring -> ring.allows(Feature.BUCKETS)
+                ? step.apply(ring, ring.buckets().or(configured))
+                : new Step.Not(Rejection.of(Rejection.Reason.LEVEL_TOO_LOW)
+                        .with("needed", Feature.BUCKETS.level())
+                        .with("level", ring.level()));
+    }
+
+    private static Step to(RingState ring, BucketCatalog before, BucketCatalog after) {
+        if (after.equals(before)) {
+            return Step.Done.INSTANCE;
+        }
+        // The fence of such a move comes from R and W of all buckets (rules.md A18).
+        return ring.moves().stream().anyMatch(move -> move.kind() == Move.MoveKind.RECOVER)
+                ? refused("a dead node is being replaced; wait until 'kvctl cluster transfers' shows none")
+                : new Step.To(ring.edit().buckets(after).build());
+    }
+
+    private static Step unknown(String name) {
+        return new Step.Not(Rejection.of(Rejection.Reason.BUCKET_UNKNOWN).with("bucket", name));
+    }
+
+    private static Step refused(String because) {
+        return new Step.Not(Rejection.of(Rejection.Reason.BUCKET_REFUSED).with("because", because));
+    }
+}

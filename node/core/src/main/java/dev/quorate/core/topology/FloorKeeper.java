@@ -1,0 +1,64 @@
+package dev.quorate.core.topology;
+
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.LifecycleConfig;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.ring.RingState;
+import java.time.Duration;
+import java.util.function.ToLongFunction;
+
+/**
+ * Raises the floor of the ring, while this node is the leading voter: when a collection waits for that, and once in a while anyway. The new floor is
+ * the lowest ring that all members had announced some time ago, so no request that is under way falls below it. It stays while the ring is paused, so that
+ * a backup can copy one disk after the other. Confined to the event loop.
+ */
+final class FloorKeeper {
+    private final NodeContext context;
+    private final LifecycleConfig config;
+    private final ToLongFunction<NodeId> announcedRing;
+    private final RingHousekeeper housekeeper;
+    private final Proposer proposer;
+    private long candidate;
+    private long candidateSinceNanos;
+    private boolean proposing;
+
+    /** @param announcedRing 0 for a member of which nothing was heard */
+    FloorKeeper(
+            NodeContext context,
+            LifecycleConfig config,
+            ToLongFunction<NodeId> announcedRing,
+            RingHousekeeper housekeeper,
+            Proposer proposer) {
+        this.context = context;
+        this.config = config;
+        this.announcedRing = announcedRing;
+        this.housekeeper = housekeeper;
+        this.proposer = proposer;
+    }
+
+    void tick() {
+        context.timers().after(config.floorTick(), this::tick);
+        RingState ring = context.ring().state();
+        if (candidate <= ring.floor()) {
+            candidate = ring.table().members().stream()
+                    .mapToLong(member -> announcedRing.applyAsLong(member.id()))
+                    .reduce(ring.version().packed(), Math::min);
+            candidateSinceNanos = context.clock().nanos();
+            return;
+        }
+        Duration delay = housekeeper.wantsFloorAbove(ring.floor()) ? config.floorDelay() : config.floorInterval();
+        if (!proposing
+                && !ring.paused()
+                && context.clock().nanos() - candidateSinceNanos >= delay.toNanos()
+                && context.self().equals(housekeeper.leadingVoter())) {
+            proposing = true;
+            proposer.submit(raiseTo(candidate), RingHousekeeper.COMMIT_TIMEOUT, outcome -> proposing = false);
+        }
+    }
+
+    private static Change raiseTo(long floor) {
+        return ring -> ring.floor() >= floor || ring.paused()
+                ? Change.Step.Done.INSTANCE
+                : new Change.Step.To(ring.edit().floor(floor).build());
+    }
+}

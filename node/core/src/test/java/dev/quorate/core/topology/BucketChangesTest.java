@@ -1,0 +1,119 @@
+package dev.quorate.core.topology;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Member;
+import dev.quorate.core.ring.Move;
+import dev.quorate.core.ring.RingCodec;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.SlotAllocator;
+import dev.quorate.core.topology.Change.Step;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class BucketChangesTest {
+    private static final Bucket CARTS = new Bucket("carts", 7, 3, 2, 2, Bucket.BlindWrites.SIBLING);
+
+    private final BucketChanges changes = new BucketChanges(PlanWorld.BUCKETS);
+    private final RingState first = RingState.of(SlotAllocator.initial(
+            IntStream.rangeClosed(1, 4)
+                    .mapToObj(number -> new Member(new NodeId(number), 1, "dc", "r", "h" + number))
+                    .toList(),
+            3,
+            2));
+    private RingState ring = next(
+            Changes.upgrade(node -> Feature.LATEST_LEVEL, PlanWorld.BUCKETS).on(first));
+
+    private static RingState next(Step step) {
+        assertThat(step).isInstanceOf(Step.To.class);
+        return ((Step.To) step).next();
+    }
+
+    /** The ring goes through both of its encodings. */
+    private void commit(Change change) {
+        RingState after = next(change.on(ring));
+        assertThat(RingCodec.decode(RingCodec.encode(after))).isEqualTo(after);
+        assertThat(RingCodec.apply(ring, RingCodec.between(ring, after))).isEqualTo(after);
+        ring = after;
+    }
+
+    private String refusal(Change change) {
+        return ((Step.Not) change.on(ring)).rejection().toString();
+    }
+
+    @Test
+    void theUpgradeTakesOverTheConfiguredBucketsAndNothingChangesBeforeIt() {
+        assertThat(ring.buckets().buckets()).isEqualTo(PlanWorld.BUCKETS);
+
+        ring = first;
+        assertThat(refusal(changes.create(CARTS, false))).contains("LEVEL_TOO_LOW");
+    }
+
+    @Test
+    void changesMayRunTwice() {
+        commit(changes.create(CARTS, false));
+        assertThat(changes.create(CARTS, false).on(ring)).isEqualTo(Step.Done.INSTANCE);
+
+        int id = ring.buckets().named("carts").id();
+        commit(changes.drop("carts", id));
+        commit(changes.create(CARTS, false));
+        assertThat(changes.drop("carts", id).on(ring))
+                .as("the new bucket stays")
+                .isEqualTo(Step.Done.INSTANCE);
+    }
+
+    @Test
+    void aNameReturnsButNeverAnId() {
+        commit(changes.create(CARTS, true));
+        commit(changes.drop("carts", 7));
+
+        assertThat(refusal(changes.create(CARTS, true))).contains("id 7", "dropped");
+        commit(changes.create(CARTS, false));
+        assertThat(ring.buckets().named("carts").id()).isEqualTo(1000);
+    }
+
+    @Test
+    void impossibleChangesAreRefusedWithTheCause() {
+        commit(changes.create(CARTS, true));
+
+        assertThat(refusal(changes.create(new Bucket("carts", 7, 3, 1, 3, Bucket.BlindWrites.SIBLING), true)))
+                .contains("other settings");
+        assertThat(refusal(changes.create(new Bucket("wide", 8, 4, 2, 2, Bucket.BlindWrites.SIBLING), true)))
+                .contains("3 replicas, not 4");
+        assertThat(refusal(changes.update("carts", bucket -> new Bucket("carts", 7, 3, 4, 2, bucket.blindWrites()))))
+                .contains("r 4");
+        assertThat(refusal(changes.update("none", bucket -> bucket))).contains("BUCKET_UNKNOWN");
+        assertThat(refusal(changes.drop("carts", 8))).contains("BUCKET_UNKNOWN");
+        assertThat(refusal(changes.drop("default", 1))).contains("default");
+    }
+
+    @Test
+    void bucketsStayAsTheyAreWhileADeadNodeIsReplaced() {
+        List<NodeId> row = ring.table().owners(0);
+        NodeId successor = ring.nodes().keySet().stream()
+                .filter(node -> !row.contains(node))
+                .findFirst()
+                .orElseThrow();
+        ring = ring.edit()
+                .plan(Move.MoveKind.RECOVER, 0, 0, row.get(0), successor)
+                .build();
+
+        assertThat(refusal(changes.create(CARTS, false))).contains("dead node");
+    }
+
+    @Test
+    void theFloorSurvivesBothEncodingsAndStaysBelowItsRing() {
+        commit(present ->
+                new Step.To(present.edit().floor(present.version().packed()).build()));
+
+        assertThatThrownBy(
+                        () -> ring.edit().floor(ring.version().next().packed()).build())
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> ring.edit().floor(1)).hasMessageContaining("cannot fall");
+    }
+}

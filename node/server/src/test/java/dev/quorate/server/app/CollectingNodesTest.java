@@ -1,0 +1,145 @@
+package dev.quorate.server.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.core.node.LifecycleConfig;
+import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
+import dev.quorate.proto.admin.v1.GetClusterRequest;
+import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
+import dev.quorate.proto.admin.v1.NodeServiceGrpc;
+import dev.quorate.proto.admin.v1.PauseTransfersRequest;
+import dev.quorate.proto.admin.v1.ResumeTransfersRequest;
+import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
+import dev.quorate.proto.kv.v1.Consistency;
+import dev.quorate.proto.kv.v1.DeleteRequest;
+import dev.quorate.proto.kv.v1.GetRequest;
+import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.WriteOptions;
+import dev.quorate.server.system.IdentityException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real sockets, logs and LMDB, with collection in seconds. */
+class CollectingNodesTest {
+    private static final int KEYS = 50;
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final LifecycleConfig QUICK = new LifecycleConfig(
+            Duration.ZERO,
+            Duration.ofHours(1),
+            Duration.ofMillis(200),
+            Duration.ofMillis(800),
+            Duration.ofHours(1),
+            Duration.ZERO);
+    private static final WriteOptions ALL = WriteOptions.newBuilder()
+            .setConsistency(Consistency.CONSISTENCY_ALL)
+            .build();
+
+    @TempDir
+    private Path folder;
+
+    private LocalNodes nodes;
+
+    @AfterEach
+    void stop() throws Exception {
+        nodes.close();
+        assertThat(nodes.fatal).isEmpty();
+    }
+
+    @Test
+    void tombstonesOfLevel1GoAfterTheUpgradeAndACopyFromBeforeIsRefused() throws Exception {
+        nodes = LocalNodes.start(folder, 3, "", QUICK);
+        for (int key = 0; key < KEYS; key++) {
+            PutRequest put =
+                    PutRequest.newBuilder().setKey(key(key)).setOptions(ALL).build();
+            await().atMost(PATIENCE)
+                    .pollDelay(Duration.ZERO)
+                    .ignoreExceptions()
+                    .until(() -> nodes.kv(1).put(put) != null);
+        }
+        Path data = folder.resolve("n3/data");
+        Path copy = folder.resolve("copy");
+        nodes.stop(3);
+        copy(data, copy);
+        nodes.startNode(3);
+        for (int key = 0; key < KEYS; key++) {
+            nodes.kv(1).delete(DeleteRequest.newBuilder().setKey(key(key)).build());
+        }
+
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(() -> cluster().upgradeCluster(UpgradeClusterRequest.getDefaultInstance()) != null);
+        await().atMost(PATIENCE)
+                .until(() -> metric(1, "tombstones_collected_total") >= KEYS
+                        && metric(2, "tombstones_collected_total") >= KEYS);
+
+        nodes.stop(3);
+        Files.move(data, folder.resolve("current"));
+        Files.move(copy, data);
+        assertThatThrownBy(() -> nodes.startNode(3))
+                .isInstanceOf(IdentityException.class)
+                .hasMessageContainingAll("a copy from before ring", "empty storage.dir");
+
+        Files.move(data, copy);
+        nodes.startNode(3);
+        GetRequest.Builder get = GetRequest.newBuilder().setKey(key(0));
+        get.getOptionsBuilder().setR(3);
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(nodes.kv(3).get(get.build()).getSiblingsList())
+                        .isEmpty());
+    }
+
+    /** A backup copies one node after the other, and all its copies have to be accepted together. */
+    @Test
+    void theFloorStaysWhileTheRingIsPaused() throws Exception {
+        nodes = LocalNodes.start(folder, 1, "", QUICK);
+        cluster().upgradeCluster(UpgradeClusterRequest.getDefaultInstance());
+        cluster().pauseTransfers(PauseTransfersRequest.getDefaultInstance());
+        long paused =
+                cluster().getCluster(GetClusterRequest.getDefaultInstance()).getRingVersion();
+        nodes.kv(1).delete(DeleteRequest.newBuilder().setKey(key(0)).build());
+
+        await().atMost(PATIENCE).until(() -> metric(1, "tombstones_postponed_total") > 0);
+        assertThat(cluster().getCluster(GetClusterRequest.getDefaultInstance()).getRingVersion())
+                .isEqualTo(paused);
+
+        cluster().resumeTransfers(ResumeTransfersRequest.getDefaultInstance());
+        await().atMost(PATIENCE).until(() -> metric(1, "tombstones_collected_total") == 1);
+    }
+
+    private ClusterServiceGrpc.ClusterServiceBlockingStub cluster() {
+        return ClusterServiceGrpc.newBlockingStub(nodes.admin(1));
+    }
+
+    private double metric(int node, String name) {
+        return NodeServiceGrpc.newBlockingStub(nodes.admin(node))
+                .getNodeMetrics(GetNodeMetricsRequest.getDefaultInstance())
+                .getText()
+                .lines()
+                .filter(line -> line.startsWith("quorate_" + name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' ') + 1)))
+                .sum();
+    }
+
+    private static ByteString key(int number) {
+        return ByteString.copyFromUtf8("key-" + number);
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file).toString()), StandardCopyOption.COPY_ATTRIBUTES);
+            }
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package dev.quorate.simulation;
+
+import dev.quorate.core.Router;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientWrite;
+import dev.quorate.core.operation.Consistency;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.runtime.Watched;
+import java.time.Duration;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the requests of clients to random nodes of a cluster. A callback runs only if the request is answered. */
+record ApiCalls(SimWorld world, SimMetrics metrics) {
+    static final Duration TIMEOUT = Duration.ofMillis(500);
+
+    void get(LinkedCluster cluster, String bucket, String key, @Nullable Duration touch, Consumer<ClientAnswer> then) {
+        ClientGet get = new ClientGet(
+                bucket, Bytes.utf8(key), Consistency.DEFAULT, OptionalInt.empty(), OptionalInt.empty(), null, touch);
+        call(cluster, router -> router.get(get, TIMEOUT), then);
+    }
+
+    void write(LinkedCluster cluster, ClientWrite write, Consumer<ClientAnswer> then) {
+        call(cluster, router -> router.write(write, TIMEOUT), then);
+    }
+
+    /** @param value null deletes */
+    static ClientWrite request(
+            String bucket,
+            String key,
+            @Nullable String value,
+            Bytes context,
+            boolean conditional,
+            @Nullable Duration expireAfter) {
+        return new ClientWrite(
+                bucket,
+                Bytes.utf8(key),
+                value == null ? null : Bytes.utf8(value),
+                context,
+                Consistency.DEFAULT,
+                OptionalInt.empty(),
+                OptionalInt.empty(),
+                false,
+                conditional && context.isEmpty(),
+                Bytes.EMPTY,
+                1,
+                null,
+                conditional && !context.isEmpty(),
+                expireAfter);
+    }
+
+    <A> void call(LinkedCluster cluster, Function<Router, CompletionStage<Result<A>>> operation, Consumer<A> then) {
+        cluster.onAny(process ->
+                Watched.whenComplete(operation.apply(process.core().router()), process.loop(), (result, failure) -> {
+                    if (result instanceof Result.Answered<A> answered) {
+                        later(0, () -> then.accept(answered.answer()));
+                    }
+                }));
+    }
+
+    void later(long delayNanos, Runnable task) {
+        world.after(delayNanos, SimWorld.CLIENT_LANES, SimWorld.EventKind.CLIENT, task);
+    }
+
+    /** Counts a situation that a sweep of seeds must have met. */
+    void met(String situation) {
+        metrics.counter("sim_" + situation + "_total", situation).increment();
+    }
+}

@@ -1,0 +1,95 @@
+package dev.quorate.simulation;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.storage.ReplicaTable;
+import dev.quorate.core.storage.Table;
+import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.core.version.RecordCodec;
+import dev.quorate.core.version.Sibling;
+import dev.quorate.core.version.StoredRecord;
+import dev.quorate.core.version.VersionedObject;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/**
+ * Observes every record that the nodes of some clusters store or remove.
+ *
+ * <ul>
+ *   <li>I18: once any node has let an ended object go for good, no node holds or stores a living value that it superseded
+ *   <li>I19: no node stores anew what it may forget
+ * </ul>
+ */
+final class LifecycleWitness {
+    private final List<LinkedCluster> clusters;
+    private final Findings findings;
+    private final RecordCodec codec = new RecordCodec();
+    // By key hash.
+    private final Map<Bytes, List<VersionedObject>> erased = new TreeMap<>();
+    // Only used for look-ups: its order is never visible.
+    private final Map<ReplicaTable, Long> removals = new HashMap<>();
+
+    LifecycleWitness(List<LinkedCluster> clusters, Findings findings) {
+        this.clusters = clusters;
+        this.findings = findings;
+    }
+
+    void committing(LinkedCluster cluster, LinkedProcess process, WriteBatch batch) {
+        for (WriteBatch.Mutation change : batch.changes()) {
+            if (change.table() != Table.DATA) {
+                continue;
+            }
+            LocalReplica replica = process.core()
+                    .shards()
+                    .get(process.loop().current().index())
+                    .replica();
+            // A record that is handed to another node is in the removal log by now.
+            long count = replica.records().removals().count();
+            boolean handedOver = count != Objects.requireNonNullElse(removals.put(replica.records(), count), 0L);
+            StoredRecord before = cluster.record(process.machine(), change.key());
+            Bytes bytes = change.value();
+            if (bytes != null) {
+                StoredRecord after = codec.decode(bytes);
+                check(cluster, process.machine(), change.key(), after);
+                if (before == null && replica.lifetimes().isForgettable(after.key(), after.object())) {
+                    findings.violated(
+                            "I19",
+                            after.key().toString(),
+                            cluster + " " + process.identity() + " stores what it may forget");
+                }
+            } else if (before != null && !handedOver && !replica.keyspace().isDropped(before.key())) {
+                erased(change.key(), before.object());
+            }
+        }
+    }
+
+    private void erased(Bytes hash, VersionedObject object) {
+        erased.computeIfAbsent(hash, first -> new ArrayList<>()).add(object);
+        for (LinkedCluster cluster : clusters) {
+            for (int machine = 1; machine <= cluster.settings().nodes(); machine++) {
+                StoredRecord record = cluster.record(machine, hash);
+                if (record != null && cluster.hasMember(machine)) {
+                    check(cluster, machine, hash, record);
+                }
+            }
+        }
+    }
+
+    private void check(LinkedCluster cluster, int machine, Bytes hash, StoredRecord record) {
+        for (Sibling value : record.object().values()) {
+            boolean superseded = erased.getOrDefault(hash, List.of()).stream()
+                    .anyMatch(gone ->
+                            gone.context().covers(value.dot()) && !gone.dots().contains(value.dot()));
+            if (superseded && value.expirySeconds() > cluster.nowSeconds(machine)) {
+                findings.violated(
+                        "I18",
+                        record.key().toString(),
+                        cluster + " n" + machine + " has " + value + ", and what superseded it is gone");
+            }
+        }
+    }
+}

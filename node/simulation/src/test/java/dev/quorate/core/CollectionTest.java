@@ -1,0 +1,193 @@
+package dev.quorate.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.lifecycle.Collector;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Mode;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.ClientWrite;
+import dev.quorate.core.operation.Consistency;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.LifecycleRules;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.storage.Table;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+
+class CollectionTest {
+    private final LifecycleWorld world = new LifecycleWorld();
+    private final ManualCluster cluster = world.cluster;
+
+    @Test
+    void aTombstoneGoesFromAllNodesOnceTheFloorHasRisen() {
+        world.delete(world.put("v", null));
+        world.askFirstQuestion();
+        assertThat(world.entries(Table.DATA)).isEqualTo(3);
+
+        world.nextRing();
+        world.raiseFloor();
+
+        assertThat(world.entries(Table.DATA)).isZero();
+        assertThat(world.entries(Table.MERKLE)).isZero();
+        assertThat(world.entries(Table.DUE)).isZero();
+    }
+
+    @Test
+    void aKeyThatIsWrittenBetweenTheQuestionsStays() {
+        world.delete(world.put("v", null));
+        world.askFirstQuestion();
+        world.put("again", null);
+        world.nextRing();
+        world.raiseFloor();
+
+        assertThat(world.values()).containsExactly("again");
+        assertThat(cluster.node(world.a).count("tombstones_postponed_total")).isEqualTo(1);
+    }
+
+    @Test
+    void aMemberThatIsAwayHoldsCollectionUpAndIsNamed() {
+        world.delete(world.put("v", null));
+        cluster.node(world.d).disconnect();
+        world.collect();
+        cluster.pass(Duration.ofMinutes(1));
+
+        Collector.CollectionStatus status =
+                cluster.node(world.a).core().shard().collector().status();
+        assertThat(status.nodes()).containsExactly(world.d);
+        assertThat(status.overdueSeconds()).isBetween(60L, 80L);
+        assertThat(world.entries(Table.DATA)).isEqualTo(3);
+
+        cluster.node(world.d).reconnect();
+        world.collect();
+        assertThat(world.entries(Table.DATA)).isZero();
+        assertThat(cluster.node(world.a).core().shard().collector().status().overdueSeconds())
+                .isZero();
+    }
+
+    @Test
+    void aFullDiskStillCollects() {
+        world.delete(world.put("v", null));
+        cluster.nodes().forEach(node -> node.storage.fill(true));
+        world.collect();
+
+        assertThat(world.entries(Table.DATA)).isZero();
+    }
+
+    @Test
+    void theFloorIsCheckedAfterAMergeHasWaitedForItsRead() {
+        world.without(world.b, () -> world.put("v", null));
+        cluster.node(world.b).storage.holdReads();
+        List<PeerReply> replies = world.send(world.b, world.copyFrom(world.a));
+        world.nextRing();
+        world.raiseFloor();
+        cluster.node(world.b).storage.releaseReads();
+
+        assertThat(replies).containsExactly(new PeerReply.Refused(PeerReply.Refusal.EXPIRED));
+    }
+
+    @Test
+    void tombstonesOfAnEarlierLevelAreCollectedAfterTheUpgrade() {
+        ManualCluster old = new ManualCluster(3, 3, Bucket.BlindWrites.OVERWRITE_SEEN);
+        old.restartWith(LifecycleWorld.QUICK, new LifecycleRules());
+        ClientCalls.wrote(old, new NodeId(1), ManualCluster.delete("k"));
+        old.pass(Duration.ofSeconds(10));
+        assertThat(old.node(1).storage.content(Table.DUE)).isEmpty();
+
+        old.commit(edit -> edit.level(Feature.LATEST_LEVEL));
+        old.allAdoptTheRing();
+        old.pass(Duration.ofSeconds(6));
+        old.commit(edit -> edit);
+        long version = old.committedRing().version().packed();
+        old.commit(edit -> edit.floor(version));
+        old.allAdoptTheRing();
+        old.pass(Duration.ofSeconds(4));
+
+        assertThat(old.nodes())
+                .allSatisfy(node -> assertThat(node.storage.content(Table.DATA)).isEmpty());
+    }
+
+    @Test
+    void aDiskFromBeforeTheFloorServesNobody() {
+        world.put("v", null);
+        ManualCluster.Node old = returnAfterTheFloorRose(false);
+
+        assertThat(old.core().state()).isEqualTo(NodeState.OLD_COPY);
+        assertThat(old.core().whole().ring().state().floor())
+                .as("it does not take the ring")
+                .isZero();
+        assertThat(ClientCalls.failure(world.get(world.b, 1, null)).details().get("cause"))
+                .contains("old copy");
+        assertThat(world.send(world.b, PeerRequest.Read.ofOwner(world.key(), PeerRequest.Keyed.ANY_ROW))
+                        .get(0)
+                        .refusal())
+                .isNotNull();
+    }
+
+    @Test
+    void anEmptyDiskIsWelcomeWithAnyRing() {
+        world.put("v", null);
+        ManualCluster.Node wiped = returnAfterTheFloorRose(true);
+
+        assertThat(wiped.core().state()).isEqualTo(NodeState.READY);
+        assertThat(wiped.core().whole().ring().state()).isEqualTo(cluster.committedRing());
+    }
+
+    private ManualCluster.Node returnAfterTheFloorRose(boolean wiped) {
+        ManualCluster.Node node = cluster.node(world.b);
+        node.crash();
+        world.nextRing();
+        world.raiseFloor();
+        if (wiped) {
+            node.storage.clear();
+        }
+        node.start();
+        cluster.pass(Duration.ofSeconds(3));
+        return node;
+    }
+
+    @Test
+    void aDroppedBucketIsSweptAwayWithItsHintsAlsoOnANodeThatWasAway() {
+        LifecycleWorld sessions =
+                new LifecycleWorld(LifecycleWorld.SESSIONS, LifecycleWorld.QUICK, new LifecycleRules());
+        sessions.without(sessions.b, () -> sessions.put("v", null));
+        PeerRequest.Replicate late = sessions.copyFrom(sessions.a);
+        sessions.without(sessions.c, () -> sessions.changeBuckets(catalog -> catalog.without(3)));
+        sessions.cluster.pass(Duration.ofSeconds(3));
+
+        assertThat(sessions.send(sessions.b, late)).containsExactly(PeerReply.Replicated.INSTANCE);
+        assertThat(sessions.entries(Table.DATA) + sessions.entries(Table.HINTS)).isZero();
+        assertThat(ClientCalls.failure(sessions.get(sessions.a, 1, null)).kind())
+                .isEqualTo(Failure.Kind.BUCKET_NOT_FOUND);
+    }
+
+    @Test
+    void aReplicaFetchesTheRingForABucketThatItDoesNotKnowYet() {
+        cluster.commit(
+                edit -> edit.buckets(cluster.committedRing().buckets().with(LifecycleWorld.bucket("new", 9, 3, 0))));
+        cluster.node(1).learnRing();
+        ClientWrite toAll = new ClientWrite(
+                "new",
+                Bytes.utf8("k"),
+                Bytes.utf8("v"),
+                Bytes.EMPTY,
+                Consistency.ALL,
+                OptionalInt.empty(),
+                OptionalInt.empty(),
+                false,
+                false,
+                Bytes.EMPTY,
+                1,
+                Mode.STRICT);
+
+        assertThat(ClientCalls.answer(ClientCalls.write(cluster, new NodeId(1), toAll))
+                        .report()
+                        .primaries())
+                .isEqualTo(3);
+    }
+}

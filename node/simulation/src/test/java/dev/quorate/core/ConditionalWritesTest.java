@@ -1,0 +1,171 @@
+package dev.quorate.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.antientropy.AntiEntropyConfig;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.ClientWrite;
+import dev.quorate.core.operation.Consistency;
+import dev.quorate.core.operation.Contest;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.LifecycleRules;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Feature;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class ConditionalWritesTest {
+    private final LifecycleWorld world = new LifecycleWorld();
+    private final ManualCluster cluster = world.cluster;
+
+    private static ClientWrite conditional(String value, Bytes context, int w, Duration life) {
+        return new ClientWrite(
+                "",
+                Bytes.utf8("k"),
+                Bytes.utf8(value),
+                context,
+                Consistency.DEFAULT,
+                OptionalInt.of(w),
+                OptionalInt.empty(),
+                false,
+                context.isEmpty(),
+                Bytes.utf8(value),
+                1,
+                null,
+                !context.isEmpty(),
+                life);
+    }
+
+    private CompletableFuture<Result<ClientAnswer>> write(NodeId coordinator, String value, Bytes context) {
+        return ClientCalls.write(cluster, coordinator, conditional(value, context, 2, null));
+    }
+
+    private static Contest contest(CompletableFuture<Result<ClientAnswer>> done) {
+        return ClientCalls.answer(done).report().contest();
+    }
+
+    @Test
+    void theOnlyWriterIsAloneAlsoThroughAnotherNodeAndInItsRetry() {
+        assertThat(contest(write(world.d, "v", Bytes.EMPTY))).isEqualTo(Contest.ALONE);
+        assertThat(contest(ClientCalls.write(
+                        cluster, world.d, conditional("v", Bytes.EMPTY, 2, null).inLaterAttempt())))
+                .isEqualTo(Contest.ALONE);
+    }
+
+    @Test
+    void aWriteThatNeedsOneCopyWaitsForTheMajority() {
+        assertThat(contest(ClientCalls.write(cluster, world.a, conditional("v", Bytes.EMPTY, 1, null))))
+                .isEqualTo(Contest.ALONE);
+    }
+
+    @Test
+    void silentOwnersDelayItOnlyForAMoment() {
+        world.holdHintsAnd(message -> message.request() instanceof PeerRequest.Replicate);
+        CompletableFuture<Result<ClientAnswer>> done =
+                ClientCalls.write(cluster, world.a, conditional("v", Bytes.EMPTY, 1, null));
+        cluster.pass(Duration.ofMillis(120));
+
+        assertThat(contest(done)).isEqualTo(Contest.UNKNOWN);
+    }
+
+    @Test
+    void aCoordinatorThatMissedTheValueLearnsOfItFromTheOthers() {
+        world.without(world.b, () -> world.put("v", null));
+
+        assertThat(ClientCalls.failure(write(world.b, "second", Bytes.EMPTY)).kind())
+                .isEqualTo(Failure.Kind.PRECONDITION_FAILED);
+    }
+
+    @Test
+    void aCoordinatorThatMissedTheDeleteLearnsOfItFromTheOthers() {
+        Bytes context = world.put("v", null);
+        world.without(world.b, () -> world.delete(context));
+
+        assertThat(contest(write(world.b, "second", Bytes.EMPTY))).isEqualTo(Contest.ALONE);
+        assertThat(world.values()).containsExactly("second");
+    }
+
+    @Test
+    void writersThatMeetOnTheOwnersAreContested() {
+        CompletableFuture<Result<ClientAnswer>> first =
+                cluster.write(world.a, conditional("one", Bytes.EMPTY, 3, null));
+        CompletableFuture<Result<ClientAnswer>> second =
+                cluster.write(world.b, conditional("two", Bytes.EMPTY, 3, null));
+        cluster.deliver();
+
+        assertThat(List.of(contest(first), contest(second))).containsOnly(Contest.CONTESTED);
+        assertThat(world.values()).containsExactlyInAnyOrder("one", "two");
+    }
+
+    @Test
+    void ifCurrentReplacesOnlyWhatWasRead() {
+        Bytes context = world.put("v", null);
+        world.without(
+                world.b,
+                () -> assertThat(contest(write(world.a, "next", context))).isEqualTo(Contest.ALONE));
+
+        assertThat(ClientCalls.failure(write(world.b, "stale", context)).details())
+                .containsEntry("condition", "if_current");
+        assertThat(world.values()).containsExactly("next");
+    }
+
+    @Test
+    void withoutAReadQuorumIfCurrentIsRefusedAndIfAbsentIsNotAlone() {
+        Bytes nothing = ClientCalls.answer(world.get(world.a, 2, null)).contextToken();
+        cluster.isolate(world.a.number(), world.d.number());
+
+        assertThat(ClientCalls.failure(write(world.a, "one", nothing)).kind())
+                .isEqualTo(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE);
+        assertThat(contest(write(world.a, "two", Bytes.EMPTY))).isEqualTo(Contest.UNKNOWN);
+    }
+
+    @Test
+    void aKeyThatExpiresAndIsCreatedAgainGathersNoSiblings() {
+        world.changeBuckets(catalog -> catalog.with(LifecycleWorld.bucket(Bucket.DEFAULT_NAME, 1, 3, 0)));
+        for (int life = 0; life < 3; life++) {
+            assertThat(contest(ClientCalls.write(
+                            cluster, world.a, conditional("v" + life, Bytes.EMPTY, 2, Duration.ofSeconds(1)))))
+                    .isEqualTo(Contest.ALONE);
+            cluster.pass(Duration.ofSeconds(2));
+        }
+        assertThat(world.copyFrom(world.a).object().siblingCount()).isEqualTo(1);
+    }
+
+    @Test
+    void aRecoveringOwnerDoesNotCount() {
+        LifecycleRules countsAnyway = new LifecycleRules() {
+            @Override
+            public boolean canTellAlone(boolean mayLackWrites) {
+                return true;
+            }
+        };
+        assertThat(afterAnOwnerOfTheFirstWriteWasWiped(new LifecycleRules()))
+                .containsExactly(Contest.ALONE, Contest.UNKNOWN);
+        assertThat(afterAnOwnerOfTheFirstWriteWasWiped(countsAnyway))
+                .as("W4")
+                .containsExactly(Contest.ALONE, Contest.ALONE);
+    }
+
+    private static List<Contest> afterAnOwnerOfTheFirstWriteWasWiped(LifecycleRules rules) {
+        ManualCluster three = new ManualCluster(3, 3, Bucket.BlindWrites.SIBLING, AntiEntropyConfig.DEFAULTS);
+        three.commit(edit -> edit.level(Feature.LATEST_LEVEL));
+        three.allAdoptTheRing();
+        three.restartWith(LifecycleWorld.QUICK, rules);
+        three.pass(Duration.ofSeconds(30));
+        three.isolate(3);
+        Contest first = contest(ClientCalls.write(three, new NodeId(1), conditional("one", Bytes.EMPTY, 2, null)));
+        three.node(2).crash();
+        three.node(2).storage.clear();
+        three.node(2).start();
+        three.isolate(1);
+        return List.of(
+                first, contest(ClientCalls.write(three, new NodeId(3), conditional("two", Bytes.EMPTY, 2, null))));
+    }
+}

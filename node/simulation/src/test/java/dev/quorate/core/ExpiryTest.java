@@ -1,0 +1,224 @@
+package dev.quorate.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.LifecycleConfig;
+import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.replica.LifecycleRules;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.storage.Table;
+import dev.quorate.core.version.Dot;
+import dev.quorate.core.version.Sibling;
+import dev.quorate.core.version.VersionedObject;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ExpiryTest {
+    private static final Duration LIFE = Duration.ofSeconds(30);
+
+    private final LifecycleWorld world = new LifecycleWorld();
+    private final ManualCluster cluster = world.cluster;
+
+    @Test
+    void aValueIsShownForItsWholeLifeAndAtMostASecondLonger() {
+        cluster.pass(Duration.ofMillis(700));
+        world.put("v", LIFE);
+        cluster.pass(LIFE);
+        assertThat(world.values()).containsExactly("v");
+
+        cluster.pass(Duration.ofSeconds(1));
+        assertThat(world.values()).isEmpty();
+    }
+
+    @Test
+    void siblingsExpireOneByOneAndTheContextStillCoversThem() {
+        Bytes nothing = ClientCalls.answer(world.get(world.a, 2, null)).contextToken();
+        ClientCalls.wrote(cluster, world.a, world.request("k", "short", nothing, Duration.ofSeconds(1), null));
+        ClientCalls.wrote(cluster, world.a, world.request("k", "lasting", nothing, null, null));
+        cluster.pass(Duration.ofSeconds(2));
+
+        ClientAnswer read = ClientCalls.answer(world.get(world.d, 2, null));
+        assertThat(ClientCalls.texts(read)).containsExactly("lasting");
+        ClientCalls.wrote(cluster, world.a, world.request("k", "merged", read.contextToken(), null, null));
+        assertThat(world.copyFrom(world.b).object().siblingCount()).isEqualTo(1);
+    }
+
+    @Test
+    void anExpiredValueIsCollectedLikeATombstone() {
+        world.put("v", Duration.ofSeconds(1));
+        cluster.pass(Duration.ofSeconds(2));
+        world.collect();
+
+        assertThat(world.entries(Table.DATA)).isZero();
+    }
+
+    @Test
+    void aTouchMovesTheExpiryWithoutANewVersionOrReminder() {
+        world.put("v", LIFE);
+        List<Dot> dots = world.copyFrom(world.a).object().dots();
+        cluster.pass(Duration.ofSeconds(20));
+
+        assertThat(ClientCalls.values(world.get(world.d, 2, LIFE))).containsExactly("v");
+        assertThat(world.entries(Table.DUE)).isEqualTo(3);
+        cluster.pass(LIFE);
+        assertThat(world.values()).containsExactly("v");
+        assertThat(world.copyFrom(world.b).object().dots()).isEqualTo(dots);
+    }
+
+    @Test
+    void aTouchThatGainsLittleOrWouldShortenWritesNothing() {
+        world.put("v", LIFE);
+        VersionedObject before = world.copyFrom(world.a).object();
+        cluster.pass(Duration.ofSeconds(2));
+
+        ClientCalls.answer(world.get(world.a, 2, LIFE));
+        ClientCalls.answer(world.get(world.a, 2, Duration.ofSeconds(1)));
+        assertThat(world.copyFrom(world.a).object()).isEqualTo(before);
+    }
+
+    @Test
+    void aMissedTouchIsRepairedByARead() {
+        world.put("v", LIFE);
+        world.without(world.b, () -> ClientCalls.answer(world.get(world.a, 2, LIFE.multipliedBy(2))));
+        assertThat(world.values()).containsExactly("v");
+
+        assertThat(world.copyFrom(world.b).object())
+                .isEqualTo(world.copyFrom(world.a).object());
+        assertThat(cluster.node(world.b).count("dot_conflict_total")).isZero();
+    }
+
+    @Test
+    void aTouchFailsIfTooFewOwnersStoreIt() {
+        LifecycleWorld sessions = sessions(LifecycleWorld.QUICK, new LifecycleRules());
+        sessions.put("v", Duration.ofSeconds(5));
+        sessions.cluster.isolate(sessions.a.number());
+
+        assertThat(ClientCalls.failure(sessions.get(sessions.a, 1, LIFE)).kind())
+                .isEqualTo(Failure.Kind.QUORUM_NOT_MET);
+    }
+
+    @Test
+    void livesOutsideTheLimitsAreRefused() {
+        LifecycleWorld sessions = sessions(LifecycleWorld.QUICK, new LifecycleRules());
+        for (Duration life : List.of(
+                Duration.ZERO,
+                Duration.ofSeconds(-1),
+                LifecycleWorld.LONGEST_LIFE.plusSeconds(1),
+                Duration.ofDays(3651))) {
+            Failure failure = ClientCalls.failure(ClientCalls.write(
+                    sessions.cluster, sessions.a, sessions.request("k", "v", Bytes.EMPTY, life, null)));
+            assertThat(failure.details()).containsEntry("field", "expire_after");
+        }
+    }
+
+    @Test
+    void expiryIsRefusedBelowLevel3() {
+        ManualCluster old = new ManualCluster(3, 3, Bucket.BlindWrites.OVERWRITE_SEEN);
+
+        assertThat(ClientCalls.failure(
+                                ClientCalls.write(old, new NodeId(1), world.request("k", "v", Bytes.EMPTY, LIFE, null)))
+                        .kind())
+                .isEqualTo(Failure.Kind.NOT_BUILT);
+    }
+
+    @Test
+    void withALongestLifeNodesForgetWhileAMemberIsAway() {
+        LifecycleWorld sessions = sessions(LifecycleWorld.QUICK, new LifecycleRules());
+        sessions.cluster.node(sessions.b).disconnect();
+        sessions.put("v", null);
+        sessions.cluster.pass(LifecycleWorld.LONGEST_LIFE);
+        assertThat(ClientCalls.values(sessions.get(sessions.a, 2, null))).containsExactly("v");
+
+        sessions.cluster.pass(Duration.ofSeconds(6));
+        assertThat(sessions.entries(Table.DATA) + sessions.entries(Table.HINTS) + sessions.entries(Table.DUE))
+                .isZero();
+    }
+
+    @Test
+    void touchesEndAtTheLongestLife() {
+        LifecycleRules endless = new LifecycleRules() {
+            @Override
+            public long latestExpiry(Bucket bucket, int writtenSeconds) {
+                return Sibling.NO_EXPIRY;
+            }
+        };
+        assertThat(afterTouchesOnACutOffOwner(new LifecycleRules())).isEmpty();
+        assertThat(afterTouchesOnACutOffOwner(endless)).as("E4").containsExactly("v");
+    }
+
+    private static List<String> afterTouchesOnACutOffOwner(LifecycleRules rules) {
+        LifecycleWorld world = sessions(LifecycleWorld.QUICK, rules);
+        Bytes context = world.put("v", LIFE);
+        world.without(world.b, () -> world.delete(context));
+        world.cluster.isolate(world.b.number());
+        ClientCalls.begun(world.get(world.b, 1, Duration.ofHours(1)));
+        world.cluster.pass(LifecycleWorld.LONGEST_LIFE.plusSeconds(10));
+        world.cluster.heal();
+        world.cluster.pass(Duration.ofSeconds(3));
+        return world.values();
+    }
+
+    @Test
+    void aTombstoneOutlivesTheValueOfAClockThatWasAhead() {
+        LifecycleRules byOwnTime = new LifecycleRules() {
+            @Override
+            public long pastEndsSeconds(Bucket bucket, VersionedObject object) {
+                return object.secondsOf(object.siblings().get(0)) + 1L + bucket.longestLifeSeconds();
+            }
+        };
+        assertThat(afterAClockWasAhead(new LifecycleRules())).isEmpty();
+        assertThat(afterAClockWasAhead(byOwnTime)).as("E5").containsExactly("v");
+    }
+
+    private static List<String> afterAClockWasAhead(LifecycleRules rules) {
+        LifecycleWorld world = sessions(LifecycleWorld.QUICK, rules);
+        long nowMillis = wallMillis(world);
+        world.cluster.setWallMillis(nowMillis + 3_600_000);
+        Bytes context = world.put("v", LIFE);
+        world.cluster.setWallMillis(nowMillis);
+        world.without(
+                world.b,
+                () -> ClientCalls.wrote(world.cluster, world.c, world.request("k", null, context, null, null)));
+        world.cluster.pass(LifecycleWorld.LONGEST_LIFE.plusSeconds(10));
+        return world.values();
+    }
+
+    @Test
+    void aTombstoneOutlivesTheValueOnAClockThatIsBehind() {
+        LifecycleConfig usual = LifecycleConfig.DEFAULTS;
+        LifecycleConfig noGrace = new LifecycleConfig(
+                Duration.ZERO,
+                usual.takeOver(),
+                usual.interval(),
+                usual.floorDelay(),
+                usual.floorInterval(),
+                Duration.ZERO);
+        assertThat(onAClockThatIsBehind(usual)).isEmpty();
+        assertThat(onAClockThatIsBehind(noGrace)).as("E6").containsExactly("v");
+    }
+
+    private static List<String> onAClockThatIsBehind(LifecycleConfig times) {
+        LifecycleWorld world = sessions(times, new LifecycleRules());
+        Bytes context = world.put("v", null);
+        // All nodes share one clock here, so b runs only while that shows its time.
+        world.cluster.node(world.b).crash();
+        world.delete(context);
+        world.cluster.pass(Duration.ofMinutes(3));
+        world.cluster.setWallMillis(wallMillis(world) - Duration.ofMinutes(3).toMillis());
+        world.cluster.node(world.b).start();
+        world.cluster.pass(Duration.ofSeconds(3));
+        return world.values();
+    }
+
+    private static long wallMillis(LifecycleWorld world) {
+        return world.replica(world.a).node().clock().wallMillis();
+    }
+
+    private static LifecycleWorld sessions(LifecycleConfig times, LifecycleRules rules) {
+        return new LifecycleWorld(LifecycleWorld.SESSIONS, times, rules);
+    }
+}

@@ -1,0 +1,185 @@
+package dev.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import dev.quorate.core.replica.LifecycleRules;
+import dev.quorate.core.replica.SafetyRules;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.topology.RegisterRules;
+import dev.quorate.core.version.Actor;
+import dev.quorate.core.version.Dot;
+import dev.quorate.core.version.Sibling;
+import dev.quorate.core.version.VersionRules;
+import dev.quorate.core.version.VersionedObject;
+import dev.quorate.simulation.LinkSimulation.LinkReport;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The mistakes that chance hardly ever reveals are in {@code CollectionTracesTest}, {@code ExpiryTest} and {@code ConditionalWritesTest}. */
+class LifecycleSimulationTest {
+    private static final int SEEDS = 60;
+    private static final int MOST_SEEDS_FOR_A_MISTAKE = 1000;
+
+    @Test
+    void nothingDeletedReturnsAndTheTablesShrink() {
+        Map<String, Long> totals = new TreeMap<>();
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            LinkReport report = new LifecycleSimulation(seed, new Subject()).run();
+            assertThat(report.violations())
+                    .as(ClustersSimCommand.replay("lifecycle", seed))
+                    .isEmpty();
+            report.counters().forEach((name, total) -> totals.merge(name, total, Long::sum));
+        }
+        for (String counter : List.of(
+                "tombstones_collected_total",
+                "tombstones_postponed_total",
+                "objects_refused_old_total",
+                "sim_old_copies_turned_away_total",
+                "sim_touches_that_lost_to_a_write_total",
+                "sim_scans_resumed_after_a_split_total",
+                "sim_conditional_writes_alone_total",
+                "sim_conditional_writes_contested_total",
+                "sim_buckets_dropped_total")) {
+            assertThat(totals.get(counter)).as(counter).isPositive();
+        }
+    }
+
+    @Test
+    void aSeedRunsTheSameWayTwice() {
+        assertThat(new LifecycleSimulation(7, new Subject()).run())
+                .isEqualTo(new LifecycleSimulation(7, new Subject()).run());
+    }
+
+    static Stream<Arguments> mistakes() {
+        return Stream.of(
+                arguments("G6 objects below the floor are stored", "I18", with(new LifecycleRules() {
+                    @Override
+                    public boolean isBelowFloor(long asOf, long floor) {
+                        return false;
+                    }
+                })),
+                arguments("G10 an old copy of a disk serves", "I18", new Subject() {
+                    @Override
+                    public RegisterRules registerRules() {
+                        return new RegisterRules() {
+                            @Override
+                            public boolean isOldCopy(long ringOnDisk, long floor) {
+                                return false;
+                            }
+                        };
+                    }
+                }),
+                arguments("L10 a cluster collects alone", "I18", with(new LifecycleRules() {
+                    @Override
+                    public List<Integer> linksToAsk(List<Integer> links) {
+                        return List.of();
+                    }
+                })),
+                arguments("L10 two clusters of a chain collect", "I18", with(new LifecycleRules() {
+                    @Override
+                    public boolean asksAllOf(List<Integer> theirLinks, List<Integer> asked) {
+                        return true;
+                    }
+                })),
+                arguments("E1 expired values are shown", "I20", with(new LifecycleRules() {
+                    @Override
+                    public boolean isShown(Sibling sibling, int nowSeconds) {
+                        return sibling.isValue();
+                    }
+                })),
+                arguments("E2 the earlier expiry stays", "I20", new Subject() {
+                    @Override
+                    public SafetyRules rules(Metrics metrics) {
+                        return new SafetyRules(new VersionRules((kept, dropped) -> {}) {
+                            @Override
+                            protected Sibling laterExpiry(Sibling a, Sibling b) {
+                                return a.expirySeconds() <= b.expirySeconds() ? a : b;
+                            }
+                        });
+                    }
+                }),
+                arguments("E3 a touch is a write", "I18", with(new MintingTouch())),
+                arguments("E7 what is forgettable is exchanged", "I19", with(new LifecycleRules() {
+                    @Override
+                    public boolean exchangesForgettable() {
+                        return true;
+                    }
+                })),
+                arguments("W1 the own record is not checked again", "I21", with(new LifecycleRules() {
+                    @Override
+                    public boolean checksAtMint() {
+                        return false;
+                    }
+                })),
+                arguments("W2 one owner is enough", "I21", with(new LifecycleRules() {
+                    @Override
+                    public int ownersForAlone(int owners) {
+                        return 1;
+                    }
+                })),
+                arguments("W3 an owner overlooks what arrived first", "I21", with(new LifecycleRules() {
+                    @Override
+                    public boolean holdsAnother(List<Sibling> shown, List<Dot> sent) {
+                        return false;
+                    }
+                })));
+    }
+
+    private static final class MintingTouch extends LifecycleRules {
+        private static final Actor TOUCHER = new Actor(99, 1, 1);
+        private long sequence;
+
+        @Override
+        public VersionedObject touched(VersionedObject object, UnaryOperator<Sibling> extension) {
+            long first = sequence + 1;
+            List<Sibling> minted = object.map(extension).siblings().stream()
+                    .map(each -> new Sibling(
+                            new Dot(TOUCHER, ++sequence),
+                            each.hybridTime(),
+                            each.kind(),
+                            each.value(),
+                            each.expirySeconds()))
+                    .toList();
+            return VersionedObject.of(object.context().withInterval(TOUCHER, first, sequence, 0), minted);
+        }
+    }
+
+    private static Subject with(LifecycleRules wrong) {
+        return new Subject() {
+            @Override
+            public SafetyRules rules(Metrics metrics) {
+                return new SafetyRules(super.rules(metrics).versions()) {
+                    @Override
+                    public LifecycleRules lifecycle() {
+                        return wrong;
+                    }
+                };
+            }
+        };
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("mistakes")
+    void aPlantedMistakeIsCaught(String mistake, String invariant, Subject subject) {
+        long first = LongStream.rangeClosed(1, MOST_SEEDS_FOR_A_MISTAKE)
+                .filter(seed -> new LifecycleSimulation(seed, subject)
+                        .run().violations().stream()
+                                .anyMatch(violation -> violation.invariant().equals(invariant)))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(mistake + ": no seed violates " + invariant));
+
+        assertThat(new LifecycleSimulation(first, new Subject()).run().violations())
+                .as("seed %d without the mistake", first)
+                .isEmpty();
+        System.out.println(mistake + ": " + invariant + " at seed " + first);
+    }
+}
