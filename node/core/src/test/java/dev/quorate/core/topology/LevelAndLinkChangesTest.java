@@ -29,7 +29,11 @@ class LevelAndLinkChangesTest {
 
     @Test
     void anUpgradeNamesTheMembersThatAreOlderOrUnreachable() {
-        assertThat(refusal(Changes.upgrade(node -> node.number() - 1, PlanWorld.BUCKETS), FIRST))
+        assertThat(refusal(
+                        Changes.upgrade(
+                                node -> node.number() == 3 ? Feature.LATEST_LEVEL : node.number() - 1,
+                                PlanWorld.BUCKETS),
+                        FIRST))
                 .isEqualTo("MEMBERS_NOT_UPGRADED {older=n2, unreachable=n1}");
         assertThat(Changes.upgrade(node -> 0, PlanWorld.BUCKETS).on(UPGRADED)).isEqualTo(Change.Step.Done.INSTANCE);
     }
