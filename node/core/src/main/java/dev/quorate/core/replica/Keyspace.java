@@ -79,8 +79,9 @@ public final class Keyspace {
         return hasher.hash(key);
     }
 
+    /** Ascending by name. */
     public List<Bucket> buckets() {
-        return List.copyOf(byId.values());
+        return List.copyOf(byName.values());
     }
 
     /** By id, a digest of all that gives the stored bytes of a bucket their meaning. N, R and W are not part of it. */

@@ -15,8 +15,9 @@ record PeerTraffic(
         Metrics.Counter transfers,
         Metrics.Counter topology,
         Metrics.Counter collection,
-        Metrics.Counter linkRecords,
-        Metrics.Counter linkComparisons) {
+        OfLinks links) {
+    record OfLinks(Metrics.Counter records, Metrics.Counter comparisons) {}
+
     static PeerTraffic of(Metrics metrics) {
         return new PeerTraffic(
                 metrics.counter("peer_operation_bytes_total", "Traffic for client operations"),
@@ -26,8 +27,9 @@ record PeerTraffic(
                 metrics.counter("peer_transfer_bytes_total", "Traffic for transfers"),
                 metrics.counter("peer_topology_bytes_total", "Traffic for ring changes"),
                 metrics.counter("peer_collection_bytes_total", "Traffic for collecting tombstones"),
-                metrics.counter("link_received_bytes_total", "Traffic for received records"),
-                metrics.counter("link_comparison_bytes_total", "Traffic for answered comparisons"));
+                new OfLinks(
+                        metrics.counter("link_received_bytes_total", "Traffic for received records"),
+                        metrics.counter("link_comparison_bytes_total", "Traffic for answered comparisons")));
     }
 
     Metrics.Counter counter(PeerRequest request) {
@@ -67,6 +69,6 @@ record PeerTraffic(
         if (request instanceof PeerRequest.Ping || request instanceof PeerRequest.OfCollection) {
             return counter(request);
         }
-        return request instanceof PeerRequest.Replicate ? linkRecords : linkComparisons;
+        return request instanceof PeerRequest.Replicate ? links.records() : links.comparisons();
     }
 }

@@ -206,7 +206,7 @@ class GrpcRefusalsTest {
 
     @Test
     void anUnknownMethodAndAnUnknownServiceAreNamed() throws Exception {
-        for (String method : new String[] {"quorate.kv.v1.KvService/Scan", "another.Service/Get"}) {
+        for (String method : new String[] {"quorate.kv.v1.KvService/Watch", "another.Service/Get"}) {
             MethodDescriptor<GetRequest, GetResponse> unknown = KvServiceGrpc.getGetMethod().toBuilder()
                     .setFullMethodName(method)
                     .build();

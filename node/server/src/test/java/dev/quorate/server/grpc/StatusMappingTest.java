@@ -38,6 +38,7 @@ class StatusMappingTest {
             Map.entry(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE, Code.UNAVAILABLE),
             Map.entry(Failure.Kind.NODE_DRAINING, Code.UNAVAILABLE),
             Map.entry(Failure.Kind.NODE_STARTING, Code.UNAVAILABLE),
+            Map.entry(Failure.Kind.NOT_BUILT, Code.UNIMPLEMENTED),
             Map.entry(Failure.Kind.OVERLOADED, Code.RESOURCE_EXHAUSTED),
             Map.entry(Failure.Kind.BUCKET_NOT_FOUND, Code.NOT_FOUND),
             Map.entry(Failure.Kind.KEY_EMPTY, Code.INVALID_ARGUMENT),
