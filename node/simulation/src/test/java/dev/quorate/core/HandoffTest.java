@@ -303,7 +303,7 @@ class HandoffTest {
         for (int sender = 1; sender <= 5; sender++) {
             cluster.pass(Duration.ofMillis(200));
             PeerReply.HintCredits credits = ask(receiver, new NodeId(sender));
-            assertThat(credits.expiresAt() > 0).isEqualTo(credits.keys() > 0);
+            assertThat(credits.expiresAtHybridTime() > 0).isEqualTo(credits.keys() > 0);
         }
     }
 

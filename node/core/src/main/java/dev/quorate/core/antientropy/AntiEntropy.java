@@ -274,10 +274,10 @@ public final class AntiEntropy {
         void look() {
             boolean was = reachable;
             reachable = node.peers().reachable(id);
-            long now = node.clock().nanos();
+            long nowNanos = node.clock().nanos();
             if (reachable && !was) {
                 // The peer may have missed writes, or have some that all others missed.
-                met(now);
+                met(nowNanos);
             }
         }
 
@@ -291,10 +291,10 @@ public final class AntiEntropy {
          * Hints deliver missed writes at a pace that suits both nodes. A comparison before that would send all of them
          * again, at once.
          */
-        void met(long now) {
+        void met(long nowNanos) {
             Duration hintsFirst = readsWait() ? Duration.ZERO : hintsBeginAfter;
-            nextAtNanos = now + hintsFirst.toNanos() + jitter();
-            mayWaitUntilNanos = now + side.config().interval().toNanos();
+            nextAtNanos = nowNanos + hintsFirst.toNanos() + jitter();
+            mayWaitUntilNanos = nowNanos + side.config().interval().toNanos();
         }
 
         private long jitter() {
@@ -305,13 +305,13 @@ public final class AntiEntropy {
             return !local.recovering().pendingWith(id).isEmpty();
         }
 
-        private boolean waitsForHints(long now) {
-            return now - mayWaitUntilNanos < 0 && !readsWait() && hintsUnderWay.test(id);
+        private boolean waitsForHints(long nowNanos) {
+            return nowNanos - mayWaitUntilNanos < 0 && !readsWait() && hintsUnderWay.test(id);
         }
 
         boolean isDue() {
-            long now = node.clock().nanos();
-            return reachable && exchange == null && nextAtNanos - now <= 0 && !waitsForHints(now);
+            long nowNanos = node.clock().nanos();
+            return reachable && exchange == null && nextAtNanos - nowNanos <= 0 && !waitsForHints(nowNanos);
         }
 
         void begin() {
@@ -345,13 +345,13 @@ public final class AntiEntropy {
                 pulled.add(progress.pulled());
                 pushed.add(progress.pushed());
             }
-            long now = node.clock().nanos();
+            long nowNanos = node.clock().nanos();
             boolean complete = outcome == Exchange.Completeness.COMPLETE;
             boolean took = over == null || over.progress().allTaken();
             if (complete) {
                 completed.increment();
                 exchanges++;
-                completeAtNanos = now;
+                completeAtNanos = nowNanos;
             } else {
                 notCompleted.increment();
             }
@@ -359,8 +359,10 @@ public final class AntiEntropy {
             refusals = took ? 0 : refusals + 1;
             Duration base = pauseAfter(complete);
             nextAtNanos = onceMore
-                    ? now
-                    : now + (long) (base.toNanos() * (0.9 + 0.2 * node.random().nextDouble()));
+                    ? nowNanos
+                    : nowNanos
+                            + (long)
+                                    (base.toNanos() * (0.9 + 0.2 * node.random().nextDouble()));
             onceMore = false;
             node.timers().after(Duration.ZERO, AntiEntropy.this::beginDue);
         }

@@ -124,7 +124,7 @@ public final class HintDelivery {
                     owner,
                     backlog.keys(),
                     backlog.bytes(),
-                    HybridClock.millisOf(backlog.since()),
+                    HybridClock.millisOf(backlog.sinceHybridTime()),
                     reachable,
                     target == null ? "" : describe(target, reachable)));
         });
@@ -226,9 +226,9 @@ public final class HintDelivery {
 
     private void look(NodeId owner, HintTable.Backlog backlog) {
         Target target = target(owner);
-        long now = node.clock().nanos();
+        long nowNanos = node.clock().nanos();
         if (owner.equals(node.self())) {
-            giveUp(owner, target, now);
+            giveUp(owner, target, nowNanos);
             return;
         }
         if (!node.ring().state().isActive(owner)) {
@@ -243,22 +243,22 @@ public final class HintDelivery {
             if (target.ownsOtherSlots || local.ownership().isLeaving()) {
                 // Some of them may be for slots that have other owners now, which need not wait for this node.
                 begin(owner, target, HintPass.Purpose.GIVE_UP);
-            } else if (backlog.since() < oldest) {
-                giveUp(owner, target, now);
+            } else if (backlog.sinceHybridTime() < oldest) {
+                giveUp(owner, target, nowNanos);
             }
             return;
         }
         if (target.readyAtNanos == NOT_REACHABLE) {
             long jitter = (long) (node.random().nextDouble() * config.jitter().toNanos());
-            target.readyAtNanos = now + config.settle().toNanos() + jitter;
+            target.readyAtNanos = nowNanos + config.settle().toNanos() + jitter;
         }
-        if (now >= target.readyAtNanos && !target.unmergeable.wouldOfferNothing(backlog)) {
+        if (nowNanos >= target.readyAtNanos && !target.unmergeable.wouldOfferNothing(backlog)) {
             begin(owner, target, HintPass.Purpose.DELIVER);
         }
     }
 
-    private void giveUp(NodeId owner, Target target, long now) {
-        if (now >= target.giveUpAtNanos) {
+    private void giveUp(NodeId owner, Target target, long nowNanos) {
+        if (nowNanos >= target.giveUpAtNanos) {
             begin(owner, target, HintPass.Purpose.GIVE_UP);
         }
     }

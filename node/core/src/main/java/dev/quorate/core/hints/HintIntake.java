@@ -98,8 +98,8 @@ final class HintIntake {
         bytes -= bytesNow;
         leases.put(sender, clock.nanos() + LEASE.toNanos());
         granted.add(keysNow);
-        long expiresAt = hybridClock.last() + HybridClock.ofMillis(GOOD_FOR.toMillis());
-        return new PeerReply.HintCredits(keysNow, bytesNow, expiresAt, Duration.ZERO);
+        long expiresAtHybridTime = hybridClock.last() + HybridClock.ofMillis(GOOD_FOR.toMillis());
+        return new PeerReply.HintCredits(keysNow, bytesNow, expiresAtHybridTime, Duration.ZERO);
     }
 
     private PeerReply.HintCredits putOff(Duration retryAfter) {

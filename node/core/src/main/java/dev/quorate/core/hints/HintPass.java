@@ -67,7 +67,7 @@ final class HintPass {
     private final Consumer<HintPass> over;
     private @Nullable KeyHash cursor;
     private boolean lastPage;
-    private long expiresAt;
+    private long expiresAtHybridTime;
     private long bytesLeft;
     private int underWay;
     private int notReady;
@@ -189,7 +189,7 @@ final class HintPass {
                     stop("the owner refuses hints: " + reply);
                     next();
                 } else if (credits.keys() > 0) {
-                    expiresAt = credits.expiresAt();
+                    expiresAtHybridTime = credits.expiresAtHybridTime();
                     bytesLeft = credits.bytes();
                     readPage(credits.keys());
                 } else {
@@ -281,7 +281,7 @@ final class HintPass {
         }
         bytesLeft -= record.size();
         PeerRequest request = PeerRequest.Replicate.of(record.key(), sent, PeerRequest.Cause.HINT, asOf)
-                .expiringAt(expiresAt);
+                .expiringAt(expiresAtHybridTime);
         node.peers().call(owner, request, CALL_TIMEOUT, new PeerCalls.Waiter() {
             @Override
             public void answered(PeerReply reply) {
@@ -401,9 +401,9 @@ final class HintPass {
             return;
         }
         List<NodeId> row = ownership.owners(held.key(), hash);
-        boolean inTime = hint.since() >= oldest() && row.contains(owner) && !ownership.isLeaving();
+        boolean inTime = hint.sinceHybridTime() >= oldest() && row.contains(owner) && !ownership.isLeaving();
         if (row.isEmpty() || inTime && !owner.equals(node.self())) {
-            oldestLeft = Math.min(oldestLeft, hint.since());
+            oldestLeft = Math.min(oldestLeft, hint.sinceHybridTime());
             return;
         }
         StoredRecord rerouted = without;
@@ -419,7 +419,7 @@ final class HintPass {
         if (!needsAnother || !rerouted.hints().isEmpty()) {
             keepWithout(hash, held, rerouted, counters.rerouted());
         } else {
-            oldestLeft = Math.min(oldestLeft, hint.since());
+            oldestLeft = Math.min(oldestLeft, hint.sinceHybridTime());
         }
     }
 

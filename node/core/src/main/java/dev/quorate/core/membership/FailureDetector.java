@@ -148,14 +148,14 @@ final class FailureDetector {
 
     /** Runs once a round. */
     void look(long lateNanos) {
-        long now = node.clock().nanos();
+        long nowNanos = node.clock().nanos();
         if (lateNanos > Membership.LATE_NANOS) {
             // Heartbeats received meanwhile are still unread, so this time does not count as silence.
             lateRounds.increment();
             doubt = Math.min(MAX_DOUBT, doubt + 1);
             for (int i = 0; i < grewAtNanos.length; i++) {
                 // Not later than now: otherwise a member that then falls silent would be suspected too late.
-                grewAtNanos[i] = Math.min(now, grewAtNanos[i] + lateNanos);
+                grewAtNanos[i] = Math.min(nowNanos, grewAtNanos[i] + lateNanos);
             }
             return;
         }
@@ -168,9 +168,9 @@ final class FailureDetector {
             if (i == members.self() || !members.isPresent(i)) {
                 continue;
             }
-            boolean suspect = now - grewAtNanos[i] > limit;
+            boolean suspect = nowNanos - grewAtNanos[i] > limit;
             if (suspect || judged[i] != Verdict.ALIVE) {
-                watch(i, suspect, now);
+                watch(i, suspect, nowNanos);
             }
             if (judged[i] != Verdict.ALIVE || !accused.isEmpty() && accused.containsKey(i)) {
                 judge(i);
@@ -178,7 +178,7 @@ final class FailureDetector {
         }
     }
 
-    private void watch(int index, boolean suspect, long now) {
+    private void watch(int index, boolean suspect, long nowNanos) {
         if (stops(index)) {
             own.withdraw(members.id(index));
             return;
@@ -188,7 +188,7 @@ final class FailureDetector {
             judge(index);
         }
         boolean worthIt = suspect || judged[index] != Verdict.ALIVE;
-        boolean due = now - probeAgainAtNanos[index] >= 0
+        boolean due = nowNanos - probeAgainAtNanos[index] >= 0
                 || unconnected.get(index) && node.peers().connected(members.id(index));
         if (worthIt && !probing[index] && due && probesInFlight < MAX_PROBES) {
             new Probe(index, suspect).begin();
@@ -452,10 +452,10 @@ final class FailureDetector {
             over = true;
             probing[index] = false;
             probesInFlight--;
-            long now = node.clock().nanos();
-            probeAgainAtNanos[index] = now + 2 * config.interval().toNanos();
+            long nowNanos = node.clock().nanos();
+            probeAgainAtNanos[index] = nowNanos + 2 * config.interval().toNanos();
             long most = config.pingTimeout().toNanos() + config.relayTimeout().toNanos() + Membership.LATE_NANOS;
-            if (outcome != ProbeOutcome.DIRECTLY && now - begunNanos > most) {
+            if (outcome != ProbeOutcome.DIRECTLY && nowNanos - begunNanos > most) {
                 // This process was suspended meanwhile: answers may be waiting to be read.
                 return;
             }
@@ -464,9 +464,9 @@ final class FailureDetector {
                     unreachable[index] = false;
                     own.withdraw(members.id(index));
                 }
-                case NOT_DIRECTLY -> notReachable(now);
+                case NOT_DIRECTLY -> notReachable(nowNanos);
                 case NOT_AT_ALL -> {
-                    notReachable(now);
+                    notReachable(nowNanos);
                     if (view.heartbeat(index) == heartbeat && !stops(index)) {
                         accuse(index);
                     }
@@ -476,10 +476,10 @@ final class FailureDetector {
             judge(index);
         }
 
-        private void notReachable(long now) {
+        private void notReachable(long nowNanos) {
             if (!unreachable[index] && !node.peers().heardSince(members.id(index), begunNanos)) {
                 unreachable[index] = true;
-                unreachableSinceNanos[index] = now;
+                unreachableSinceNanos[index] = nowNanos;
             }
         }
     }

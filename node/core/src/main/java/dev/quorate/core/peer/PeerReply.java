@@ -74,11 +74,11 @@ public sealed interface PeerReply {
      * To {@link PeerRequest.AskHintCredits}.
      *
      * @param keys that may be sent now; 0 if the sender has to ask again later
-     * @param expiresAt hybrid time of the answering node, which alone compares it with a clock; the sender puts it into
+     * @param expiresAtHybridTime hybrid time of the answering node, which alone compares it with a clock; the sender puts it into
      *     what it sends on these credits
      * @param retryAfter time until the next request, if there are no keys
      */
-    record HintCredits(int keys, int bytes, long expiresAt, Duration retryAfter) implements PeerReply {}
+    record HintCredits(int keys, int bytes, long expiresAtHybridTime, Duration retryAfter) implements PeerReply {}
 
     /** To {@link PeerRequest.Ping} and {@link PeerRequest.GossipDelta}. */
     record Pong() implements PeerReply {

@@ -39,7 +39,7 @@ public sealed interface PeerRequest {
      *
      * @param hintFor the owner for which the receiver is a fallback, and to which it delivers the object later; null if
      *     the receiver is an owner
-     * @param expiresAt hybrid time after which the receiver drops the object (rules.md A16), or {@link #NEVER}
+     * @param expiresAtHybridTime hybrid time after which the receiver drops the object (rules.md A16), or {@link #NEVER}
      * @param moveAttempt the move for which the old owner of the slot sends this; null for all other requests
      * @param asOf packed version of the receiver's cluster's ring that the sender knew before it read the object (rules.md G6); 0 from earlier releases
      * @param conditional whether the receiver shall say if it holds another value
@@ -49,7 +49,7 @@ public sealed interface PeerRequest {
             VersionedObject object,
             Cause cause,
             @Nullable NodeId hintFor,
-            long expiresAt,
+            long expiresAtHybridTime,
             long rowEpoch,
             @Nullable MoveAttempt moveAttempt,
             long asOf,
@@ -69,12 +69,13 @@ public sealed interface PeerRequest {
         }
 
         public Replicate underRow(long epoch) {
-            return new Replicate(key, object, cause, hintFor, expiresAt, epoch, moveAttempt, asOf, conditional);
+            return new Replicate(
+                    key, object, cause, hintFor, expiresAtHybridTime, epoch, moveAttempt, asOf, conditional);
         }
 
         /** The same request to a fallback of that owner. */
         public Replicate keptFor(NodeId owner) {
-            return new Replicate(key, object, cause, owner, expiresAt, rowEpoch, moveAttempt, asOf, false);
+            return new Replicate(key, object, cause, owner, expiresAtHybridTime, rowEpoch, moveAttempt, asOf, false);
         }
 
         public Replicate expiringAt(long hybridTime) {
@@ -83,7 +84,8 @@ public sealed interface PeerRequest {
 
         /** The same request as part of a move. */
         public Replicate within(MoveAttempt receiving) {
-            return new Replicate(key, object, cause, hintFor, expiresAt, rowEpoch, receiving, asOf, conditional);
+            return new Replicate(
+                    key, object, cause, hintFor, expiresAtHybridTime, rowEpoch, receiving, asOf, conditional);
         }
     }
 

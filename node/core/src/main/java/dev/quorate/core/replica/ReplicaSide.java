@@ -85,7 +85,8 @@ public final class ReplicaSide {
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.NOT_READY));
             return;
         }
-        if (request.expiresAt() != PeerRequest.Replicate.NEVER && request.expiresAt() < hybridClock.last()) {
+        if (request.expiresAtHybridTime() != PeerRequest.Replicate.NEVER
+                && request.expiresAtHybridTime() < hybridClock.last()) {
             expired.increment();
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.EXPIRED));
             return;

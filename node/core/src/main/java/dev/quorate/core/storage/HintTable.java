@@ -31,17 +31,17 @@ public final class HintTable {
     /**
      * The hints that wait for one owner.
      *
-     * @param since hybrid time of the oldest hint, or of an earlier one that has been delivered
+     * @param sinceHybridTime hybrid time of the oldest hint, or of an earlier one that has been delivered
      */
-    public record Backlog(long keys, long bytes, long since) {
+    public record Backlog(long keys, long bytes, long sinceHybridTime) {
         static final Backlog NONE = new Backlog(0, 0, Long.MAX_VALUE);
 
         private Backlog plus(long moreBytes, long age) {
-            return new Backlog(keys + 1, bytes + moreBytes, Math.min(since, age));
+            return new Backlog(keys + 1, bytes + moreBytes, Math.min(sinceHybridTime, age));
         }
 
         private Backlog minus(long lessBytes) {
-            return keys <= 1 ? NONE : new Backlog(keys - 1, Math.max(0, bytes - lessBytes), since);
+            return keys <= 1 ? NONE : new Backlog(keys - 1, Math.max(0, bytes - lessBytes), sinceHybridTime);
         }
     }
 
@@ -115,9 +115,11 @@ public final class HintTable {
     }
 
     /** A pass has seen all hints for this owner, and none is older than that. */
-    public void noneIsOlder(NodeId owner, long since) {
+    public void noneIsOlder(NodeId owner, long sinceHybridTime) {
         backlogs.computeIfPresent(
-                owner, (o, backlog) -> new Backlog(backlog.keys(), backlog.bytes(), Math.max(backlog.since(), since)));
+                owner,
+                (o, backlog) -> new Backlog(
+                        backlog.keys(), backlog.bytes(), Math.max(backlog.sinceHybridTime(), sinceHybridTime)));
     }
 
     /** Drops an entry whose record has no such hint. */
@@ -143,14 +145,14 @@ public final class HintTable {
         }
         if (record != null) {
             for (Hint hint : now) {
-                add(hint.owner(), hint.since(), record.size());
+                add(hint.owner(), hint.sinceHybridTime(), record.size());
                 batch.andPut(Table.HINTS, entryKey(hint.owner(), hash), entryValue(hint, record));
             }
         }
     }
 
-    private void add(NodeId owner, long since, int size) {
-        backlogs.put(owner, backlog(owner).plus(size, since));
+    private void add(NodeId owner, long sinceHybridTime, int size) {
+        backlogs.put(owner, backlog(owner).plus(size, sinceHybridTime));
         keys++;
         bytes += size;
         added++;
@@ -201,7 +203,7 @@ public final class HintTable {
 
     private static Bytes entryValue(Hint hint, StoredRecord record) {
         return Bytes.owning(ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
-                .putLong(hint.since())
+                .putLong(hint.sinceHybridTime())
                 .putInt(record.size())
                 .array());
     }

@@ -349,11 +349,12 @@ public final class Transfers implements ChangeForwarder {
     }
 
     private void purgeDue() {
-        long now = node.clock().nanos();
+        long nowNanos = node.clock().nanos();
         RingVersion notUsedEverywhere = null;
         for (Map.Entry<Integer, MovingSlots.Leftover> entry : new TreeMap<>(leftovers).entrySet()) {
             MovingSlots.Leftover leftover = entry.getValue();
-            boolean late = now - leftover.sinceNanos() >= config.purgeDelay().toNanos();
+            boolean late =
+                    nowNanos - leftover.sinceNanos() >= config.purgeDelay().toNanos();
             boolean room = purges.size() < PURGES && !purges.containsKey(entry.getKey());
             // The members are searched once for all slots that wait for one of them.
             boolean heldUp = notUsedEverywhere != null && leftover.version().compareTo(notUsedEverywhere) >= 0;

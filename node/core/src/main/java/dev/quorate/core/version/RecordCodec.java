@@ -68,7 +68,7 @@ public class RecordCodec {
             position = Wire.varint(array, position, hints.size());
             for (Hint hint : hints) {
                 position = Wire.varint(array, position, hint.owner().number());
-                position = Wire.fixed64(array, position, hint.since());
+                position = Wire.fixed64(array, position, hint.sinceHybridTime());
             }
         }
         record.object().copyEncodedTo(array, position);

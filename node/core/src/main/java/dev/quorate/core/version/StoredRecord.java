@@ -43,12 +43,12 @@ public record StoredRecord(
     }
 
     /** Returns the record itself if it has a hint for that owner already: a hint always refers to the newest object. */
-    public StoredRecord withHint(NodeId owner, long since) {
+    public StoredRecord withHint(NodeId owner, long sinceHybridTime) {
         if (hintFor(owner) != null) {
             return this;
         }
         List<Hint> more = new ArrayList<>(hints);
-        more.add(new Hint(owner, since));
+        more.add(new Hint(owner, sinceHybridTime));
         more.sort((a, b) -> a.owner().compareTo(b.owner()));
         return new StoredRecord(key, object, own, List.copyOf(more));
     }
@@ -81,7 +81,7 @@ public record StoredRecord(
     /**
      * A note in a record that this owner has missed its latest write, and that this node delivers it.
      *
-     * @param since hybrid time of the first write that the owner missed
+     * @param sinceHybridTime hybrid time of the first write that the owner missed
      */
-    public record Hint(NodeId owner, long since) {}
+    public record Hint(NodeId owner, long sinceHybridTime) {}
 }

@@ -228,7 +228,7 @@ final class PeerCodec {
             answer.setHintCredits(HintCredits.newBuilder()
                     .setKeys(credits.keys())
                     .setBytes(credits.bytes())
-                    .setExpiresAt(credits.expiresAt())
+                    .setExpiresAt(credits.expiresAtHybridTime())
                     .setRetryAfterMillis((int) credits.retryAfter().toMillis()));
         } else if (reply instanceof PeerReply.Pong) {
             answer.setPong(Pong.getDefaultInstance());
@@ -340,7 +340,7 @@ final class PeerCodec {
                             case LINK -> ReplicateCause.REPLICATE_CAUSE_LINK;
                         })
                 .setHintFor(number(request.hintFor()))
-                .setExpiresAt(request.expiresAt())
+                .setExpiresAt(request.expiresAtHybridTime())
                 .setAsOf(request.asOf())
                 .setConditional(request.conditional())
                 .setRowEpoch(request.rowEpoch());
