@@ -36,6 +36,10 @@ import org.jspecify.annotations.Nullable;
  * never conflicts with itself. Two exceptions: a write whose outcome is unknown may show up later as a sibling; and a write with a
  * {@code Versioned} that is older than the client's own last write leaves that write as a sibling, as it says it has not seen it.
  *
+ * <h2>Cluster level</h2>
+ *
+ * <p>Expiry, touch, {@code ifCurrent} and scans need level 3. Below it, such a call fails with {@code NOT_BUILT} and is not sent.
+ *
  * <h2>Threads</h2>
  *
  * <p>Futures complete on the client's event loop: what is chained to them without an executor must not block. The blocking methods refuse
@@ -113,6 +117,51 @@ public final class Bucket<T> {
         return waiting.await(write(key, value.value(), value.context(), options, true), options.timeout(), true);
     }
 
+    /**
+     * Creates a key. Of writers that did not know of each other, at most one gets an answer whose {@code report().alone()} is true. If it is
+     * false, too few owners could tell or the cluster is below level 3, and another writer may have succeeded too.
+     *
+     * <p>If an owner had accepted another value meanwhile, this call deletes its own value again, within a second timeout, and fails as for
+     * an existing key. Readers may have seen the value in between. All writers of a race may fail so, and leave the key absent: read it
+     * before you rely on another value. This is no lock: nothing stops a holder that was suspended.
+     *
+     * @throws QuorateException with {@code PRECONDITION_FAILED} when the key has or had another value; also with {@code outcomeUnknown()}
+     *     if the own value may still be there, as a sibling
+     */
+    public Versioned<T> putIfAbsent(String key, T value) {
+        return putIfAbsent(utf8(key), value, WriteOptions.DEFAULT);
+    }
+
+    public Versioned<T> putIfAbsent(String key, T value, WriteOptions options) {
+        return putIfAbsent(utf8(key), value, options);
+    }
+
+    /** @param options its conditions and {@code returnSiblings} are ignored */
+    public Versioned<T> putIfAbsent(byte[] key, T value, WriteOptions options) {
+        CompletableFuture<Versioned<T>> created = created(key, value, options, true);
+        long withdrawalNanos = engine.timeoutNanos(options.timeout());
+        return waiting.await(created, waiting.giveUpAtNanos(options.timeout()) + withdrawalNanos, true);
+    }
+
+    /**
+     * Supersedes what the answer held, unless R owners know a value that it has not seen. Two such writes at the same time may both be
+     * accepted, and both values stay as siblings; at most one of them gets {@code report().alone()}. To delete on the same condition, pass
+     * {@link WriteOptions#withIfCurrent} to {@code delete(key, seen, options)}.
+     *
+     * @throws QuorateException with {@code PRECONDITION_FAILED} when the key has such a value
+     */
+    public Versioned<T> putIfCurrent(String key, Versioned<T> value) {
+        return putIfCurrent(utf8(key), value, WriteOptions.DEFAULT);
+    }
+
+    public Versioned<T> putIfCurrent(String key, Versioned<T> value, WriteOptions options) {
+        return putIfCurrent(utf8(key), value, options);
+    }
+
+    public Versioned<T> putIfCurrent(byte[] key, Versioned<T> value, WriteOptions options) {
+        return put(key, value, requireNonNull(options, "options").withIfCurrent(true));
+    }
+
     /** Continues this client's own last write of the key; see the class comment. */
     public Versioned<T> delete(String key) {
         return delete(utf8(key), WriteOptions.DEFAULT);
@@ -133,6 +182,10 @@ public final class Bucket<T> {
     /** Deletes exactly what the answer held. */
     public Versioned<T> delete(String key, Versioned<T> seen) {
         return delete(utf8(key), seen, WriteOptions.DEFAULT);
+    }
+
+    public Versioned<T> delete(String key, Versioned<T> seen, WriteOptions options) {
+        return delete(utf8(key), seen, options);
     }
 
     public Versioned<T> delete(byte[] key, Versioned<T> seen, WriteOptions options) {
@@ -156,7 +209,12 @@ public final class Bucket<T> {
         return update(utf8(key), change, ReadOptions.DEFAULT, WriteOptions.DEFAULT);
     }
 
-    /** @param writing its timeout is that of the whole update */
+    /** @param writing its timeout is that of the whole update. The new value has its expiry, or the bucket's: not that of the old value */
+    public Versioned<T> update(String key, UnaryOperator<@Nullable T> change, WriteOptions writing) {
+        return update(utf8(key), change, ReadOptions.DEFAULT, writing);
+    }
+
+    /** @param writing as in {@link #update(String, UnaryOperator, WriteOptions)} */
     public Versioned<T> update(
             byte[] key, UnaryOperator<@Nullable T> change, ReadOptions reading, WriteOptions writing) {
         requireNonNull(change, "change");
@@ -216,6 +274,24 @@ public final class Bucket<T> {
         return write(key, resolved, value.context(), options, false);
     }
 
+    /** As {@link #putIfAbsent(String, Object)}. */
+    public CompletableFuture<Versioned<T>> putIfAbsentAsync(String key, T value) {
+        return putIfAbsentAsync(utf8(key), value, WriteOptions.DEFAULT);
+    }
+
+    public CompletableFuture<Versioned<T>> putIfAbsentAsync(byte[] key, T value, WriteOptions options) {
+        return CallFuture.copyOf(created(key, value, options, false), engine);
+    }
+
+    /** As {@link #putIfCurrent(String, Versioned)}. */
+    public CompletableFuture<Versioned<T>> putIfCurrentAsync(String key, Versioned<T> value) {
+        return putIfCurrentAsync(utf8(key), value, WriteOptions.DEFAULT);
+    }
+
+    public CompletableFuture<Versioned<T>> putIfCurrentAsync(byte[] key, Versioned<T> value, WriteOptions options) {
+        return putAsync(key, value, requireNonNull(options, "options").withIfCurrent(true));
+    }
+
     public CompletableFuture<Versioned<T>> deleteAsync(String key) {
         return deleteAsync(utf8(key), WriteOptions.DEFAULT);
     }
@@ -262,6 +338,20 @@ public final class Bucket<T> {
         return new Update<>(engine, shape, key.clone(), change, reading, writing, changeRunsOn).run(wait);
     }
 
+    private CompletableFuture<Versioned<T>> created(byte[] key, T value, WriteOptions options, boolean wait) {
+        requireNonNull(key, "key");
+        requireNonNull(value, "value"); // null would delete
+        requireNonNull(options, "options");
+        long nowNanos = startNanos(wait);
+        Creation<T> creation;
+        try {
+            creation = new Creation<>(engine, shape, key.clone(), value, options, nowNanos);
+        } catch (QuorateException cannotBeSent) {
+            return CompletableFuture.failedFuture(cannotBeSent);
+        }
+        return creation.run(wait);
+    }
+
     // ---- Many keys ----
 
     /** Reads each key by itself; one failure says nothing about the others. In the order of the keys. */
@@ -293,6 +383,15 @@ public final class Bucket<T> {
                 (key, wait) -> write(utf8(key), checked.get(key), null, options, wait),
                 options.timeout(),
                 true);
+    }
+
+    /** All keys with their values; see {@link Scan}. Sends nothing until the first key is asked for. */
+    public Scan<T> scan() {
+        return scan(ScanOptions.DEFAULT);
+    }
+
+    public Scan<T> scan(ScanOptions options) {
+        return new Scan<>(engine, shape, requireNonNull(options, "options"));
     }
 
     /** The owners of a key in preference order, as this client knows the ring: {@code n1 host:port}. Empty before the first answer. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.sdk.routing.Ring;
 import dev.quorate.sdk.transport.Exchange;
 import dev.quorate.sdk.transport.Failure;
@@ -29,6 +30,8 @@ abstract class Call<A> extends Exchange implements Runnable {
         LANE,
         /** The first topology. */
         TOPOLOGY,
+        /** The present topology; see {@link TopologyCheck}. */
+        REFRESH,
         /** A node's answer, or the connection to it. */
         NODE,
         /** The coordinator's return, to see whether it is still at the same boot. */
@@ -63,9 +66,17 @@ abstract class Call<A> extends Exchange implements Runnable {
     /** Null for calls that use no lane. */
     final WriteLanes.@Nullable LaneKey laneKey;
 
-    private boolean positioned;
+    /** The ring in which the bucket was last looked up. */
+    private @Nullable Ring locatedIn;
+
+    /** Null while the position is unknown. */
+    private Ring.@Nullable BucketPlacement placement;
+
     private long position;
     private int owners;
+
+    /** A node has sent or confirmed the topology while this call waited. */
+    boolean topologyRefreshed;
 
     @Nullable
     Node node;
@@ -134,6 +145,17 @@ abstract class Call<A> extends Exchange implements Runnable {
         return false;
     }
 
+    /** The option or method of this call that needs level 3; null if there is none. */
+    @Nullable
+    String lifecycleFeature() {
+        return null;
+    }
+
+    /** Whether a topology that is out of date would cost more than a hop. */
+    boolean needsPresentTopology() {
+        return false;
+    }
+
     /** Whether the program is being asked if duplicates do harm; the first call asks, {@link #allowsDuplicates} then has the answer. */
     boolean awaitsWordOnDuplicates() {
         return false;
@@ -160,17 +182,24 @@ abstract class Call<A> extends Exchange implements Runnable {
         return true;
     }
 
-    /** The position on the ring, hashed by the calling thread if the topology was known by then. */
+    /**
+     * The position on the ring, hashed by the calling thread if the topology was known by then, and again if the bucket has been dropped and
+     * created with another id since. A call without a key has none.
+     */
+    @SuppressWarnings("ReferenceEquality") // a newer ring is another object
     final boolean locate(@Nullable Ring ring) {
-        if (!positioned && ring != null) {
+        if (ring != null && ring != locatedIn && keyBytes.length > 0) {
             Ring.BucketPlacement placed = ring.bucket(bucket);
             if (placed != null) {
-                position = ring.keySlots().position(placed.id(), keyBytes);
+                if (placement == null || placement.id() != placed.id()) {
+                    position = ring.keySlots().position(placed.id(), keyBytes);
+                }
                 owners = placed.owners();
-                positioned = true;
             }
+            placement = placed;
+            locatedIn = ring;
         }
-        return positioned;
+        return placement != null;
     }
 
     final long position() {
@@ -210,6 +239,11 @@ abstract class Call<A> extends Exchange implements Runnable {
     @Override
     protected void deleted(NodeConnection from, DeleteResponse response) {
         throw new IllegalStateException("a " + kind() + " was answered as a delete");
+    }
+
+    @Override
+    protected void scanned(NodeConnection from, ScanResponse response) {
+        throw new IllegalStateException("a " + kind() + " was answered as a scan");
     }
 
     final void addAttempt(QuorateException.Attempt attempt) {
@@ -279,6 +313,8 @@ abstract class Call<A> extends Exchange implements Runnable {
             case GET -> RequestListener.Operation.GET;
             case PUT -> RequestListener.Operation.PUT;
             case DELETE -> RequestListener.Operation.DELETE;
+            // A new constant would break the exhaustive switches in existing listeners.
+            case SCAN -> throw new IllegalStateException("a scan is not reported to the listener");
         };
     }
 }

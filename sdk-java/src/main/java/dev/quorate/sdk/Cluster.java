@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -570,6 +571,37 @@ final class Cluster implements NodeConnection.Watcher {
                     public void failed(NodeConnection connection, Failure failure) {
                         refreshing = false; // the next loss or greeting, or the next turn of upkeep, asks again
                         catchUp(from);
+                    }
+                });
+    }
+
+    /**
+     * Asks this node for a newer ring at once, for calls that wait.
+     *
+     * @param timeoutNanos is raised to the attempt timeout
+     * @param done receives null if the ring is now at least as new as the node's
+     */
+    void refreshNow(Node from, long timeoutNanos, Consumer<@Nullable Failure> done) {
+        Ring known = ring;
+        from.connection.fetchTopology(
+                known == null ? 0 : known.epoch(),
+                Math.max(timeoutNanos, settings.timeouts().attempt().toNanos()),
+                new NodeConnection.TopologyReceiver() {
+                    @Override
+                    public void received(NodeConnection connection, @Nullable Ring newer) {
+                        String objection = newer == null || closed ? null : install(newer);
+                        if (objection == null) {
+                            done.accept(null);
+                        } else {
+                            refuse(from, objection);
+                            done.accept(Failure.local(
+                                    Failure.Kind.WRONG_CLUSTER, from.id, connection.address(), 0, objection, null));
+                        }
+                    }
+
+                    @Override
+                    public void failed(NodeConnection connection, Failure failure) {
+                        done.accept(failure);
                     }
                 });
     }

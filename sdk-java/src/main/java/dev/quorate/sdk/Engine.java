@@ -35,6 +35,7 @@ final class Engine implements Cluster.Listener {
     private final ClientLoop loop;
     private final Admission admission;
     private final Cluster cluster;
+    private final TopologyCheck topologyCheck;
     private final WriteLanes lanes;
     private final RetryBudget budget;
 
@@ -61,6 +62,7 @@ final class Engine implements Cluster.Listener {
                 loop, settings.limits().carriedContexts(), settings.limits().carriedContextBytes());
         budget = new RetryBudget(settings.limits().retryReserve());
         cluster = new Cluster(settings, loop, this);
+        topologyCheck = new TopologyCheck(cluster, this::dispatch);
         // Waits, since this loads most of gRPC: in the first call, that would take time from its deadline.
         try {
             CompletableFuture.runAsync(cluster::begin, loop).join();
@@ -236,9 +238,15 @@ final class Engine implements Cluster.Listener {
             fail(call, call.refusal(QuorateException.Reason.QUORUM_INVALID, objection));
             return;
         }
-        call.locate(known);
+        String missingLevel = TopologyCheck.missingLevel(call, known);
+        if (missingLevel != null && call.topologyRefreshed) {
+            fail(call, call.refusal(QuorateException.Reason.NOT_BUILT, missingLevel));
+            return;
+        }
         Node node = cluster.choose(call, known);
-        if (node != null) {
+        if (node != null && !call.topologyRefreshed && (missingLevel != null || call.needsPresentTopology())) {
+            topologyCheck.refreshFor(call, node);
+        } else if (node != null) {
             send(call, node);
         } else {
             if (call.mostTelling == null || call.mostTelling.kind() == Failure.Kind.NOT_CONNECTED) {
@@ -435,7 +443,7 @@ final class Engine implements Cluster.Listener {
     private void recordAttempt(Call<?> call, QuorateException.Attempt attempt) {
         call.addAttempt(attempt);
         RequestListener listener = settings.listener();
-        if (listener != null) {
+        if (listener != null && call.isObserved()) {
             try {
                 listener.attemptFailed(request(call), attempt);
             } catch (RuntimeException | Error thrown) { // the call must end, whatever its listener does
@@ -602,6 +610,7 @@ final class Engine implements Cluster.Listener {
                     }
                 }
             }
+            case REFRESH -> where = ", spent waiting for the present topology";
             case RECONNECT -> {
                 if (call.pinnedNode != null) {
                     call.pinnedNode.awaitingReturn.remove(call);

@@ -8,6 +8,9 @@ final class Options {
     /** Beyond this the server would cut the deadline anyway. */
     static final Duration LONGEST_TIMEOUT = Duration.ofSeconds(30);
 
+    private static final Duration SHORTEST_LIFETIME = Duration.ofSeconds(1);
+    private static final Duration LONGEST_LIFETIME = Duration.ofDays(3650);
+
     private Options() {}
 
     static void checkQuorum(String name, @Nullable Integer number) {
@@ -21,6 +24,21 @@ final class Options {
             throw new IllegalArgumentException(
                     "timeout is " + timeout + ", not above 0 and at most " + LONGEST_TIMEOUT);
         }
+    }
+
+    static void checkLifetime(String name, @Nullable Duration lifetime) {
+        if (lifetime != null
+                && (lifetime.compareTo(SHORTEST_LIFETIME) < 0 || lifetime.compareTo(LONGEST_LIFETIME) > 0)) {
+            throw new IllegalArgumentException(
+                    name + " is " + lifetime + ", not 1 s to " + LONGEST_LIFETIME.toDays() + " days");
+        }
+    }
+
+    static com.google.protobuf.Duration toWire(Duration duration) {
+        return com.google.protobuf.Duration.newBuilder()
+                .setSeconds(duration.toSeconds())
+                .setNanos(duration.toNanosPart())
+                .build();
     }
 
     /** Null when everything is the default, which then costs no bytes. */
@@ -48,6 +66,7 @@ final class Options {
                 .setConsistency(toWire(options.consistency()))
                 .setMode(toWire(options.mode()))
                 .setIfAbsent(options.ifAbsent())
+                .setIfCurrent(options.ifCurrent())
                 .setReturnSiblings(options.returnSiblings());
         if (options.w() != null) {
             wire.setW(options.w());
@@ -58,7 +77,7 @@ final class Options {
         return wire;
     }
 
-    private static dev.quorate.proto.kv.v1.Consistency toWire(Consistency consistency) {
+    static dev.quorate.proto.kv.v1.Consistency toWire(Consistency consistency) {
         return switch (consistency) {
             case DEFAULT -> dev.quorate.proto.kv.v1.Consistency.CONSISTENCY_UNSPECIFIED;
             case ONE -> dev.quorate.proto.kv.v1.Consistency.CONSISTENCY_ONE;

@@ -44,7 +44,7 @@ public final class QuorateException extends RuntimeException {
         TOO_MANY_SIBLINGS,
         /** The context is damaged, or belongs to another key, bucket or cluster. Written: no. Retry: no. */
         CONTEXT_INVALID,
-        /** {@code ifAbsent} was set and the key has a value. Written: no. Retry: no. */
+        /** {@code ifAbsent} or {@code ifCurrent} was set, and the key has a value that the writer has not read. Written: no. Retry: no. */
         PRECONDITION_FAILED,
         /** R, W, PR or PW cannot be met by this bucket, or contradict each other. Written: no. Retry: no. */
         QUORUM_INVALID,
@@ -58,7 +58,7 @@ public final class QuorateException extends RuntimeException {
         RECORD_CORRUPT,
         /** The bucket refuses writes without a context. Written: no. Retry: no. */
         CONTEXT_REQUIRED,
-        /** The node does not offer this operation, or the address is not that of a client port. Written: no. Retry: no. */
+        /** The feature needs {@code kvctl cluster upgrade}, the node does not offer this operation, or the address is not that of a client port. Written: no. Retry: no. */
         NOT_BUILT,
         /** The cluster has no node with this id. Written: no. Retry: no. */
         NODE_NOT_FOUND,

@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.sdk.transport.NodeConnection;
+import org.jspecify.annotations.Nullable;
 
 /** A get. */
 final class ReadCall<T> extends Call<Versioned<T>> {
@@ -21,6 +22,9 @@ final class ReadCall<T> extends Call<Versioned<T>> {
         if (wireOptions != null) {
             builder.setOptions(wireOptions);
         }
+        if (options.touch() != null) {
+            builder.setTouch(Options.toWire(options.touch()));
+        }
         request = builder.build();
     }
 
@@ -37,6 +41,12 @@ final class ReadCall<T> extends Call<Versioned<T>> {
     @Override
     boolean isLocalQuorum() {
         return localQuorum;
+    }
+
+    @Override
+    @Nullable
+    String lifecycleFeature() {
+        return request.hasTouch() ? "touch" : null;
     }
 
     @Override

@@ -12,13 +12,16 @@ import org.jspecify.annotations.Nullable;
  * @param pr owners among them that must answer
  * @param timeout the deadline of the whole call, retries included
  * @param mode which nodes count
+ * @param touch moves the expiry of each value that has one to this time from now, 1 s to 3650 days, unless that gains less than a tenth of
+ *     it. Makes no conflict, and never shortens a life. Needs cluster level 3
  */
 public record ReadOptions(
         Consistency consistency,
         @Nullable Integer r,
         @Nullable Integer pr,
         @Nullable Duration timeout,
-        Mode mode) {
+        Mode mode,
+        @Nullable Duration touch) {
     public static final ReadOptions DEFAULT = new ReadOptions(Consistency.DEFAULT, null, null, null, Mode.DEFAULT);
 
     public ReadOptions {
@@ -27,26 +30,38 @@ public record ReadOptions(
         Options.checkQuorum("r", r);
         Options.checkQuorum("pr", pr);
         Options.checkTimeout(timeout);
+        Options.checkLifetime("touch", touch);
+    }
+
+    /** Without {@code touch}. */
+    public ReadOptions(
+            Consistency consistency, @Nullable Integer r, @Nullable Integer pr, @Nullable Duration timeout, Mode mode) {
+        this(consistency, r, pr, timeout, mode, null);
     }
 
     public ReadOptions withConsistency(Consistency consistency) {
-        return new ReadOptions(consistency, r, pr, timeout, mode);
+        return new ReadOptions(consistency, r, pr, timeout, mode, touch);
     }
 
     public ReadOptions withR(int replicas) {
-        return new ReadOptions(consistency, replicas, pr, timeout, mode);
+        return new ReadOptions(consistency, replicas, pr, timeout, mode, touch);
     }
 
     public ReadOptions withPr(int owners) {
-        return new ReadOptions(consistency, r, owners, timeout, mode);
+        return new ReadOptions(consistency, r, owners, timeout, mode, touch);
     }
 
     /** Null for the client's. */
     public ReadOptions withTimeout(@Nullable Duration timeout) {
-        return new ReadOptions(consistency, r, pr, timeout, mode);
+        return new ReadOptions(consistency, r, pr, timeout, mode, touch);
     }
 
     public ReadOptions withMode(Mode mode) {
-        return new ReadOptions(consistency, r, pr, timeout, mode);
+        return new ReadOptions(consistency, r, pr, timeout, mode, touch);
+    }
+
+    /** Null for a read that changes no expiry. */
+    public ReadOptions withTouch(@Nullable Duration touch) {
+        return new ReadOptions(consistency, r, pr, timeout, mode, touch);
     }
 }

@@ -13,6 +13,10 @@ import java.util.List;
  * @param required R or W of the call
  * @param nodes the acknowledging nodes
  * @param hinted owners that a node keeps a write for, until it can deliver it
+ * @param alone for a write with a condition: more than half of the owners stored it, and none held another value. Of conditional writes
+ *     that did not know of each other, at most one is alone while their values live
+ * @param contested for a write with a condition: an owner held another value, which is now a sibling. If neither this nor {@code alone} is
+ *     set, too few owners could tell, or the cluster is below level 3
  */
 public record Report(
         String coordinator,
@@ -20,13 +24,26 @@ public record Report(
         int primaries,
         int required,
         List<String> nodes,
-        List<String> hinted) {
+        List<String> hinted,
+        boolean alone,
+        boolean contested) {
     static final Report NONE = new Report("", 0, 0, 0, List.of(), List.of());
 
     public Report {
         requireNonNull(coordinator, "coordinator");
         nodes = List.copyOf(requireNonNull(nodes, "nodes"));
         hinted = List.copyOf(requireNonNull(hinted, "hinted"));
+    }
+
+    /** Of an operation without a condition. */
+    public Report(
+            String coordinator,
+            int acknowledgements,
+            int primaries,
+            int required,
+            List<String> nodes,
+            List<String> hinted) {
+        this(coordinator, acknowledgements, primaries, required, nodes, hinted, false, false);
     }
 
     /** How many of the acknowledging nodes are fallbacks, not owners. */

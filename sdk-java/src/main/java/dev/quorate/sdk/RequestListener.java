@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Hooks for metrics and tracing. Called on the client's one event loop: return at once and never block. What a listener throws is logged
- * and dropped, since the request did not cause it.
+ * and dropped, since the request did not cause it. The pages of a scan are not reported.
  */
 public interface RequestListener {
     /** A call ended, retries included. */

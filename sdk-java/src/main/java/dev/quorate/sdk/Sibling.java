@@ -12,11 +12,22 @@ import org.jspecify.annotations.Nullable;
  * @param valueOrNull null when this sibling is a deletion
  * @param versionId identifies the write, the same on every replica; empty for a value that no node has answered yet
  * @param updateTime the coordinator's clock at the write; informative, no rule of the store orders writes by it
+ * @param expireTime from this time on nodes do not show the value; null if it does not expire, and for a value that no node has answered
+ *     yet
  */
-public record Sibling<T>(@Nullable T valueOrNull, String versionId, Instant updateTime) {
+public record Sibling<T>(
+        @Nullable T valueOrNull,
+        String versionId,
+        Instant updateTime,
+        @Nullable Instant expireTime) {
     public Sibling {
         requireNonNull(versionId, "versionId");
         requireNonNull(updateTime, "updateTime");
+    }
+
+    /** One that does not expire. */
+    public Sibling(@Nullable T valueOrNull, String versionId, Instant updateTime) {
+        this(valueOrNull, versionId, updateTime, null);
     }
 
     public boolean isDelete() {

@@ -105,7 +105,7 @@ final class Update<T> {
                 shape,
                 key,
                 new WriteCall.Change<>(changed.next(), seen.context()),
-                creates ? writing.withIfAbsent(true) : writing,
+                conditioned(creates, seen),
                 false,
                 System.nanoTime(),
                 deadlineNanos);
@@ -119,6 +119,14 @@ final class Update<T> {
         lastWrite = write;
         engine.submitAdmitted(write);
         return write.result;
+    }
+
+    private WriteOptions conditioned(boolean creates, Versioned<T> seen) {
+        if (creates) {
+            return writing.withIfCurrent(false).withIfAbsent(true);
+        }
+        // The context of a partial answer never covers all values, so ifCurrent would refuse every round.
+        return seen.isPartial() ? writing.withIfCurrent(false) : writing;
     }
 
     private CompletableFuture<Versioned<T>> next(Ended<T> ended, int number, WriteLanes.Lane lane) {

@@ -56,7 +56,7 @@ public final class Versioned<T> {
             ByteString key,
             List<dev.quorate.proto.kv.v1.Sibling> siblings,
             Context context,
-            dev.quorate.proto.kv.v1.Report report,
+            dev.quorate.proto.kv.v1.@Nullable Report report,
             boolean partial) {
         return new Versioned<>(shape, key, siblings, null, context, report, partial);
     }
@@ -171,7 +171,9 @@ public final class Versioned<T> {
                 report.getPrimaries(),
                 report.getRequired(),
                 report.getNodesList(),
-                report.getHintedList());
+                report.getHintedList(),
+                report.getAlone(),
+                report.getContested());
     }
 
     private Sibling<T> decode(dev.quorate.proto.kv.v1.Sibling sibling) {
@@ -179,8 +181,15 @@ public final class Versioned<T> {
             throw new IllegalStateException("stored values without a codec");
         }
         T value = sibling.hasValue() ? shape.decode(sibling.getValue().toByteArray()) : null;
-        Timestamp time = sibling.getUpdateTime();
-        return new Sibling<>(value, sibling.getVersionId(), Instant.ofEpochSecond(time.getSeconds(), time.getNanos()));
+        return new Sibling<>(
+                value,
+                sibling.getVersionId(),
+                instant(sibling.getUpdateTime()),
+                sibling.hasExpireTime() ? instant(sibling.getExpireTime()) : null);
+    }
+
+    private static Instant instant(Timestamp time) {
+        return Instant.ofEpochSecond(time.getSeconds(), time.getNanos());
     }
 
     private @Nullable T resolve(List<Sibling<T>> siblings) {

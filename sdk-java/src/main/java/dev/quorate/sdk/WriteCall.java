@@ -54,8 +54,18 @@ final class WriteCall<T> extends Call<Versioned<T>> {
         this.encoded = value == null ? null : UnsafeByteOperations.unsafeWrap(shape.encode(value));
         this.explicitContext = change.explicitContext();
         Sizes.checkWrite(key, valueBytes(), explicitContext);
+        if (options.ifCurrent() && (explicitContext == null || explicitContext.isEmpty())) {
+            throw QuorateException.local(
+                    QuorateException.Reason.REQUEST_INVALID,
+                    "ifCurrent needs the context of a read, and this write has none; nothing was sent. Pass the"
+                            + " Versioned of a get, or create the key with putIfAbsent",
+                    null);
+        }
         this.options = options;
         this.wireOptions = Options.toWire(options).setRequestId(engine.newRequestId());
+        if (encoded != null && options.expireAfter() != null) {
+            wireOptions.setExpireAfter(Options.toWire(options.expireAfter()));
+        }
     }
 
     int valueBytes() {
@@ -75,6 +85,15 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     @Override
     boolean isLocalQuorum() {
         return options.consistency() == Consistency.LOCAL_QUORUM && options.w() == null;
+    }
+
+    @Override
+    @Nullable
+    String lifecycleFeature() {
+        if (options.ifCurrent()) {
+            return "ifCurrent";
+        }
+        return wireOptions.hasExpireAfter() ? "expireAfter" : null;
     }
 
     @Override

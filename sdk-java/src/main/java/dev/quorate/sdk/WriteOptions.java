@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  * @param w replicas that must hold the write durably before the answer; overrides the level
  * @param pw owners among them
  * @param timeout the deadline of the whole call, retries included
- * @param ifAbsent refuse with {@link QuorateException.Reason#PRECONDITION_FAILED} when the coordinator holds a value, whatever this client
- *     has seen of the key before. Not a lock: two coordinators may both accept
+ * @param ifAbsent refuse with {@link QuorateException.Reason#PRECONDITION_FAILED} when R owners know a value, whatever this client
+ *     has seen of the key before. Not a lock: two writers may both be accepted, and {@link Report#contested()} tells. Both values stay
+ *     then, as siblings; {@link Bucket#putIfAbsent(String, Object)} deletes its own
  * @param returnSiblings answer with what the coordinator holds after the write, and a context that has seen all of it
  * @param allowDuplicates retry at another node although an earlier attempt may have been applied. Such a retry never replaces another
  *     write, but the key may come to hold the value twice, as siblings, or again after another client has replaced it; without it the call ends
@@ -20,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param carryContext whether a write without a context of its own continues this client's previous write of the key (see
  *     {@link Bucket}); false sends it blind, neither waiting for earlier writes of the key nor remembered for later ones
  * @param mode which nodes count
+ * @param expireAfter the value is not shown after this time, 1 s to 3650 days. A write inherits no expiry from the values that it replaces.
+ *     Deletes ignore it. Needs cluster level 3
+ * @param ifCurrent refuse with {@link QuorateException.Reason#PRECONDITION_FAILED} when R owners know a value that the {@link Versioned}
+ *     of the put or delete has not seen; {@code update} then reads again. Needs cluster level 3
  */
 public record WriteOptions(
         Consistency consistency,
@@ -30,7 +35,9 @@ public record WriteOptions(
         boolean returnSiblings,
         boolean allowDuplicates,
         boolean carryContext,
-        Mode mode) {
+        Mode mode,
+        @Nullable Duration expireAfter,
+        boolean ifCurrent) {
     public static final WriteOptions DEFAULT =
             new WriteOptions(Consistency.DEFAULT, null, null, null, false, false, false, true, Mode.DEFAULT);
 
@@ -40,47 +47,191 @@ public record WriteOptions(
         Options.checkQuorum("w", w);
         Options.checkQuorum("pw", pw);
         Options.checkTimeout(timeout);
+        Options.checkLifetime("expireAfter", expireAfter);
+        if (ifAbsent && ifCurrent) {
+            throw new IllegalArgumentException(
+                    "ifAbsent and ifCurrent are both set; a write has at most one condition");
+        }
+    }
+
+    /** Without {@code expireAfter} and {@code ifCurrent}. */
+    public WriteOptions(
+            Consistency consistency,
+            @Nullable Integer w,
+            @Nullable Integer pw,
+            @Nullable Duration timeout,
+            boolean ifAbsent,
+            boolean returnSiblings,
+            boolean allowDuplicates,
+            boolean carryContext,
+            Mode mode) {
+        this(consistency, w, pw, timeout, ifAbsent, returnSiblings, allowDuplicates, carryContext, mode, null, false);
     }
 
     public WriteOptions withConsistency(Consistency consistency) {
         return new WriteOptions(
-                consistency, w, pw, timeout, ifAbsent, returnSiblings, allowDuplicates, carryContext, mode);
+                consistency,
+                w,
+                pw,
+                timeout,
+                ifAbsent,
+                returnSiblings,
+                allowDuplicates,
+                carryContext,
+                mode,
+                expireAfter,
+                ifCurrent);
     }
 
     public WriteOptions withW(int replicas) {
         return new WriteOptions(
-                consistency, replicas, pw, timeout, ifAbsent, returnSiblings, allowDuplicates, carryContext, mode);
+                consistency,
+                replicas,
+                pw,
+                timeout,
+                ifAbsent,
+                returnSiblings,
+                allowDuplicates,
+                carryContext,
+                mode,
+                expireAfter,
+                ifCurrent);
     }
 
     public WriteOptions withPw(int owners) {
         return new WriteOptions(
-                consistency, w, owners, timeout, ifAbsent, returnSiblings, allowDuplicates, carryContext, mode);
+                consistency,
+                w,
+                owners,
+                timeout,
+                ifAbsent,
+                returnSiblings,
+                allowDuplicates,
+                carryContext,
+                mode,
+                expireAfter,
+                ifCurrent);
     }
 
     /** Null for the client's. */
     public WriteOptions withTimeout(@Nullable Duration timeout) {
         return new WriteOptions(
-                consistency, w, pw, timeout, ifAbsent, returnSiblings, allowDuplicates, carryContext, mode);
+                consistency,
+                w,
+                pw,
+                timeout,
+                ifAbsent,
+                returnSiblings,
+                allowDuplicates,
+                carryContext,
+                mode,
+                expireAfter,
+                ifCurrent);
     }
 
     public WriteOptions withIfAbsent(boolean only) {
-        return new WriteOptions(consistency, w, pw, timeout, only, returnSiblings, allowDuplicates, carryContext, mode);
+        return new WriteOptions(
+                consistency,
+                w,
+                pw,
+                timeout,
+                only,
+                returnSiblings,
+                allowDuplicates,
+                carryContext,
+                mode,
+                expireAfter,
+                ifCurrent);
     }
 
     public WriteOptions withReturnSiblings(boolean wanted) {
-        return new WriteOptions(consistency, w, pw, timeout, ifAbsent, wanted, allowDuplicates, carryContext, mode);
+        return new WriteOptions(
+                consistency,
+                w,
+                pw,
+                timeout,
+                ifAbsent,
+                wanted,
+                allowDuplicates,
+                carryContext,
+                mode,
+                expireAfter,
+                ifCurrent);
     }
 
     public WriteOptions withAllowDuplicates(boolean allowed) {
-        return new WriteOptions(consistency, w, pw, timeout, ifAbsent, returnSiblings, allowed, carryContext, mode);
+        return new WriteOptions(
+                consistency,
+                w,
+                pw,
+                timeout,
+                ifAbsent,
+                returnSiblings,
+                allowed,
+                carryContext,
+                mode,
+                expireAfter,
+                ifCurrent);
     }
 
     public WriteOptions withCarryContext(boolean carried) {
-        return new WriteOptions(consistency, w, pw, timeout, ifAbsent, returnSiblings, allowDuplicates, carried, mode);
+        return new WriteOptions(
+                consistency,
+                w,
+                pw,
+                timeout,
+                ifAbsent,
+                returnSiblings,
+                allowDuplicates,
+                carried,
+                mode,
+                expireAfter,
+                ifCurrent);
     }
 
     public WriteOptions withMode(Mode mode) {
         return new WriteOptions(
-                consistency, w, pw, timeout, ifAbsent, returnSiblings, allowDuplicates, carryContext, mode);
+                consistency,
+                w,
+                pw,
+                timeout,
+                ifAbsent,
+                returnSiblings,
+                allowDuplicates,
+                carryContext,
+                mode,
+                expireAfter,
+                ifCurrent);
+    }
+
+    /** Null for the bucket's default, if it has one. */
+    public WriteOptions withExpireAfter(@Nullable Duration expireAfter) {
+        return new WriteOptions(
+                consistency,
+                w,
+                pw,
+                timeout,
+                ifAbsent,
+                returnSiblings,
+                allowDuplicates,
+                carryContext,
+                mode,
+                expireAfter,
+                ifCurrent);
+    }
+
+    public WriteOptions withIfCurrent(boolean only) {
+        return new WriteOptions(
+                consistency,
+                w,
+                pw,
+                timeout,
+                ifAbsent,
+                returnSiblings,
+                allowDuplicates,
+                carryContext,
+                mode,
+                expireAfter,
+                only);
     }
 }

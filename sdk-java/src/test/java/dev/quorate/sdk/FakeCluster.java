@@ -6,6 +6,8 @@ import dev.quorate.sdk.routing.KeySlots;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 
@@ -40,6 +42,12 @@ final class FakeCluster implements AutoCloseable {
     volatile int bucketReplicas = 3;
 
     volatile long epoch = 1;
+
+    /** 0 for nodes of a release that does not report it. */
+    volatile int level = 3;
+
+    /** The ids of the buckets besides {@code default}. */
+    final Map<String, Integer> buckets = new ConcurrentHashMap<>();
 
     FakeCluster(int size) {
         this(size, "cluster-a");
@@ -99,7 +107,16 @@ final class FakeCluster implements AutoCloseable {
 
     /** The first owner of a key. */
     FakeNode owner(String key) {
-        long position = new KeySlots(hashSeed).position(1, key.getBytes(java.nio.charset.StandardCharsets.UTF_8));
+        return owner("default", key);
+    }
+
+    int bucketId(String bucket) {
+        return buckets.getOrDefault(bucket, 1);
+    }
+
+    FakeNode owner(String bucket, String key) {
+        long position = new KeySlots(hashSeed)
+                .position(bucketId(bucket), key.getBytes(java.nio.charset.StandardCharsets.UTF_8));
         return nodes.get(ownerIndex(KeySlots.slot(position, LOG2_SLOTS), 0));
     }
 
@@ -114,12 +131,15 @@ final class FakeCluster implements AutoCloseable {
                 .setLog2Slots(LOG2_SLOTS)
                 .setHashSeed(ByteString.copyFrom(hashSeed))
                 .setRowWidth(rowWidth)
+                .setLevel(level)
                 .addBuckets(Topology.Bucket.newBuilder()
                         .setName("default")
                         .setId(1)
                         .setN(bucketReplicas)
                         .setR(2)
                         .setW(2));
+        buckets.forEach((name, id) ->
+                topology.addBucketsBuilder().setName(name).setId(id).setN(bucketReplicas));
         for (FakeNode node : nodes) {
             topology.addNodes(Topology.Node.newBuilder()
                     .setId(node.id)

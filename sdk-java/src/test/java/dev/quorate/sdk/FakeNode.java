@@ -2,6 +2,7 @@ package dev.quorate.sdk;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.Status;
@@ -17,9 +18,12 @@ import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.Report;
+import dev.quorate.proto.kv.v1.ScanRequest;
+import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
 import dev.quorate.proto.kv.v1.WriteOptions;
+import dev.quorate.sdk.routing.KeySlots;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.StatusProto;
@@ -30,9 +34,11 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -82,6 +88,8 @@ final class FakeNode {
     final String id;
     final FakeStore store = new FakeStore();
     final Collection<Received> received = new ConcurrentLinkedQueue<>();
+    final Collection<PipelineRequest.Operation> operations = new ConcurrentLinkedQueue<>();
+    final Collection<ScanRequest> scans = new ConcurrentLinkedQueue<>();
     final AtomicInteger messages = new AtomicInteger();
     final AtomicInteger largestMessage = new AtomicInteger();
     final AtomicInteger topologiesAsked = new AtomicInteger();
@@ -91,6 +99,11 @@ final class FakeNode {
     volatile boolean readsRequests = true;
     /** Of more siblings a read gives as many and calls its answer partial. */
     volatile int siblingsPerAnswer = Integer.MAX_VALUE;
+
+    /** Of every value that a read gives; null for none. */
+    volatile Timestamp expireTime;
+    /** Written right after a conditional put was accepted, as by another coordinator at the same time; null for none. */
+    volatile String rival;
 
     volatile Duration topologyDelay = Duration.ZERO;
     private volatile Reaction lastReaction = new Reaction.Serve();
@@ -245,7 +258,11 @@ final class FakeNode {
 
     private GetResponse get(GetRequest request) {
         FakeStore.ObjectKey key = key(request.getBucket(), request.getKey());
-        List<Sibling> siblings = store.siblings(key);
+        List<Sibling> siblings = store.siblings(key).stream()
+                .map(sibling -> expireTime == null
+                        ? sibling
+                        : sibling.toBuilder().setExpireTime(expireTime).build())
+                .toList();
         if (siblings.size() > siblingsPerAnswer) {
             List<Sibling> some = siblings.subList(0, siblingsPerAnswer);
             return GetResponse.newBuilder()
@@ -281,6 +298,9 @@ final class FakeNode {
                 throw new IllegalArgumentException("a condition that nothing is there, and a context of something");
             }
             if (options.getIfAbsent() && store.hasValue(key)) {
+                return Optional.empty();
+            }
+            if (options.getIfCurrent() && store.hasUnseenValue(key, context)) {
                 return Optional.empty();
             }
             String dot = "%s.%d.%06d".formatted(id, boot, sequence.incrementAndGet());
@@ -325,6 +345,7 @@ final class FakeNode {
             case OP_NOT_SET -> throw new IllegalArgumentException("an operation without a kind");
         };
         received.add(request);
+        operations.add(operation);
         Reaction chosen = reaction.apply(request);
         lastReaction = chosen;
         PipelineResponse.Outcome.Builder outcome =
@@ -367,6 +388,10 @@ final class FakeNode {
                             PutResponse.Builder response = PutResponse.newBuilder()
                                     .setContext(written.context())
                                     .setReport(report());
+                            if (put.getOptions().getIfAbsent()
+                                    || put.getOptions().getIfCurrent()) {
+                                judge(key(put.getBucket(), put.getKey()), response.getReportBuilder());
+                            }
                             if (put.getOptions().getReturnSiblings()) {
                                 FakeStore.ObjectKey key = key(put.getBucket(), put.getKey());
                                 response.addAllSiblings(store.siblings(key)).setContext(store.context(key));
@@ -374,6 +399,52 @@ final class FakeNode {
                             outcome.setPut(response);
                         },
                         () -> outcome.setError(PRECONDITION_FAILED));
+    }
+
+    private void judge(FakeStore.ObjectKey key, Report.Builder report) {
+        if (rival != null) {
+            store.write(
+                    key,
+                    ByteString.copyFromUtf8(rival),
+                    ByteString.EMPTY,
+                    false,
+                    "rival." + sequence.incrementAndGet());
+            cluster.replicate(this, key);
+        }
+        report.setContested(cluster.level >= 3 && rival != null).setAlone(cluster.level >= 3 && rival == null);
+    }
+
+    /** Filters after it has cut the page, so that pages may be empty. A token is the last hash of its page. */
+    private ScanResponse page(ScanRequest request) {
+        TreeMap<String, FakeStore.ObjectKey> byHash = new TreeMap<>();
+        for (FakeStore.ObjectKey key : store.keys(request.getBucket())) {
+            long[] hash = new KeySlots(cluster.hashSeed)
+                    .hash(cluster.bucketId(key.bucket()), key.key().toByteArray());
+            byHash.put("%016x%016x".formatted(hash[0], hash[1]), key);
+        }
+        String first = HexFormat.of().formatHex(request.getFirstHash().toByteArray());
+        String last = request.getLastHash().isEmpty()
+                ? "g"
+                : HexFormat.of().formatHex(request.getLastHash().toByteArray());
+        ScanResponse.Builder page = ScanResponse.newBuilder();
+        int left = request.getPageSize() == 0 ? 1000 : request.getPageSize();
+        for (var found :
+                byHash.tailMap(request.getPageToken().toStringUtf8(), false).entrySet()) {
+            FakeStore.ObjectKey key = found.getValue();
+            boolean inRange =
+                    found.getKey().compareTo(first) >= 0 && found.getKey().compareTo(last) <= 0;
+            if (inRange && key.key().startsWith(request.getPrefix())) {
+                ScanResponse.Entry.Builder entry = page.addEntriesBuilder().setKey(key.key());
+                if (!request.getKeysOnly()) {
+                    entry.addAllSiblings(store.siblings(key)).setContext(store.context(key));
+                }
+            }
+            if (--left == 0) {
+                return page.setNextPageToken(ByteString.copyFromUtf8(found.getKey()))
+                        .build();
+            }
+        }
+        return page.build();
     }
 
     private void delete(DeleteRequest delete, PipelineResponse.Outcome.Builder outcome) {
@@ -459,6 +530,18 @@ final class FakeNode {
                     PipelineRequest.Operation.newBuilder().setDelete(request),
                     response,
                     PipelineResponse.Outcome::getDelete);
+        }
+
+        @Override
+        public void scan(ScanRequest request, StreamObserver<ScanResponse> response) {
+            scans.add(request);
+            Reaction chosen = reaction.apply(new Received("scan", "", ByteString.EMPTY, ByteString.EMPTY, 0, false));
+            if (chosen instanceof Reaction.Refuse refusal) {
+                response.onError(StatusProto.toStatusException(refusal.status()));
+            } else if (!(chosen instanceof Reaction.Silence)) {
+                response.onNext(page(request));
+                response.onCompleted();
+            }
         }
 
         private <A> void unary(

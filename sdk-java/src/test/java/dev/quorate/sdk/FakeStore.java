@@ -54,6 +54,19 @@ final class FakeStore {
         return stored != null && !stored.values.isEmpty();
     }
 
+    /** Whether the key has a value that the context does not cover. */
+    synchronized boolean hasUnseenValue(ObjectKey key, ByteString context) {
+        Stored stored = objects.get(key);
+        return stored != null && !decode(context).containsAll(stored.values.keySet());
+    }
+
+    /** Those that have a value. */
+    synchronized List<ObjectKey> keys(String bucket) {
+        return objects.keySet().stream()
+                .filter(key -> key.bucket().equals(bucket) && hasValue(key))
+                .toList();
+    }
+
     synchronized List<Sibling> siblings(ObjectKey key) {
         Stored stored = objects.get(key);
         List<Sibling> siblings = new ArrayList<>();

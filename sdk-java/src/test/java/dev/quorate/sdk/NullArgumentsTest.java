@@ -53,6 +53,8 @@ class NullArgumentsTest {
                         Codec.utf8(),
                         ReadOptions.DEFAULT,
                         WriteOptions.DEFAULT,
+                        ScanOptions.DEFAULT,
+                        ScanToken.START,
                         Consistency.DEFAULT,
                         Mode.DEFAULT,
                         Transport.PIPELINE,

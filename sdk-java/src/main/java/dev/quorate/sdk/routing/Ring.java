@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * replaces it whole.
  *
  * @param owners {@code rowWidth} positions in {@code members} per slot, rows one after the other
+ * @param level says which features the cluster may use; 0 from a node of a release that does not report it
  */
 @SuppressWarnings("ArrayRecordComponent") // 64 Ki rows of boxed lists would be megabytes; rings are never compared
 public record Ring(
@@ -19,7 +20,8 @@ public record Ring(
         List<Member> members,
         int[] owners,
         int rowWidth,
-        Map<String, BucketPlacement> buckets) {
+        Map<String, BucketPlacement> buckets,
+        int level) {
     public Ring {
         if (log2Slots < 0 || log2Slots > 24) {
             throw new IllegalArgumentException("log2_slots is " + log2Slots + ", not 0 to 24");
@@ -53,7 +55,7 @@ public record Ring(
 
     /** The same ring with its members, in the same order, at other addresses. */
     public Ring withMembers(List<Member> placed) {
-        return new Ring(clusterId, epoch, log2Slots, keySlots, placed, owners, rowWidth, buckets);
+        return new Ring(clusterId, epoch, log2Slots, keySlots, placed, owners, rowWidth, buckets, level);
     }
 
     /** Null when the ring has no such bucket: any node will then say so. */

@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.ScanResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,9 @@ public abstract class Exchange {
     public enum RequestKind {
         GET,
         PUT,
-        DELETE
+        DELETE,
+        /** Always a call of its own: the pipeline has no such operation. */
+        SCAN
     }
 
     /** Zero while it has not been sent on a stream. */
@@ -34,7 +37,7 @@ public abstract class Exchange {
 
     public abstract RequestKind kind();
 
-    /** Called when the connection is about to send it: a GetRequest, PutRequest or DeleteRequest as {@link #kind} says. */
+    /** Called when the connection is about to send it: a GetRequest, PutRequest, DeleteRequest or ScanRequest as {@link #kind} says. */
     protected abstract MessageLite request();
 
     /** Of the whole operation, on the loop's clock. */
@@ -45,6 +48,8 @@ public abstract class Exchange {
     protected abstract void put(NodeConnection from, PutResponse response);
 
     protected abstract void deleted(NodeConnection from, DeleteResponse response);
+
+    protected abstract void scanned(NodeConnection from, ScanResponse response);
 
     protected abstract void failed(NodeConnection from, Failure failure);
 

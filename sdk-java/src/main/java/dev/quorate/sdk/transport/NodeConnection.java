@@ -255,11 +255,16 @@ public final class NodeConnection {
             backedUp = !outbox.isEmpty();
         } else {
             for (Exchange next = outbox.next(); next != null; next = outbox.next()) {
-                next.markSent(nowNanos, boot());
-                outstanding.callBegins();
-                new UnaryCall(this, next).start(channel, nowNanos);
+                sendAsCall(next, nowNanos);
             }
         }
+    }
+
+    /** @param exchange one that has left the outbox */
+    void sendAsCall(Exchange exchange, long nowNanos) {
+        exchange.markSent(nowNanos, boot());
+        outstanding.callBegins();
+        new UnaryCall(this, exchange).start(channel, nowNanos);
     }
 
     private void greeted(PipelineResponse.Greeting message) {

@@ -56,6 +56,10 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
                 if (exchange == null) {
                     break;
                 }
+                if (exchange.kind() == Exchange.RequestKind.SCAN) {
+                    connection.sendAsCall(exchange, nowNanos);
+                    continue;
+                }
                 exchange.markSent(nowNanos, boot);
                 outstanding.occupySlot(exchange);
                 PipelineRequest.Operation.Builder operation = PipelineRequest.Operation.newBuilder()
@@ -67,10 +71,13 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
                     case GET -> operation.setGet((GetRequest) request);
                     case PUT -> operation.setPut((PutRequest) request);
                     case DELETE -> operation.setDelete((DeleteRequest) request);
+                    case SCAN -> throw new IllegalStateException("a scan is no operation of a pipeline");
                 }
                 batch.addOperations(operation);
             }
-            call.sendMessage(batch.build());
+            if (batch.getOperationsCount() > 0) {
+                call.sendMessage(batch.build());
+            }
         }
     }
 

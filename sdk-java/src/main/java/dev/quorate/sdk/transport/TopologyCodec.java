@@ -30,6 +30,7 @@ final class TopologyCodec {
                 members,
                 topology.getOwnersList().stream().mapToInt(Integer::intValue).toArray(),
                 topology.getRowWidth(),
-                buckets);
+                buckets,
+                topology.getLevel());
     }
 }

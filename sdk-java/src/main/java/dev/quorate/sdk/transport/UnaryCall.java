@@ -7,6 +7,8 @@ import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.ScanRequest;
+import dev.quorate.proto.kv.v1.ScanResponse;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -35,6 +37,7 @@ final class UnaryCall {
             case PUT -> start(channel, KvServiceGrpc.getPutMethod(), (PutRequest) exchange.request(), nowNanos);
             case DELETE ->
                 start(channel, KvServiceGrpc.getDeleteMethod(), (DeleteRequest) exchange.request(), nowNanos);
+            case SCAN -> start(channel, KvServiceGrpc.getScanMethod(), (ScanRequest) exchange.request(), nowNanos);
         }
     }
 
@@ -74,12 +77,17 @@ final class UnaryCall {
                     connection, Failures.ofCall(status, trailers, connection.node(), connection.address(), boot));
             return;
         }
-        connection.answered(exchange, System.nanoTime());
+        if (exchange.kind() == Exchange.RequestKind.SCAN) {
+            connection.heard(System.nanoTime()); // the time of a page would make the node look slow to gets and puts
+        } else {
+            connection.answered(exchange, System.nanoTime());
+        }
         exchange.clearMarks();
         switch (exchange.kind()) {
             case GET -> exchange.got(connection, (GetResponse) response);
             case PUT -> exchange.put(connection, (PutResponse) response);
             case DELETE -> exchange.deleted(connection, (DeleteResponse) response);
+            case SCAN -> exchange.scanned(connection, (ScanResponse) response);
         }
     }
 }

@@ -1,0 +1,178 @@
+package dev.quorate.sdk;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.proto.kv.v1.ScanRequest;
+import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.sdk.routing.KeySlots;
+import dev.quorate.sdk.routing.Ring;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of a bucket, in the order of their hashes. A key that a strict read would have found before the scan began, and ever since, is
+ * given exactly once, also while nodes join and leave; other keys may be given or not. It is no snapshot.
+ *
+ * <p>A scan is a cursor for one thread: all its iterators share one position. It holds one page, and {@code hasNext()} blocks while it
+ * reads the next, from any node, with the retries of a get. If that throws a {@link QuorateException}, the position stays: iterate again,
+ * or keep {@link #token()} for later. Nodes keep no state for a scan, so there is nothing to close.
+ */
+public final class Scan<T> implements Iterable<ScanEntry<T>> {
+    /** How the keys of the bucket are hashed. */
+    private record KeyOrder(KeySlots slots, int bucketId) {
+        ScanToken.LastKey placeOf(ByteString key) {
+            long[] hash = slots.hash(bucketId, key.toByteArray());
+            return new ScanToken.LastKey(bucketId, hash[0], hash[1]);
+        }
+    }
+
+    private final Engine engine;
+    private final Waiting waiting;
+    private final ValueShape<T> shape;
+    private final ScanOptions options;
+
+    /** Null before the first page. */
+    private @Nullable KeyOrder order;
+
+    private List<ScanResponse.Entry> page = List.of();
+    private int nextIndex;
+
+    /** With which {@link #page} was read. */
+    private ByteString pageToken = ByteString.EMPTY;
+
+    /** Null after the last page. */
+    private @Nullable ByteString nextPageToken;
+
+    private @Nullable ByteString lastGiven;
+
+    Scan(Engine engine, ValueShape<T> shape, ScanOptions options) {
+        this.engine = engine;
+        this.waiting = new Waiting(engine);
+        this.shape = shape;
+        this.options = options;
+        this.nextPageToken = options.start().isEnd() ? null : options.start().pageToken();
+    }
+
+    /** Continues at the position of this scan. */
+    @Override
+    public Iterator<ScanEntry<T>> iterator() {
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return advance();
+            }
+
+            @Override
+            public ScanEntry<T> next() {
+                if (!advance()) {
+                    throw new NoSuchElementException("the scan of bucket '" + shape.bucket() + "' is complete");
+                }
+                return give(page.get(nextIndex++));
+            }
+        };
+    }
+
+    /** As {@link #iterator()}; lazy and sequential. */
+    public Stream<ScanEntry<T>> stream() {
+        return StreamSupport.stream(spliterator(), false);
+    }
+
+    /**
+     * The position after the last entry that {@code next()} has returned. A scan with {@link ScanOptions#withResumeAfter} continues there,
+     * in any client of the cluster, and neither repeats nor misses a key.
+     */
+    public ScanToken token() {
+        ByteString from = nextIndex < page.size() ? pageToken : nextPageToken;
+        if (from == null) {
+            return ScanToken.END;
+        }
+        return ScanToken.at(
+                from, order == null || lastGiven == null ? options.start().lastKey() : order.placeOf(lastGiven));
+    }
+
+    /** Reads pages until one has an entry to give; false at the end. */
+    private boolean advance() {
+        while (nextIndex == page.size()) {
+            ByteString token = nextPageToken;
+            if (token == null) {
+                return false;
+            }
+            ScanResponse response = read(token);
+            if (order == null) {
+                order = keyOrder();
+            }
+            nextIndex = givenEarlier(response.getEntriesList(), order);
+            page = response.getEntriesList();
+            pageToken = token;
+            nextPageToken = response.getNextPageToken().isEmpty() ? null : response.getNextPageToken();
+        }
+        return true;
+    }
+
+    private ScanResponse read(ByteString token) {
+        waiting.refuseLoopThread();
+        ScanRequest request = options.request(shape.bucket(), token);
+        long nowNanos = System.nanoTime();
+        ScanCall call = new ScanCall(
+                engine, request, order == null, nowNanos, engine.deadlineNanos(nowNanos, options.timeout()));
+        engine.submit(call, request.getSerializedSize(), true);
+        return waiting.await(call.result, options.timeout(), false);
+    }
+
+    /** From the topology that the first page has refreshed. */
+    private KeyOrder keyOrder() {
+        Ring ring = engine.ring();
+        Ring.BucketPlacement bucket =
+                ring == null ? null : ring.bucket(shape.bucket().isEmpty() ? "default" : shape.bucket());
+        if (ring == null || bucket == null) {
+            throw new QuorateException(
+                    QuorateException.Reason.BUCKET_NOT_FOUND,
+                    "the bucket '" + shape.bucket() + "' was created or dropped while its scan began; try again",
+                    true,
+                    false,
+                    List.of(),
+                    Map.of(),
+                    null);
+        }
+        ScanToken.LastKey resumed = options.start().lastKey();
+        if (resumed != null && resumed.bucketId() != bucket.id()) {
+            throw QuorateException.local(
+                    QuorateException.Reason.REQUEST_INVALID,
+                    "the scan token is for the bucket with id %s, and '%s' has id %s; scan without the token"
+                            .formatted(resumed.bucketId(), shape.bucket(), bucket.id()),
+                    null);
+        }
+        return new KeyOrder(ring.keySlots(), bucket.id());
+    }
+
+    /** How many of these entries, from the first on, the scan that this one resumes has given or passed. */
+    private int givenEarlier(List<ScanResponse.Entry> entries, KeyOrder known) {
+        ScanToken.LastKey resumed = options.start().lastKey();
+        int count = 0;
+        while (resumed != null
+                && count < entries.size()
+                && !resumed.isBefore(known.placeOf(entries.get(count).getKey()))) {
+            count++;
+        }
+        return count;
+    }
+
+    private ScanEntry<T> give(ScanResponse.Entry entry) {
+        lastGiven = entry.getKey();
+        return new ScanEntry<>(
+                entry.getKey(),
+                options.keysOnly()
+                        ? null
+                        : Versioned.answered(
+                                shape,
+                                entry.getKey(),
+                                entry.getSiblingsList(),
+                                Context.of(entry.getContext()),
+                                null,
+                                entry.getPartial()));
+    }
+}

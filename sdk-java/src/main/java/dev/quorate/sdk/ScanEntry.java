@@ -1,0 +1,41 @@
+package dev.quorate.sdk;
+
+import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/** One key that a {@link Scan} has found. Thread-safe. */
+public final class ScanEntry<T> {
+    private final ByteString key;
+    private final @Nullable Versioned<T> versioned;
+
+    ScanEntry(ByteString key, @Nullable Versioned<T> versioned) {
+        this.key = key;
+        this.versioned = versioned;
+    }
+
+    /** The key as text. Bytes that are not UTF-8 are replaced; {@link #keyBytes()} keeps them. */
+    public String key() {
+        return key.toStringUtf8();
+    }
+
+    public byte[] keyBytes() {
+        return key.toByteArray();
+    }
+
+    /**
+     * What a get would answer, without a report; it can be passed to a put or delete of the key.
+     *
+     * @throws IllegalStateException in a scan of keys only
+     */
+    public Versioned<T> versioned() {
+        if (versioned == null) {
+            throw new IllegalStateException("a scan with keysOnly has no values; get the key '" + key() + "'");
+        }
+        return versioned;
+    }
+
+    @Override
+    public String toString() {
+        return "ScanEntry[key=" + key() + "]";
+    }
+}

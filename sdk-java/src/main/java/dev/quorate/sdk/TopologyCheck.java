@@ -1,0 +1,67 @@
+package dev.quorate.sdk;
+
+import dev.quorate.sdk.routing.Ring;
+import dev.quorate.sdk.transport.Failure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps calls from a cluster whose level is too low for them: nodes of earlier releases ignore the fields that they do not know, and would
+ * store a value without its expiry or condition. The known level may be out of date, so such calls first wait for the present topology, all
+ * for the same request. Confined to the client's loop.
+ */
+final class TopologyCheck {
+    private static final int LIFECYCLE_LEVEL = 3;
+
+    private final Cluster cluster;
+    private final Consumer<Call<?>> dispatch;
+    private final List<Call<?>> waiting = new ArrayList<>();
+
+    /** @param dispatch receives each call again after its wait */
+    TopologyCheck(Cluster cluster, Consumer<Call<?>> dispatch) {
+        this.cluster = cluster;
+        this.dispatch = dispatch;
+    }
+
+    /** Why the call must not be sent under this ring; null if it may. */
+    static @Nullable String missingLevel(Call<?> call, Ring known) {
+        String feature = known.level() >= LIFECYCLE_LEVEL ? null : call.lifecycleFeature();
+        if (feature == null) {
+            return null;
+        }
+        return feature + " needs cluster level " + LIFECYCLE_LEVEL + ", and "
+                + (known.level() == 0
+                        ? "a node runs an earlier release; nothing was written. Restart all nodes with the new release, then run"
+                        : "the cluster has level " + known.level() + "; nothing was written. Run")
+                + " 'kvctl cluster upgrade'";
+    }
+
+    /** @param node is asked unless a request is under way */
+    void refreshFor(Call<?> call, Node node) {
+        call.stage = Call.Stage.REFRESH;
+        waiting.add(call);
+        if (waiting.size() == 1) {
+            // Half of the remaining time: if the node is silent, another one gets the rest.
+            cluster.refreshNow(node, (call.deadlineNanos - System.nanoTime()) / 2, failure -> answered(node, failure));
+        }
+    }
+
+    private void answered(Node node, @Nullable Failure failure) {
+        List<Call<?>> calls = List.copyOf(waiting);
+        waiting.clear();
+        for (Call<?> call : calls) {
+            if (call.stage != Call.Stage.REFRESH) {
+                continue; // it has ended meanwhile
+            }
+            if (failure == null) {
+                call.topologyRefreshed = true;
+            } else {
+                call.addFailure(failure);
+                call.addTried(node);
+            }
+            dispatch.accept(call);
+        }
+    }
+}
