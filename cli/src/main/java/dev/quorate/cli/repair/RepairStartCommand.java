@@ -11,10 +11,11 @@ import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.StartRepairRequest;
 import dev.quorate.proto.admin.v1.StartRepairResponse;
+import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Does not wait for the end, which {@code repair status} shows. */
+/** Without {@code --wait}, {@code repair status} shows the end. */
 @Command(
         name = "start",
         description = "Make nodes compare their replicas with their peers now.",
@@ -23,7 +24,11 @@ import picocli.CommandLine.Option;
             "Nodes also do this regularly. To see the progress: kvctl repair status",
             "Without --peer, they also compare with linked clusters; 'kvctl link wait'",
             "waits for the end of that.",
-            "Exits with 9 if some nodes did not answer."
+            "Exits with 9 if some nodes did not answer. With --wait, also with 5 if a node",
+            "becomes unreachable, and with 8 if comparisons are left after --for.",
+            "",
+            "Example:",
+            "  kvctl repair start --wait"
         })
 public final class RepairStartCommand extends KvctlCommand {
     @Option(
@@ -38,8 +43,19 @@ public final class RepairStartCommand extends KvctlCommand {
             description = "Compare only with this peer, for example n3. Default: with all.")
     private String peer = "";
 
+    @Option(names = "--wait", description = "Wait until each of these comparisons is complete.")
+    private boolean await;
+
+    @Option(
+            names = "--for",
+            paramLabel = "DURATION",
+            defaultValue = "1h",
+            description = "With --wait: time limit. Default: ${DEFAULT-VALUE}.")
+    private Duration patience;
+
     @Override
-    protected ExitCode run() {
+    protected ExitCode run() throws InterruptedException {
+        AwaitedComparisons awaited = new AwaitedComparisons(peer);
         Table table = new Table("NODE", "PEERS", "PROBLEM");
         JsonArray nodes = new JsonArray();
         StartRepairRequest request =
@@ -56,6 +72,9 @@ public final class RepairStartCommand extends KvctlCommand {
                 JsonObject json = new JsonObject();
                 json.addProperty("node", member.getId());
                 try {
+                    if (await) {
+                        awaited.expect(admin, member);
+                    }
                     StartRepairResponse begun = admin.callAt(
                             member.getAdminAddress(), stubs -> stubs.repair().startRepair(request));
                     table.row(member.getId(), begun.getPeers(), "-");
@@ -78,6 +97,18 @@ public final class RepairStartCommand extends KvctlCommand {
         } else {
             print(table);
         }
-        return failed == 0 ? ExitCode.OK : ExitCode.PARTIAL;
+        if (failed > 0) {
+            if (await) {
+                say("not waiting, because some nodes did not start; see 'kvctl cluster status'");
+            }
+            return ExitCode.PARTIAL;
+        }
+        if (await) {
+            try (AdminConnection admin = AdminConnection.of(options())) {
+                awaited.await(admin, patience);
+            }
+            say("all comparisons are complete");
+        }
+        return ExitCode.OK;
     }
 }

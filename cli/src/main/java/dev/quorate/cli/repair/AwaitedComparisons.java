@@ -1,0 +1,90 @@
+package dev.quorate.cli.repair;
+
+import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.DurationConverter;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.admin.v1.GetRepairStatusRequest;
+import dev.quorate.proto.admin.v1.GetRepairStatusResponse.Peer;
+import dev.quorate.proto.admin.v1.Member;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The comparisons that {@code repair start} asks for. Each is done when an exchange that began after the request is complete. */
+final class AwaitedComparisons {
+    private static final long PAUSE_MILLIS = 500;
+
+    private final String onlyPeer;
+
+    /** For each node, its peers as they were before the request. */
+    private final Map<Member, Map<String, Peer>> before = new LinkedHashMap<>();
+
+    /** @param onlyPeer empty for all */
+    AwaitedComparisons(String onlyPeer) {
+        this.onlyPeer = onlyPeer;
+    }
+
+    /** Call it before the node gets the request. */
+    void expect(AdminConnection admin, Member member) {
+        Map<String, Peer> peers = new HashMap<>();
+        for (Peer peer : peers(admin, member)) {
+            if (onlyPeer.isEmpty() || onlyPeer.equals(peer.getNode())) {
+                peers.put(peer.getNode(), peer);
+            }
+        }
+        before.put(member, peers);
+    }
+
+    /** @throws CommandFailure if a node is unreachable, or the time is up */
+    void await(AdminConnection admin, Duration patience) throws InterruptedException {
+        long giveUpAtNanos = System.nanoTime() + patience.toNanos();
+        for (int left = left(admin); left > 0; left = left(admin)) {
+            if (System.nanoTime() - giveUpAtNanos >= 0) {
+                throw new CommandFailure(
+                        ExitCode.DEADLINE,
+                        left + (left == 1 ? " comparison is" : " comparisons are") + " not complete after "
+                                + DurationConverter.text(patience) + "; the nodes continue",
+                        "see their progress: kvctl repair status");
+            }
+            Thread.sleep(PAUSE_MILLIS);
+        }
+    }
+
+    private int left(AdminConnection admin) {
+        int left = 0;
+        for (Map.Entry<Member, Map<String, Peer>> node : before.entrySet()) {
+            for (Peer now : peers(admin, node.getKey())) {
+                Peer then = node.getValue().get(now.getNode());
+                if (then == null || isComplete(then, now)) {
+                    node.getValue().remove(now.getNode());
+                } else if (now.getState().equals("UNREACHABLE")) {
+                    throw new CommandFailure(
+                            ExitCode.UNAVAILABLE,
+                            node.getKey().getId() + " cannot reach " + now.getNode() + ", so they are not compared",
+                            "see 'kvctl cluster status', then run this command again");
+                } else {
+                    left++;
+                }
+            }
+        }
+        return left;
+    }
+
+    /** An exchange that was under way does not count: it may have passed a difference. A restart resets the counter. */
+    private static boolean isComplete(Peer then, Peer now) {
+        long since = now.getCompletedExchanges() - then.getCompletedExchanges();
+        return since < 0
+                ? now.getCompletedExchanges() > 0
+                : since >= (then.getState().equals("EXCHANGING") ? 2 : 1);
+    }
+
+    private static List<Peer> peers(AdminConnection admin, Member member) {
+        return admin.callAt(
+                        member.getAdminAddress(),
+                        stubs -> stubs.repair().getRepairStatus(GetRepairStatusRequest.getDefaultInstance()))
+                .getPeersList();
+    }
+}
