@@ -1,5 +1,6 @@
 package dev.quorate.cli;
 
+import dev.quorate.cli.bucket.BucketGroup;
 import dev.quorate.cli.cluster.ClusterGroup;
 import dev.quorate.cli.cluster.PingCommand;
 import dev.quorate.cli.connect.NetworkThread;
@@ -11,6 +12,7 @@ import dev.quorate.cli.key.KeyGroup;
 import dev.quorate.cli.key.MgetCommand;
 import dev.quorate.cli.key.MputCommand;
 import dev.quorate.cli.key.PutCommand;
+import dev.quorate.cli.key.ScanCommand;
 import dev.quorate.cli.link.LinkGroup;
 import dev.quorate.cli.repair.RepairGroup;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -50,7 +52,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** The root of the command tree, and the one place where failures become messages and exit codes. */
 @Command(
         name = "kvctl",
-        description = "Quorate's command line: keys, clusters, development clusters, measurements.",
+        description = "Quorate's command line: keys, buckets, clusters, development clusters, measurements.",
         mixinStandardHelpOptions = true,
         versionProvider = VersionCommand.Provider.class,
         synopsisSubcommandLabel = "COMMAND",
@@ -84,7 +86,8 @@ public final class Kvctl {
     private static final Logger GRPC_LOG = Logger.getLogger("io.grpc");
 
     /** The commands that help lists after those of the annotation: see {@link #lateCommand}. */
-    private static final List<String> LATE_COMMANDS = List.of("bench", "sim", "completion", "version");
+    private static final List<String> LATE_COMMANDS =
+            List.of("scan", "bucket", "bench", "sim", "completion", "version");
 
     static {
         // Picocli looks for converters to these by reflection, for each command it builds.
@@ -158,6 +161,8 @@ public final class Kvctl {
 
     private static @Nullable Class<?> lateCommand(String name) {
         return switch (name) {
+            case "scan" -> ScanCommand.class;
+            case "bucket" -> BucketGroup.class;
             case "bench" -> tool("dev.quorate.benchmarks.BenchCommand");
             case "sim" -> tool("dev.quorate.simulation.SimCommand");
             case "completion" -> CompletionCommand.class;

@@ -118,9 +118,8 @@ class DevCommandsTest {
         assertThat(kvctl("dev", "up", "--bucket", "carts", "--bucket", "default")
                         .err())
                 .contains("n1 ended before it was ready");
-        Run missing = kvctl("dev", "up", "--bucket", "sessions");
-        assertThat(missing.exitCode()).isEqualTo(6);
-        assertThat(missing.err()).contains("was created without the bucket sessions", "next: ", "--dir", "--wipe");
+        // Not refused by the files: the ring may have it.
+        assertThat(kvctl("dev", "up", "--bucket", "sessions").err()).contains("ended before it was ready");
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Server;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.ServerCalls;
 import java.io.IOException;
@@ -81,14 +82,18 @@ final class FakeLinkedCluster implements AutoCloseable {
         }
     }
 
-    private static <Q, A> ServerMethodDefinition<Q, A> unary(MethodDescriptor<Q, A> method, Function<Q, A> answer) {
+    static <Q, A> ServerMethodDefinition<Q, A> unary(MethodDescriptor<Q, A> method, Function<Q, A> answer) {
         return ServerMethodDefinition.create(method, ServerCalls.asyncUnaryCall((request, observer) -> {
-            observer.onNext(answer.apply(request));
-            observer.onCompleted();
+            try {
+                observer.onNext(answer.apply(request));
+                observer.onCompleted();
+            } catch (StatusRuntimeException refusal) {
+                observer.onError(refusal);
+            }
         }));
     }
 
-    private static ServerServiceDefinition service(ServerMethodDefinition<?, ?>... methods) {
+    static ServerServiceDefinition service(ServerMethodDefinition<?, ?>... methods) {
         ServerServiceDefinition.Builder service =
                 ServerServiceDefinition.builder(methods[0].getMethodDescriptor().getServiceName());
         for (ServerMethodDefinition<?, ?> method : methods) {

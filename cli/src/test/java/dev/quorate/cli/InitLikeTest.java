@@ -63,7 +63,8 @@ class InitLikeTest {
     void copiesWhatLinkedClustersShareAndNothingElse(Charset charset) throws IOException {
         Files.writeString(model, "\ufeff" + EAST.replace("\n", "\r\n"), charset);
         assertThat(init(Map.of(), "").err())
-                .contains("kvctl link add west --at 127.0.0.1:11,127.0.0.1:21,127.0.0.1:31");
+                .contains("kvctl link add west --at 127.0.0.1:11,127.0.0.1:21,127.0.0.1:31")
+                .contains("kvctl bucket create NAME --id ID");
         FoundingFile west = FoundingFile.read(written(), Map.of());
         assertThat(west.family()).isEqualTo(FoundingFile.read(model, Map.of()).family());
         assertThat(west.number()).isBetween(2, 16_383).isNotEqualTo(7);

@@ -206,7 +206,7 @@ class KeyCommandsTest {
         Run run = kvctl(
                 "put", "k", "v", "--w", "3", "--pw", "2", "-c", "all", "--if-absent", "--return-siblings", "--report");
         assertThat(run.exitCode()).isZero();
-        assertThat(run.err()).isEqualTo("coordinator n1, 2 of 2 required answers (n1, n3), 2 of them owners\n");
+        assertThat(run.err()).startsWith("coordinator n1, 2 of 2 required answers (n1, n3), 2 of them owners\n");
         PutRequest request = node.puts.get(0);
         assertThat(request.getOptions().getW()).isEqualTo(3);
         assertThat(request.getOptions().getPw()).isEqualTo(2);

@@ -99,7 +99,7 @@ public final class ClusterInitCommand extends KvctlCommand {
             names = "--like",
             paramLabel = "FILE",
             description = "Make a cluster that can be linked with another one. FILE is the configuration of a founding"
-                    + " node there. Copies its hash seed, cluster key, buckets, dictionaries and record limits,"
+                    + " node there. Copies the file's hash seed, cluster key, buckets, dictionaries and record limits,"
                     + " and its replicas and slots unless you set them.")
     private @Nullable Path like;
 
@@ -262,6 +262,8 @@ public final class ClusterInitCommand extends KvctlCommand {
                         + " and majorities for r and w, because this cluster has fewer replicas");
             }
         }
+        say("the file does not show what 'kvctl bucket' has changed in the other cluster: compare 'kvctl bucket ls' in"
+                + " both before you link them, and add missing buckets with 'kvctl bucket create NAME --id ID'");
         if (!family.dictionaries().isEmpty()) {
             say("each founding node needs the .dict files beside its configuration");
         }

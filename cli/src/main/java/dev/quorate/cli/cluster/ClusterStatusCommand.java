@@ -27,7 +27,8 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "OWNS and LEADS are shares of all slots: those that the node holds, and those of which it is"
-                    + " the first owner. Exits with 5 if a node cannot be reached."
+                    + " the first owner. If deleted data has waited for an hour or more, a line names the node or link"
+                    + " that holds its collection up. Exits with 5 if a node cannot be reached."
         })
 public final class ClusterStatusCommand extends KvctlCommand {
     private static final String VERDICT_PREFIX = "MEMBER_VERDICT_";
@@ -83,12 +84,14 @@ public final class ClusterStatusCommand extends KvctlCommand {
     protected ExitCode run() {
         GetClusterResponse cluster;
         List<MemberReport> members = new ArrayList<>();
+        CollectionDelay collection = new CollectionDelay();
         try (AdminConnection admin = AdminConnection.of(options())) {
             cluster = admin.call(Stubs::getCluster);
+            collection.add(cluster);
             for (Member member : cluster.getMembersList()) {
                 members.add(
                         ClusterChanges.takesPart(member)
-                                ? status(admin, member)
+                                ? status(admin, member, collection)
                                 : new MemberReport(member, null, List.of(), ""));
             }
         }
@@ -105,6 +108,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
             json.add("voters", Json.strings(cluster.getVotersList()));
             json.add("members", Json.array(members, ClusterStatusCommand::json));
             json.addProperty("level", Levels.of(cluster));
+            collection.addTo(json);
             printJson(json);
         } else {
             Table table = new Table("NODE", "STATE", "CLIENTS", "HOST", "OWNS", "LEADS", "UPTIME", "DISK", "PROBLEM");
@@ -154,6 +158,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
                                     .map(MemberReport::member)
                                     .toList())
                     .ifPresent(this::say);
+            collection.lines(options()).forEach(this::say);
             long staged =
                     cluster.getMembersList().stream().filter(Member::hasStaged).count();
             if (staged > 0) {
@@ -170,10 +175,11 @@ public final class ClusterStatusCommand extends KvctlCommand {
     }
 
     /** Also asks a member that the answering node cannot reach: perhaps only the link between the two is broken. */
-    private static MemberReport status(AdminConnection admin, Member member) {
+    private static MemberReport status(AdminConnection admin, Member member, CollectionDelay collection) {
         try {
             GetNodeStatusResponse status = admin.callAt(member.getAdminAddress(), Stubs::getNodeStatus);
             GetClusterResponse seen = admin.callAt(member.getAdminAddress(), Stubs::getCluster);
+            collection.add(seen);
             List<Member> views = seen.getMembersList().stream()
                     .filter(other -> !other.getId().equals(member.getId()) && ClusterChanges.takesPart(other))
                     .toList();

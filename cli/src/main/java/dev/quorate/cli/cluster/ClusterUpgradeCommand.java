@@ -20,7 +20,12 @@ import picocli.CommandLine.Option;
             "",
             "Restart the nodes with the new release first, one at a time. Until this",
             "command, each node can go back to the earlier release.",
-            "Exits with 6 if a node runs an earlier release or is unreachable."
+            "Level 2 brings links between clusters and local quorums. Level 3 brings the",
+            "collection of tombstones, expiry, buckets at run time, conditions and scans.",
+            "Exits with 6 if a node runs an earlier release or is unreachable.",
+            "",
+            "Example:",
+            "  kvctl cluster upgrade --yes"
         })
 public final class ClusterUpgradeCommand extends KvctlCommand {
     @Option(names = "--yes", description = "Confirm that earlier releases can no longer run in this cluster.")
@@ -57,6 +62,11 @@ public final class ClusterUpgradeCommand extends KvctlCommand {
         say("all nodes support level " + upgrade.getLevel() + ". It enables: "
                 + String.join(", ", upgrade.getFeaturesList())
                 + ". Afterwards, earlier releases cannot run in this cluster.");
+        if (upgrade.getFormerLevel() < Levels.LIFECYCLE && upgrade.getLevel() >= Levels.LIFECYCLE) {
+            say("With level " + Levels.LIFECYCLE + ", nodes collect tombstones, values can expire (put --ttl), buckets"
+                    + " change at run time (kvctl bucket), writes can have conditions (put --if-current), and keys can"
+                    + " be listed (kvctl scan).");
+        }
         if (yes) {
             return;
         }

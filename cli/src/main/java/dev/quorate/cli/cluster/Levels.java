@@ -2,16 +2,21 @@ package dev.quorate.cli.cluster;
 
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
 import dev.quorate.proto.admin.v1.UpgradeClusterResponse;
+import dev.quorate.proto.kv.v1.Topology;
 import java.util.List;
 import java.util.Optional;
 
 /** The level of a cluster says which features it may use. Releases without levels report 0, and have level 1. */
 public final class Levels {
     private static final int LINKS = 2;
+
+    /** Collection of tombstones, expiry, buckets at run time, conditional writes and scans. */
+    static final int LIFECYCLE = 3;
 
     private Levels() {}
 
@@ -22,6 +27,31 @@ public final class Levels {
     /** If so, all its nodes have the service for links. */
     public static boolean allowLinks(GetClusterResponse cluster) {
         return cluster.getLevel() >= LINKS;
+    }
+
+    public static boolean allowLifecycle(Topology topology) {
+        return topology.getLevel() >= LIFECYCLE;
+    }
+
+    /**
+     * Call it before the request: nodes of earlier releases ignore the fields that they do not know. It fails with the exit code of a node's
+     * NOT_BUILT and not with 6, after which a script would read the key and try its conditional write again for ever.
+     *
+     * @param feature the option or command that needs the level
+     */
+    public static void requireLifecycle(Topology topology, String feature) {
+        if (!allowLifecycle(topology)) {
+            boolean earlier = topology.getLevel() == 0;
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    feature + " needs cluster level " + LIFECYCLE + ", and "
+                            + (earlier
+                                    ? "a node runs an earlier release"
+                                    : "the cluster has level " + topology.getLevel())
+                            + "; nothing was written [NOT_BUILT]",
+                    (earlier ? "restart the nodes with the new release, one at a time; then " : "")
+                            + "run: kvctl cluster upgrade");
+        }
     }
 
     /** Whether the release of the answering node has levels. */

@@ -32,7 +32,7 @@ public final class AdminConnection implements AutoCloseable {
     public static AdminConnection of(List<Endpoint> clientAddresses, Duration timeout) {
         Topology topology;
         try (ClusterConnection clients = new ClusterConnection(clientAddresses, timeout)) {
-            topology = clients.call(Effect.READS, Stubs::getTopology).getTopology();
+            topology = clients.topology();
         }
         // Reachable nodes first: each node that is down would cost a timeout.
         List<Endpoint> endpoints = topology.getNodesList().stream()

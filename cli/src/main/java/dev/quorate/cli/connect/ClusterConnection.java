@@ -1,6 +1,7 @@
 package dev.quorate.cli.connect;
 
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.proto.kv.v1.Topology;
 import io.grpc.ConnectivityState;
 import io.grpc.Deadline;
 import io.grpc.StatusRuntimeException;
@@ -70,6 +71,11 @@ public final class ClusterConnection implements AutoCloseable {
         try (ClusterConnection connection = new ClusterConnection(List.of(endpoint), timeout)) {
             return connection.call(Effect.READS, call);
         }
+    }
+
+    /** As the first reachable node knows it. */
+    public Topology topology() {
+        return call(Effect.READS, Stubs::getTopology).getTopology();
     }
 
     public List<Endpoint> endpoints() {

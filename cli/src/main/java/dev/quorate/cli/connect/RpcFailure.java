@@ -164,8 +164,7 @@ final class RpcFailure extends Exception {
             case "CONTEXT_INVALID" -> "use a context of this key: kvctl get KEY --context-only";
             case "CONTEXT_REQUIRED" -> "read first: kvctl get KEY --context-only, then put with --context";
             case "BUCKET_NOT_FOUND" ->
-                "a cluster gets its buckets when it is created: a local one with 'kvctl dev up --bucket NAME', others with"
-                        + " 'buckets' in the configuration files";
+                "list the buckets with 'kvctl bucket ls', or add one with 'kvctl bucket create NAME'";
             case "OVERLOADED" -> "try again after a moment";
             case "STORAGE_FULL" -> "free or add disk space on that node. Reads and deletes still work";
             case "DEADLINE" -> effect == Effect.READS ? "allow more time with --timeout" : doubt(effect);

@@ -1,5 +1,6 @@
 package dev.quorate.cli.connect;
 
+import dev.quorate.proto.admin.v1.BucketServiceGrpc;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
 import dev.quorate.proto.admin.v1.GetClusterRequest;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
@@ -50,6 +51,10 @@ public record Stubs(ManagedChannel channel, Deadline deadline) {
 
     public LinkServiceGrpc.LinkServiceBlockingStub links() {
         return LinkServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
+    }
+
+    public BucketServiceGrpc.BucketServiceBlockingStub buckets() {
+        return BucketServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
     }
 
     public ListLinksResponse listLinks() {

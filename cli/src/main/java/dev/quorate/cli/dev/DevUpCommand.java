@@ -3,9 +3,11 @@ package dev.quorate.cli.dev;
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
 import com.google.gson.JsonObject;
+import dev.quorate.cli.bucket.BucketChanges;
 import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.RunningClusters;
@@ -52,7 +54,8 @@ public final class DevUpCommand extends DevCommand {
     @Option(
             names = "--bucket",
             paramLabel = "NAME",
-            description = "Create a new cluster with this bucket besides 'default'. Repeat it for more buckets.")
+            description = "Create a new cluster with this bucket besides 'default'. Repeat it for more buckets."
+                    + " To add one later: kvctl bucket create.")
     private List<String> buckets = List.of();
 
     @Option(
@@ -87,7 +90,7 @@ public final class DevUpCommand extends DevCommand {
             throw CommandFailure.usage("--nodes must be 1 to " + MOST_NODES + ", not " + nodes);
         }
         checkHeap(heap);
-        buckets.forEach(DevUpCommand::checkBucket);
+        buckets.forEach(BucketChanges::checkName);
         checkNames();
         if (names.isEmpty() && options().cluster().isPresent()) {
             // Fails for an unknown name, before the lock creates the folder.
@@ -122,12 +125,16 @@ public final class DevUpCommand extends DevCommand {
         if (names.isEmpty()) {
             options().cluster().ifPresent(name -> chosen.retainAll(List.of(name)));
         }
+        Set<String> earlier = clusters.existing().keySet();
         JsonObject each = new JsonObject();
         for (String name : chosen) {
             ClusterFolder folder = top().linked(name);
             say("cluster " + name);
             try (ClusterFolder.Lock ignored = folder.lock(patience, this::sayWaiting)) {
                 LocalCluster cluster = start(folder, () -> clusters.nextConfiguration(name, buckets));
+                if (!earlier.contains(name)) {
+                    copyBuckets(clusters, earlier, cluster);
+                }
                 if (options().json()) {
                     each.add(name, json(cluster));
                 }
@@ -144,6 +151,25 @@ public final class DevUpCommand extends DevCommand {
                         ? "linked: " + String.join(", ", clusters.names())
                         : "some clusters are down or cut off: see 'kvctl dev status'. A later 'kvctl dev up' adds their links if they are missing");
         say("next: kvctl put hello world --cluster " + chosen.iterator().next());
+    }
+
+    /** A cluster is founded from the file of an earlier one, which lacks the buckets that were created since. */
+    private void copyBuckets(LinkedClusters clusters, Set<String> earlier, LocalCluster founded) {
+        for (String name : earlier) {
+            ClusterFile model = clusters.existing().get(name);
+            if (model != null && model.nodes().stream().anyMatch(ClusterFile.Node::alive)) {
+                List<Endpoint> addresses = Endpoint.of(top().linked(name), model, model.nodes());
+                try (AdminConnection from =
+                                AdminConnection.of(addresses, options().timeout());
+                        AdminConnection to = admin(founded, founded.file().nodes())) {
+                    RingBuckets.createMissing(from, to, this::say);
+                } catch (CommandFailure failure) {
+                    say("warning: the buckets of " + name + " were not copied: " + failure.text()
+                            + "; compare 'kvctl bucket ls' in both clusters");
+                }
+                return;
+            }
+        }
     }
 
     private LinkedClusters linkedClusters() throws IOException {
@@ -188,6 +214,10 @@ public final class DevUpCommand extends DevCommand {
         // Never in an existing cluster, whose user may want to go back to the earlier release.
         if (found == null) {
             raiseLevel(cluster);
+        } else if (!buckets.isEmpty()) {
+            try (AdminConnection admin = admin(cluster, cluster.file().nodes())) {
+                RingBuckets.require(admin.topology(), buckets, folder);
+            }
         }
         if (!options().json()) {
             print(table(cluster));
@@ -236,11 +266,6 @@ public final class DevUpCommand extends DevCommand {
         say("waiting for another kvctl that is changing the cluster in " + top().root());
     }
 
-    /** By the rules of the configuration, whose file the nodes would refuse. */
-    private static void checkBucket(String name) {
-        require(name.matches("[A-Za-z0-9._-]{1,64}"), "bucket name '" + name + "' is not 1 to 64 of A-Z a-z 0-9 . _ -");
-    }
-
     /** Refuses options that ask for another cluster than the one that exists. */
     private LocalCluster checked(ClusterFolder folder, ClusterFile found) throws IOException {
         if (proxied && found.proxy().isEmpty()) {
@@ -254,15 +279,6 @@ public final class DevUpCommand extends DevCommand {
                     "change their number with 'kvctl dev add' and 'kvctl dev remove'; or create a cluster in another"
                             + " folder with --dir");
         }
-        LocalCluster cluster = LocalCluster.existing(folder, found, launcher(), this::say);
-        for (String bucket : buckets) {
-            if (!cluster.hasBucket(bucket)) {
-                throw CommandFailure.precondition(
-                        "the cluster in " + folder.root() + " was created without the bucket " + bucket
-                                + ", and no command adds buckets later",
-                        OTHER_CLUSTER);
-            }
-        }
-        return cluster;
+        return LocalCluster.existing(folder, found, launcher(), this::say);
     }
 }

@@ -151,16 +151,6 @@ public final class LocalCluster implements ProxiedNetwork {
         return added;
     }
 
-    public boolean hasBucket(String name) throws IOException {
-        for (ClusterFile.Node node : cluster.nodes()) {
-            if (Files.exists(folder.configuration(node))
-                    && NodeConfiguration.hasBucket(folder.readConfiguration(node), name)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /** For a node that has left the cluster: stops it and deletes its folder. */
     public void discard(ClusterFile.Node node) throws IOException, InterruptedException {
         stop(List.of(cluster.node(node.id()).orElse(node)));

@@ -15,8 +15,6 @@ import java.util.stream.Collectors;
  * machine: two replicas of a slot are never on one host, and a development cluster wants three.
  */
 record NodeConfiguration(String name, int number, Family family, String joinToken) {
-    private static final String DEFAULT_BUCKET = "default";
-
     private static final int SECRET_BYTES = 32;
     private static final Pattern JOIN_TOKEN = Pattern.compile("(?m)^joinToken: \"([!-~]+)\"$");
     private static final String STORAGE = "storage:\n  dir: data\n";
@@ -38,13 +36,6 @@ record NodeConfiguration(String name, int number, Family family, String joinToke
     static Optional<String> joinToken(String yaml) {
         Matcher line = JOIN_TOKEN.matcher(yaml);
         return line.find() ? Optional.of(line.group(1)) : Optional.empty();
-    }
-
-    /** Whether the configuration of a founding node has the bucket, also if the user has added it. */
-    static boolean hasBucket(String yaml, String name) {
-        Pattern entry =
-                Pattern.compile("(?ms)^buckets:.*?\\bname: *([\"']?)" + Pattern.quote(name) + "\\1\\s*[,}#\\n]");
-        return name.equals(DEFAULT_BUCKET) || entry.matcher(yaml + "\n").find();
     }
 
     /** For a node that joins later. It needs only the addresses of members and the token. */

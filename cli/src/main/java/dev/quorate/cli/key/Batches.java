@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 
 /** Divides the keys of one command into several requests. Keys of one request are independent of each other, so the outcome is the same. */
-final class Batches {
+public final class Batches {
     /** The most that a node accepts in one request. */
     private static final int OPERATIONS = 1000;
     /** Half of the largest message that a node accepts by default, which leaves room for the other fields. */
@@ -14,7 +14,7 @@ final class Batches {
     private Batches() {}
 
     /** Keeps the order. An item that exceeds the limit gets a batch of its own. */
-    static <T> List<List<T>> of(List<T> items, ToIntFunction<T> size) {
+    public static <T> List<List<T>> of(List<T> items, ToIntFunction<T> size) {
         List<List<T>> batches = new ArrayList<>();
         int start = 0;
         long bytes = 0;

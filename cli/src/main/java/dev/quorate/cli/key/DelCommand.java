@@ -1,5 +1,7 @@
 package dev.quorate.cli.key;
 
+import com.google.protobuf.ByteString;
+import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.terminal.ExitCode;
 import org.jspecify.annotations.Nullable;
@@ -10,17 +12,33 @@ import picocli.CommandLine.Option;
 @Command(
         name = "del",
         description = "Delete a key.",
-        footer = {"", "Succeeds also if the key does not exist.", "", "Example:", "  kvctl del hello"})
+        footer = {
+            "",
+            "Succeeds also if the key does not exist.",
+            "",
+            "Examples:",
+            "  kvctl del hello",
+            "  kvctl del hello --if-current --context \"$(kvctl get hello --context-only)\""
+        })
 public final class DelCommand extends WriteCommand {
 
     @Option(names = "--context", paramLabel = "TOKEN", description = WriteCommand.CONTEXT)
     private @Nullable String context;
 
+    @Option(names = "--if-current", description = WriteCommand.IF_CURRENT)
+    private boolean ifCurrent;
+
     @Override
     protected ExitCode run() {
         Key key = key(argument);
+        ByteString seen = ContextToken.parse(context);
+        requireContext(ifCurrent, seen);
         try (ClusterConnection cluster = connect()) {
-            return printWritten(key, delete(cluster, key, ContextToken.parse(context)));
+            if (!ifCurrent) {
+                return printWritten(key, delete(cluster, key, seen, false));
+            }
+            Levels.requireLifecycle(cluster.topology(), "--if-current");
+            return printConditional(key, delete(cluster, key, seen, true), "it stays");
         }
     }
 }

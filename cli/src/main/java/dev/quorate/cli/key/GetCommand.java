@@ -1,13 +1,16 @@
 package dev.quorate.cli.key;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.Sibling;
+import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,12 +26,13 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Prints the value, or a numbered table if the key has several concurrent values (siblings)."
-                    + " -o json also prints the context, and \"partial\": true if not all values fit into one"
+                    + " -o json also prints the context, the expiry, and \"partial\": true if not all values fit into one"
                     + " answer. Exits with 4 if the key does not exist.",
             "",
             "Examples:",
             "  kvctl get hello",
             "  kvctl get hello -c one --report",
+            "  kvctl get session --touch 30m",
             "  kvctl get photo --raw > photo.jpg"
         })
 public final class GetCommand extends KeyCommand {
@@ -47,20 +51,32 @@ public final class GetCommand extends KeyCommand {
     @Option(names = "--context-only", description = "Print only the context, for put --context.")
     private boolean contextOnly;
 
-    @Option(names = "--report", description = "Print on standard error which nodes answered.")
+    @Option(
+            names = "--report",
+            description = "Print on standard error which nodes answered, and when the value expires.")
     private boolean report;
+
+    @Option(
+            names = "--touch",
+            paramLabel = "DURATION",
+            description = "Move the expiry of each value that has one to this time from now, for example 30m, unless"
+                    + " that gains less than a tenth of it. Never shortens a life.")
+    private @Nullable Duration touch;
 
     @Override
     protected ExitCode run() {
         Key key = key(argument);
-        GetRequest request = GetRequest.newBuilder()
-                .setBucket(bucket())
-                .setKey(key.bytes())
-                .setOptions(quorum.options())
-                .build();
+        GetRequest.Builder request =
+                GetRequest.newBuilder().setBucket(bucket()).setKey(key.bytes()).setOptions(quorum.options());
+        if (touch != null) {
+            request.setTouch(Lifetimes.of("--touch", touch));
+        }
         GetResponse response;
         try (ClusterConnection cluster = connect()) {
-            response = read(cluster, request);
+            if (touch != null) {
+                Levels.requireLifecycle(cluster.topology(), "--touch");
+            }
+            response = read(cluster, request.build());
         }
         List<Sibling> siblings = Siblings.ordered(response.getSiblingsList());
         if (options().json()) {
@@ -76,7 +92,13 @@ public final class GetCommand extends KeyCommand {
             }
             if (report) {
                 say(Reports.line(response.getReport()));
+                if (siblings.size() == 1 && siblings.get(0).hasExpireTime()) {
+                    say("expires " + Siblings.expires(siblings.get(0)));
+                }
             }
+        }
+        if (touch != null && !siblings.isEmpty() && siblings.stream().noneMatch(Sibling::hasExpireTime)) {
+            say(key + " does not expire, and --touch adds no expiry; write it with 'kvctl put --ttl'");
         }
         return siblings.isEmpty() && !contextOnly ? ExitCode.NOT_FOUND : ExitCode.OK;
     }

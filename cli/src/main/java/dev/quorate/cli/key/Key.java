@@ -2,12 +2,11 @@ package dev.quorate.cli.key;
 
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
+import dev.quorate.cli.terminal.ShellWord;
 import java.util.Base64;
-import java.util.regex.Pattern;
 
 /** A key, and how it is written for people and for programs. */
 public record Key(ByteString bytes) {
-    private static final Pattern NEEDS_NO_QUOTES = Pattern.compile("[A-Za-z0-9_@%+=:,./-]+");
     private static final int LONGEST = 2048;
     private static final ByteString DASH = ByteString.copyFromUtf8("-");
 
@@ -25,8 +24,7 @@ public record Key(ByteString bytes) {
         if (!ValueText.printable(bytes) || bytes.startsWith(DASH)) {
             return "--key-as base64 " + base64();
         }
-        String text = bytes.toStringUtf8();
-        return NEEDS_NO_QUOTES.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
+        return ShellWord.of(bytes.toStringUtf8());
     }
 
     /** The beginning of each document about this key. A key that is not UTF-8 is in {@code keyBase64}. */

@@ -18,6 +18,9 @@ import picocli.CommandLine.Option;
 
 /** What commands on keys share. */
 abstract class KeyCommand extends KvctlCommand {
+    static final String TTL =
+            "Let the value expire after this time, 1s to 3650d, for example 30m. Default: the bucket's.";
+
     @Option(
             names = {"-b", "--bucket"},
             paramLabel = "NAME",
@@ -32,8 +35,7 @@ abstract class KeyCommand extends KvctlCommand {
     final String bucket() {
         if (!RawText.isUtf8(bucket)) {
             throw CommandFailure.usage(
-                    "the bucket name has bytes that are not UTF-8: " + bucket,
-                    "use a name from the buckets in the nodes' configuration files");
+                    "the bucket name has bytes that are not UTF-8: " + bucket, "list the buckets: kvctl bucket ls");
         }
         return bucket;
     }

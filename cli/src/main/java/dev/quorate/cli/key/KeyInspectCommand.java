@@ -47,7 +47,8 @@ public final class KeyInspectCommand extends KeyCommand {
             sayCut(response);
             return ExitCode.OK;
         }
-        Table table = new Table("NODE", "STATE", "KEPT FOR", "VALUE", "VERSION", "CONTEXT");
+        Table table = new Table("NODE", "STATE", "KEPT FOR", "VALUE", "VERSION", Siblings.EXPIRES, "CONTEXT")
+                .optional(Siblings.EXPIRES);
         for (Replica replica : response.getReplicasList()) {
             List<Sibling> siblings = Siblings.ordered(replica.getSiblingsList());
             String context = String.join(" ", replica.getContextList());
@@ -56,6 +57,7 @@ public final class KeyInspectCommand extends KeyCommand {
                         replica.getNode(),
                         state(replica),
                         keptFor(replica),
+                        "-",
                         "-",
                         "-",
                         context.isEmpty() ? "-" : context);
@@ -68,6 +70,7 @@ public final class KeyInspectCommand extends KeyCommand {
                         i == 0 ? keptFor(replica) : "",
                         Siblings.cell(sibling),
                         sibling.getVersionId(),
+                        Siblings.expires(sibling),
                         i == 0 ? context : "");
             }
         }

@@ -1,5 +1,6 @@
 package dev.quorate.cli.key;
 
+import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -7,6 +8,9 @@ import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.proto.kv.v1.WriteOptions;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -30,6 +34,13 @@ public final class KeyResolveCommand extends WriteCommand {
     @ArgGroup(multiplicity = "1")
     private Resolution resolution;
 
+    @Option(
+            names = "--ttl",
+            paramLabel = "DURATION",
+            description = "Let the value expire after this time, 1s to 3650d. Default: with --pick, when the picked"
+                    + " value expires; else the bucket's.")
+    private @Nullable Duration ttl;
+
     static final class Resolution {
         @Option(
                 names = "--pick",
@@ -47,6 +58,10 @@ public final class KeyResolveCommand extends WriteCommand {
     @Override
     protected ExitCode run() {
         Key key = key(argument);
+        WriteOptions.Builder writing = writeOptions();
+        if (ttl != null) {
+            writing.setExpireAfter(Lifetimes.of("--ttl", ttl));
+        }
         // Before the read: standard input may take a long time.
         Sibling merged = resolution.value == null
                 ? null
@@ -56,6 +71,9 @@ public final class KeyResolveCommand extends WriteCommand {
         GetRequest read =
                 GetRequest.newBuilder().setBucket(bucket()).setKey(key.bytes()).build();
         try (ClusterConnection cluster = connect()) {
+            if (ttl != null) {
+                Levels.requireLifecycle(cluster.topology(), "--ttl");
+            }
             GetResponse found = read(cluster, read);
             List<Sibling> siblings = Siblings.ordered(found.getSiblingsList());
             if (siblings.isEmpty()) {
@@ -63,14 +81,17 @@ public final class KeyResolveCommand extends WriteCommand {
             }
             Sibling chosen = merged == null ? picked(siblings) : merged;
             if (!chosen.hasValue()) {
-                return printResolved(key, delete(cluster, key, found.getContext()), found.getPartial());
+                return printResolved(key, delete(cluster, key, found.getContext(), false), found.getPartial());
+            }
+            if (ttl == null && chosen.hasExpireTime()) {
+                writing.setExpireAfter(Lifetimes.remaining(chosen, Instant.now()));
             }
             PutRequest resolved = PutRequest.newBuilder()
                     .setBucket(bucket())
                     .setKey(key.bytes())
                     .setValue(chosen.getValue())
                     .setContext(found.getContext())
-                    .setOptions(writeOptions())
+                    .setOptions(writing)
                     .build();
             return printResolved(key, write(cluster, resolved), found.getPartial());
         }

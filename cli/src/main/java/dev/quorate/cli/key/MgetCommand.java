@@ -33,7 +33,7 @@ public final class MgetCommand extends KeyCommand {
     @Mixin
     private QuorumOptions.ReadQuorum quorum;
 
-    private final Table table = new Table("KEY", "VALUE", "VERSION");
+    private final Table table = new Table("KEY", "VALUE", "VERSION", Siblings.EXPIRES).optional(Siblings.EXPIRES);
     private final List<String> failures = new ArrayList<>();
 
     @Override
@@ -93,9 +93,10 @@ public final class MgetCommand extends KeyCommand {
             } else {
                 List<Sibling> siblings = Siblings.ordered(outcome.getResponse().getSiblingsList());
                 if (siblings.isEmpty()) {
-                    table.row(key, "(none)", "");
+                    table.row(key, "(none)", "", "");
                 }
-                siblings.forEach(sibling -> table.row(key, Siblings.cell(sibling), sibling.getVersionId()));
+                siblings.forEach(sibling ->
+                        table.row(key, Siblings.cell(sibling), sibling.getVersionId(), Siblings.expires(sibling)));
                 if (outcome.getResponse().getPartial()) {
                     sayPartial(key);
                 }

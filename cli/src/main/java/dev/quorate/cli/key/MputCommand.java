@@ -1,6 +1,7 @@
 package dev.quorate.cli.key;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.NodeError;
@@ -11,11 +12,14 @@ import dev.quorate.proto.kv.v1.MultiWriteRequest;
 import dev.quorate.proto.kv.v1.MultiWriteRequest.Write;
 import dev.quorate.proto.kv.v1.MultiWriteResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.WriteOptions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Writes many keys at once; each succeeds or fails alone. */
@@ -27,8 +31,9 @@ import picocli.CommandLine.Parameters;
             "Exits with 9 if some writes failed, and prints the reason for each. With --key-as base64,"
                     + " write each key with its padding: aGk==world.",
             "",
-            "Example:",
-            "  kvctl mput colour=red shape=@shape.svg"
+            "Examples:",
+            "  kvctl mput colour=red shape=@shape.svg",
+            "  kvctl mput s1=alice s2=bob --ttl 30m"
         })
 public final class MputCommand extends KeyCommand {
     @Parameters(
@@ -39,6 +44,9 @@ public final class MputCommand extends KeyCommand {
 
     @Mixin
     private QuorumOptions.WriteQuorum quorum;
+
+    @Option(names = "--ttl", paramLabel = "DURATION", description = KeyCommand.TTL)
+    private @Nullable Duration ttl;
 
     /** One argument of the command line and its outcome. */
     private static final class Item {
@@ -58,6 +66,10 @@ public final class MputCommand extends KeyCommand {
 
     @Override
     protected ExitCode run() {
+        WriteOptions.Builder writing = quorum.options();
+        if (ttl != null) {
+            writing.setExpireAfter(Lifetimes.of("--ttl", ttl));
+        }
         List<Item> items = new ArrayList<>();
         for (String assignment : assignments) {
             int equals = separator(assignment);
@@ -67,11 +79,14 @@ public final class MputCommand extends KeyCommand {
                     .setBucket(bucket())
                     .setKey(key.bytes())
                     .setValue(value)
-                    .setOptions(quorum.options())
+                    .setOptions(writing)
                     .build();
             items.add(new Item(key, Write.newBuilder().setPut(put).build()));
         }
         try (ClusterConnection cluster = connect()) {
+            if (ttl != null) {
+                Levels.requireLifecycle(cluster.topology(), "--ttl");
+            }
             write(cluster, items);
         }
         return report(items);

@@ -1,8 +1,13 @@
 package dev.quorate.cli.key;
 
+import com.google.protobuf.ByteString;
+import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.WriteOptions;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -18,9 +23,15 @@ import picocli.CommandLine.Parameters;
                     + " bucket is configured otherwise. With --context, it replaces exactly the values that the"
                     + " read returned; a value written since then stays as a sibling.",
             "",
+            "With a condition, standard error and -o json say whether the writer is alone: of writers that did"
+                    + " not know of each other, at most one is. A contested write exits with 0, and its value stays as a"
+                    + " sibling.",
+            "",
             "Examples:",
             "  kvctl put hello world",
             "  kvctl put photo @photo.jpg",
+            "  kvctl put session alice --ttl 30m",
+            "  kvctl put owner alice --if-absent",
             "  date | kvctl put now -",
             "  kvctl put hello moon --context \"$(kvctl get hello --context-only)\""
         })
@@ -37,22 +48,42 @@ public final class PutCommand extends WriteCommand {
 
     @Option(
             names = "--if-absent",
-            description = "Fail with exit code 6 if the coordinator holds a value. This is no lock: two coordinators"
-                    + " may both accept a write.")
+            description = "Fail with exit code 6 if R owners know a value. This is no lock: two writers at the"
+                    + " same time may both succeed.")
     private boolean ifAbsent;
+
+    @Option(names = "--if-current", description = WriteCommand.IF_CURRENT)
+    private boolean ifCurrent;
+
+    @Option(names = "--ttl", paramLabel = "DURATION", description = KeyCommand.TTL)
+    private @Nullable Duration ttl;
 
     @Override
     protected ExitCode run() {
+        CommandFailure.require(
+                !(ifAbsent && ifCurrent), "--if-absent and --if-current exclude each other; nothing was written");
         Key key = key(argument);
+        ByteString seen = ContextToken.parse(context);
+        requireContext(ifCurrent, seen);
+        WriteOptions.Builder writing = writeOptions().setIfAbsent(ifAbsent).setIfCurrent(ifCurrent);
+        if (ttl != null) {
+            writing.setExpireAfter(Lifetimes.of("--ttl", ttl));
+        }
         PutRequest request = PutRequest.newBuilder()
                 .setBucket(bucket())
                 .setKey(key.bytes())
                 .setValue(values().value(value))
-                .setContext(ContextToken.parse(context))
-                .setOptions(writeOptions().setIfAbsent(ifAbsent))
+                .setContext(seen)
+                .setOptions(writing)
                 .build();
         try (ClusterConnection cluster = connect()) {
-            return printWritten(key, write(cluster, request));
+            if (ifCurrent || ttl != null) {
+                Levels.requireLifecycle(cluster.topology(), ifCurrent ? "--if-current" : "--ttl");
+            }
+            WriteAnswer answer = write(cluster, request);
+            return ifAbsent || ifCurrent
+                    ? printConditional(key, answer, "this one is its sibling now")
+                    : printWritten(key, answer);
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.cli.key;
 
+import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.Mode;
 import dev.quorate.proto.kv.v1.ReadOptions;
@@ -79,6 +80,31 @@ abstract class QuorumOptions {
             }
             if (mode != null) {
                 options.setMode(mode.mode);
+            }
+            return options.build();
+        }
+    }
+
+    /** How many owners a scan asks. Scans are always strict. */
+    static final class ScanQuorum {
+        @Option(
+                names = {"-c", "--consistency"},
+                paramLabel = "LEVEL",
+                description = "Owners that are asked for each key: one, quorum or all. Default: the bucket's R.")
+        private @Nullable Level level;
+
+        @Option(names = "--r", paramLabel = "NUMBER", description = "The same as a number (R). Overrides -c.")
+        private @Nullable Integer r;
+
+        ReadOptions options() {
+            CommandFailure.require(
+                    level != Level.local_quorum, "scans have no local quorum: use -c one, quorum or all");
+            ReadOptions.Builder options = ReadOptions.newBuilder();
+            if (level != null) {
+                options.setConsistency(level.consistency);
+            }
+            if (r != null) {
+                options.setR(r);
             }
             return options.build();
         }

@@ -11,6 +11,9 @@ import java.util.List;
 
 /** Concurrent values of one key, numbered from 1 in the order of their versions: the same numbers at every read. */
 final class Siblings {
+    /** The header of a column that is shown only if a value expires. */
+    static final String EXPIRES = "EXPIRES";
+
     private Siblings() {}
 
     static List<Sibling> ordered(List<Sibling> siblings) {
@@ -20,16 +23,20 @@ final class Siblings {
     }
 
     static Table table(List<Sibling> ordered) {
-        Table table = new Table("#", "VALUE", "VERSION", "WRITTEN");
+        Table table = new Table("#", "VALUE", "VERSION", "WRITTEN", EXPIRES).optional(EXPIRES);
         int number = 1;
         for (Sibling sibling : ordered) {
-            table.row(number++, cell(sibling), sibling.getVersionId(), written(sibling.getUpdateTime()));
+            table.row(number++, cell(sibling), sibling.getVersionId(), text(sibling.getUpdateTime()), expires(sibling));
         }
         return table;
     }
 
     static String cell(Sibling sibling) {
         return sibling.hasValue() ? ValueText.cell(sibling.getValue()) : "(deleted)";
+    }
+
+    static String expires(Sibling sibling) {
+        return sibling.hasExpireTime() ? text(sibling.getExpireTime()) : "-";
     }
 
     static JsonObject json(Sibling sibling) {
@@ -39,11 +46,14 @@ final class Siblings {
             ValueText.addTo(json, sibling.getValue());
         }
         json.addProperty("version", sibling.getVersionId());
-        json.addProperty("written", written(sibling.getUpdateTime()));
+        json.addProperty("written", text(sibling.getUpdateTime()));
+        if (sibling.hasExpireTime()) {
+            json.addProperty("expires", expires(sibling));
+        }
         return json;
     }
 
-    private static String written(Timestamp time) {
+    private static String text(Timestamp time) {
         return Instant.ofEpochSecond(time.getSeconds(), time.getNanos())
                 .truncatedTo(ChronoUnit.MILLIS)
                 .toString();

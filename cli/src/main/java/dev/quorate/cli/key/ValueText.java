@@ -10,7 +10,20 @@ final class ValueText {
     private static final int LONGEST_CELL = 60;
     private static final int LONGEST_BINARY_CELL = 24;
 
+    private static final String BASE64_MARK = " (base64)";
+
     private ValueText() {}
+
+    /** All bytes, without tabs or line breaks: the text if it is printable, else base64 and a mark that no such text ends with. */
+    static String whole(ByteString value) {
+        if (printable(value)) {
+            String text = value.toStringUtf8();
+            if (!text.endsWith(BASE64_MARK)) {
+                return text;
+            }
+        }
+        return Base64.getEncoder().encodeToString(value.toByteArray()) + BASE64_MARK;
+    }
 
     /** One line for a table; long and binary values are cut short. */
     static String cell(ByteString value) {

@@ -25,6 +25,9 @@ abstract class WriteCommand extends KeyCommand {
             "Context of a read, from kvctl get KEY --context-only: replace or delete only the values that"
                     + " it returned.";
 
+    static final String IF_CURRENT =
+            "With --context: fail with exit code 6 if R owners know a value that the read did not return.";
+
     @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
     String argument;
 
@@ -39,6 +42,14 @@ abstract class WriteCommand extends KeyCommand {
 
     final WriteOptions.Builder writeOptions() {
         return quorum.options().setReturnSiblings(returnSiblings);
+    }
+
+    static void requireContext(boolean ifCurrent, ByteString context) {
+        if (ifCurrent && context.isEmpty()) {
+            throw CommandFailure.usage(
+                    "--if-current needs --context; nothing was written",
+                    "add --context \"$(kvctl get KEY --context-only)\"");
+        }
     }
 
     static WriteAnswer write(ClusterConnection cluster, PutRequest request) {
@@ -62,12 +73,12 @@ abstract class WriteCommand extends KeyCommand {
         }
     }
 
-    final WriteAnswer delete(ClusterConnection cluster, Key key, ByteString context) {
+    final WriteAnswer delete(ClusterConnection cluster, Key key, ByteString context, boolean ifCurrent) {
         DeleteRequest request = DeleteRequest.newBuilder()
                 .setBucket(bucket())
                 .setKey(key.bytes())
                 .setContext(context)
-                .setOptions(writeOptions())
+                .setOptions(writeOptions().setIfCurrent(ifCurrent))
                 .build();
         return written(cluster, stubs -> WriteAnswer.of(stubs.kv().delete(request)));
     }
@@ -78,8 +89,38 @@ abstract class WriteCommand extends KeyCommand {
 
     /** @param partial whether the key still holds values that did not fit into the answer to the read */
     final ExitCode printWritten(Key key, WriteAnswer answer, boolean partial) {
+        return printAnswer(key, answer, partial, false);
+    }
+
+    /**
+     * For a write with a condition, which also says whether the writer is alone. A contested write has succeeded all the same.
+     *
+     * @param contested what became of the values in that case
+     */
+    final ExitCode printConditional(Key key, WriteAnswer answer, String contested) {
+        ExitCode exitCode = printAnswer(key, answer, false, true);
+        if (answer.report().getContested()) {
+            say("contested: another value was written at the same time, and " + contested + ". See: "
+                    + options().inSameCluster("kvctl get") + (bucket().equals("default") ? "" : " -b " + bucket())
+                    + " " + key.argument());
+        } else if (!options().json()) {
+            say(
+                    answer.report().getAlone()
+                            ? "alone: more than half of the owners stored this write, and none held another value"
+                            : "not known to be alone: too few owners could confirm it, or the cluster is below level 3");
+        }
+        return exitCode;
+    }
+
+    private ExitCode printAnswer(Key key, WriteAnswer answer, boolean partial, boolean conditional) {
         if (options().json()) {
             JsonObject json = answer.json(bucket(), key, returnSiblings);
+            if (conditional) {
+                json.getAsJsonObject("report")
+                        .addProperty("alone", answer.report().getAlone());
+                json.getAsJsonObject("report")
+                        .addProperty("contested", answer.report().getContested());
+            }
             if (partial) {
                 json.addProperty("partial", true);
             }

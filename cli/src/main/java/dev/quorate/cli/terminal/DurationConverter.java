@@ -7,12 +7,12 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Durations as the configuration file writes them: a number and ms, s, m or h. */
+/** Durations as the configuration file writes them, a number and ms, s, m or h; or days, with d. */
 public final class DurationConverter implements ITypeConverter<Duration> {
-    private static final Pattern FORM = Pattern.compile("(\\d{1,9})(ms|s|m|h)");
+    private static final Pattern FORM = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
 
-    /** Fits into a long of nanoseconds. */
-    private static final Duration LONGEST = Duration.ofDays(365);
+    /** The longest life of a value. Fits into a long of nanoseconds. */
+    private static final Duration LONGEST = Duration.ofDays(3650);
 
     @Override
     public Duration convert(String text) {
@@ -23,20 +23,23 @@ public final class DurationConverter implements ITypeConverter<Duration> {
         }
     }
 
-    static Duration parse(String text) {
+    /** @throws IllegalArgumentException with a message for the user */
+    public static Duration parse(String text) {
         Matcher matcher = FORM.matcher(text.strip().toLowerCase(Locale.ROOT));
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("'" + text + "' is not a duration; write for example 500ms, 2s or 1m");
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not a duration; write for example 500ms, 2s, 1m, 12h or 30d");
         }
         long number = Long.parseLong(matcher.group(1));
         Duration duration = switch (matcher.group(2)) {
             case "ms" -> Duration.ofMillis(number);
             case "s" -> Duration.ofSeconds(number);
             case "m" -> Duration.ofMinutes(number);
-            default -> Duration.ofHours(number);
+            case "h" -> Duration.ofHours(number);
+            default -> Duration.ofDays(number);
         };
         if (duration.compareTo(LONGEST) > 0) {
-            throw new IllegalArgumentException("'" + text + "' is longer than " + LONGEST.toHours() + "h");
+            throw new IllegalArgumentException("'" + text + "' is longer than " + LONGEST.toDays() + "d");
         }
         if (duration.isZero()) {
             throw new IllegalArgumentException("'" + text + "' is zero; write for example 500ms");

@@ -9,6 +9,7 @@ public final class Table {
 
     private final List<List<String>> rows = new ArrayList<>();
     private final int columns;
+    private int optionalColumn = -1;
 
     public Table(String... headers) {
         columns = headers.length;
@@ -28,8 +29,26 @@ public final class Table {
         return this;
     }
 
+    /** Leaves this column out if all its cells are "-" or empty. */
+    public Table optional(String header) {
+        optionalColumn = rows.get(0).indexOf(header);
+        return this;
+    }
+
+    /** -1 if all columns are shown. */
+    private int hiddenColumn() {
+        for (int i = 1; optionalColumn >= 0 && i < rows.size(); i++) {
+            String cell = rows.get(i).get(optionalColumn);
+            if (!cell.isEmpty() && !cell.equals("-")) {
+                return -1;
+            }
+        }
+        return optionalColumn;
+    }
+
     @Override
     public String toString() {
+        int hidden = hiddenColumn();
         int[] widths = new int[columns];
         for (List<String> row : rows) {
             for (int i = 0; i < columns; i++) {
@@ -40,6 +59,9 @@ public final class Table {
         for (List<String> row : rows) {
             StringBuilder line = new StringBuilder();
             for (int i = 0; i < columns; i++) {
+                if (i == hidden) {
+                    continue;
+                }
                 String cell = row.get(i);
                 line.append(cell);
                 if (i < columns - 1) {

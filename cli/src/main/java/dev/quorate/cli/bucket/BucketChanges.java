@@ -1,0 +1,92 @@
+package dev.quorate.cli.bucket;
+
+import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.connect.Stubs;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.admin.v1.Bucket;
+import dev.quorate.proto.admin.v1.BucketSettings;
+import dev.quorate.proto.admin.v1.CreateBucketRequest;
+import dev.quorate.proto.admin.v1.DropBucketRequest;
+import dev.quorate.proto.admin.v1.Link;
+import dev.quorate.proto.admin.v1.ListBucketsRequest;
+import dev.quorate.proto.admin.v1.UpdateBucketRequest;
+import java.util.List;
+
+/** The calls that list and change the buckets of one cluster. */
+public final class BucketChanges {
+    private BucketChanges() {}
+
+    /** By the rules of the configuration and the API. */
+    public static void checkName(String name) {
+        CommandFailure.require(
+                name.matches("[A-Za-z0-9._-]{1,64}"), "bucket name '" + name + "' is not 1 to 64 of A-Z a-z 0-9 . _ -");
+    }
+
+    public static List<Bucket> list(AdminConnection admin) {
+        return admin.call(BucketChanges::listAt);
+    }
+
+    static List<Bucket> listAt(Stubs node) {
+        return node.buckets()
+                .listBuckets(ListBucketsRequest.getDefaultInstance())
+                .getBucketsList();
+    }
+
+    static Bucket named(AdminConnection admin, String name) {
+        return list(admin).stream()
+                .filter(bucket -> bucket.getName().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new CommandFailure(
+                        ExitCode.NOT_FOUND,
+                        "there is no bucket " + name + "; nothing was changed",
+                        "list the buckets: kvctl bucket ls"));
+    }
+
+    /** The names of the linked clusters, which get no change of a bucket. */
+    static List<String> links(AdminConnection admin) {
+        return admin.call(Stubs::listLinks).getLinksList().stream()
+                .map(Link::getName)
+                .toList();
+    }
+
+    public static Bucket create(AdminConnection admin, Bucket bucket) {
+        CreateBucketRequest request =
+                CreateBucketRequest.newBuilder().setBucket(bucket).build();
+        return change(admin, stubs -> stubs.buckets().createBucket(request)).getBucket();
+    }
+
+    static Bucket update(AdminConnection admin, String name, BucketSettings settings) {
+        UpdateBucketRequest request = UpdateBucketRequest.newBuilder()
+                .setName(name)
+                .setSettings(settings)
+                .build();
+        return change(admin, stubs -> stubs.buckets().updateBucket(request)).getBucket();
+    }
+
+    /** Only this one, and not another that has got its name since. */
+    static void drop(AdminConnection admin, Bucket bucket) {
+        DropBucketRequest request = DropBucketRequest.newBuilder()
+                .setName(bucket.getName())
+                .setId(bucket.getId())
+                .build();
+        change(admin, stubs -> stubs.buckets().dropBucket(request));
+    }
+
+    private static <T> T change(AdminConnection admin, ClusterConnection.Call<T> call) {
+        try {
+            return admin.change(call);
+        } catch (CommandFailure failure) {
+            if (failure.nothingDone()) {
+                throw failure;
+            }
+            throw new CommandFailure(
+                    failure.exitCode(),
+                    failure.text(),
+                    "the change may or may not have been made: see 'kvctl bucket ls'. It needs a majority of the"
+                            + " voters: see 'kvctl cluster status'",
+                    failure);
+        }
+    }
+}

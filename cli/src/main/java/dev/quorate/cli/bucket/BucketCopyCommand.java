@@ -1,0 +1,131 @@
+package dev.quorate.cli.bucket;
+
+import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.connect.ClusterConnection.Effect;
+import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.key.ScanPosition;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.proto.kv.v1.ScanRequest;
+import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.proto.kv.v1.Topology;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Scans one bucket and gives each page to {@link CopyTarget}. */
+@Command(
+        name = "copy",
+        description = "Copy all keys of a bucket into another one, also of another cluster.",
+        footer = {
+            "",
+            "Concurrent values stay siblings, and values that expire keep their remaining life; others get"
+                    + " the default expiry of TO, if it has one. Keys that TO holds with the same values are not"
+                    + " written again, so the command is safe to repeat. It deletes no key, and is no snapshot: it may"
+                    + " miss writes that are made while it runs.",
+            "",
+            "If it stops early, standard error has the command that continues it. Exits with 9 if TO refused"
+                    + " some keys, or holds other values for them and --overwrite is not set.",
+            "",
+            "Examples:",
+            "  kvctl bucket copy carts carts2",
+            "  kvctl bucket copy carts carts --to-endpoints w1:7400,w2:7400"
+        })
+final class BucketCopyCommand extends KvctlCommand {
+    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    @Parameters(index = "0", paramLabel = "FROM", description = "The bucket to read.")
+    private String from;
+
+    @Parameters(index = "1", paramLabel = "TO", description = "The bucket to write. It must exist.")
+    private String to;
+
+    @Option(
+            names = "--to-endpoints",
+            paramLabel = "HOST:PORT",
+            split = ",",
+            description = "Client addresses of nodes of the cluster that has TO. Default: the cluster of FROM.")
+    private List<String> toEndpoints = List.of();
+
+    @Option(names = "--overwrite", description = "Replace other values that TO holds for a key. Default: keep them.")
+    private boolean overwrite;
+
+    @Option(names = "--resume", paramLabel = "TOKEN", description = ScanPosition.RESUME)
+    private @Nullable String resume;
+
+    @Override
+    protected ExitCode run() throws InterruptedException {
+        BucketChanges.checkName(from);
+        BucketChanges.checkName(to);
+        List<Endpoint> sourceNodes = Endpoint.of(options());
+        List<Endpoint> targetNodes = toEndpoints.isEmpty()
+                ? sourceNodes
+                : toEndpoints.stream().map(Endpoint::parse).toList();
+        List<String> arguments = spec().root().commandLine().getParseResult().originalArgs();
+        CopyTally tally = new CopyTally(this::say);
+        try (ClusterConnection source =
+                        new ClusterConnection(sourceNodes, options().timeout());
+                ClusterConnection target =
+                        new ClusterConnection(targetNodes, options().timeout());
+                ScanPosition position =
+                        new ScanPosition(arguments, resume, terminal().err())) {
+            Topology targetTopology = target.topology();
+            check(source.topology(), targetTopology);
+            try {
+                copy(source, new CopyTarget(target, targetTopology, to, overwrite, tally), position, tally);
+            } catch (CommandFailure failure) {
+                say("so far: " + tally.line());
+                throw position.withCommand(failure);
+            }
+        }
+        if (options().json()) {
+            printJson(tally.json());
+        } else {
+            printLine(tally.line());
+        }
+        if (tally.hasDifferent()) {
+            say("to replace the other values in " + to + ", repeat the command with --overwrite");
+        }
+        return tally.isComplete() ? ExitCode.OK : ExitCode.PARTIAL;
+    }
+
+    private void check(Topology source, Topology target) {
+        Levels.requireLifecycle(source, "bucket copy");
+        CommandFailure.require(
+                !from.equals(to) || !source.getClusterId().equals(target.getClusterId()),
+                "FROM and TO are the same bucket of the same cluster; nothing was written");
+        if (target.getBucketsList().stream()
+                .noneMatch(bucket -> bucket.getName().equals(to))) {
+            throw new CommandFailure(
+                    ExitCode.NOT_FOUND,
+                    "there is no bucket " + to + " to copy into; nothing was written",
+                    "create it: "
+                            + (toEndpoints.isEmpty()
+                                    ? options().inSameCluster("kvctl bucket create " + to)
+                                    : "kvctl bucket create " + to + " -e " + String.join(",", toEndpoints)));
+        }
+    }
+
+    private void copy(ClusterConnection source, CopyTarget target, ScanPosition position, CopyTally tally)
+            throws InterruptedException {
+        long reportedAtNanos = System.nanoTime();
+        while (!position.isComplete()) {
+            ScanRequest request = ScanRequest.newBuilder()
+                    .setBucket(from)
+                    .setPageToken(position.token())
+                    .build();
+            ScanResponse page = source.call(Effect.READS, stubs -> stubs.kv().scan(request));
+            target.store(page.getEntriesList());
+            position.pass(page.getNextPageToken(), () -> {});
+            if (System.nanoTime() - reportedAtNanos >= PROGRESS_NANOS) {
+                reportedAtNanos = System.nanoTime();
+                say("so far: " + tally.line());
+            }
+        }
+    }
+}

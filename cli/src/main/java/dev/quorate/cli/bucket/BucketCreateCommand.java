@@ -1,0 +1,124 @@
+package dev.quorate.cli.bucket;
+
+import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.key.Lifetimes;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.proto.admin.v1.Bucket;
+import dev.quorate.proto.kv.v1.Topology;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Returns when the reachable nodes know the bucket, so that the next command of a script can use it at any of them. */
+@Command(
+        name = "create",
+        description = "Add a bucket.",
+        footer = {
+            "",
+            "Defaults: R and W are majorities of N, reads are strict, writes are sloppy, blind writes"
+                    + " overwrite-seen, read repair is async, values do not expire. --id, --n and --longest-life"
+                    + " cannot be changed later. Succeeds also if the bucket exists with exactly these settings.",
+            "",
+            "Examples:",
+            "  kvctl bucket create carts --blind-writes sibling",
+            "  kvctl bucket create sessions --ttl 30m --longest-life 30d"
+        })
+final class BucketCreateCommand extends KvctlCommand {
+    private static final long PAUSE_MILLIS = 50;
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "1 to 64 of A-Z a-z 0-9 . _ -")
+    private String name;
+
+    @Option(
+            names = "--id",
+            paramLabel = "NUMBER",
+            description =
+                    "An id that this cluster has never used. Linked clusters need equal ids. Default: the next one.")
+    private @Nullable Integer id;
+
+    @Option(
+            names = "--n",
+            paramLabel = "NUMBER",
+            description = "Replicas of each key (N), at most those of the ring, which are the default.")
+    private @Nullable Integer n;
+
+    @Option(
+            names = "--longest-life",
+            paramLabel = "DURATION",
+            description = "Every value expires within this time of being written, and nodes free its space without"
+                    + " waiting for each other. Deletes then rely on clocks that differ by at most 5 minutes.")
+    private @Nullable Duration longestLife;
+
+    @Mixin
+    private BucketOptions settings;
+
+    @Override
+    protected ExitCode run() throws InterruptedException {
+        BucketChanges.checkName(name);
+        Bucket.Builder wanted = Bucket.newBuilder().setName(name).setSettings(settings.settings());
+        if (id != null) {
+            wanted.setId(BucketOptions.positive("--id", id));
+        }
+        if (n != null) {
+            wanted.setN(BucketOptions.positive("--n", n));
+        }
+        if (longestLife != null) {
+            wanted.setLongestLife(Lifetimes.of("--longest-life", longestLife));
+        }
+        try (AdminConnection admin = AdminConnection.of(options())) {
+            Levels.requireLifecycle(admin.topology(), "bucket create");
+            List<String> links = BucketChanges.links(admin);
+            Bucket bucket = BucketChanges.create(admin, wanted.build());
+            List<String> late = awaitNodes(admin, bucket);
+            if (options().json()) {
+                printJson(BucketText.json(bucket));
+            } else {
+                print(BucketText.table(List.of(bucket)));
+            }
+            if (!late.isEmpty()) {
+                say(String.join(", ", late) + " did not confirm the bucket in time, and may refuse it for a moment");
+            }
+            if (!links.isEmpty()) {
+                say("linked clusters (" + String.join(", ", links) + ") get its keys once they have the bucket too: run"
+                        + " this command there with --id " + bucket.getId());
+            }
+        }
+        return ExitCode.OK;
+    }
+
+    /** @return the reachable nodes that do not know the bucket at the end of the time limit, or do not answer */
+    private List<String> awaitNodes(AdminConnection admin, Bucket bucket) throws InterruptedException {
+        long giveUpAtNanos = System.nanoTime() + options().timeout().toNanos();
+        List<String> late = new ArrayList<>();
+        for (Topology.Node node : admin.topology().getNodesList()) {
+            if (node.getReachable() && !learns(admin, node, bucket, giveUpAtNanos)) {
+                late.add(node.getId());
+            }
+        }
+        return late;
+    }
+
+    private static boolean learns(AdminConnection admin, Topology.Node node, Bucket bucket, long giveUpAtNanos)
+            throws InterruptedException {
+        try {
+            while (admin.callAt(node.getAdminAddress(), BucketChanges::listAt).stream()
+                    .noneMatch(known -> known.getId() == bucket.getId())) {
+                if (System.nanoTime() - giveUpAtNanos >= 0) {
+                    return false;
+                }
+                Thread.sleep(PAUSE_MILLIS);
+            }
+            return true;
+        } catch (CommandFailure silent) {
+            return false;
+        }
+    }
+}

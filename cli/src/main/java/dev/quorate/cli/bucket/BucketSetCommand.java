@@ -1,0 +1,76 @@
+package dev.quorate.cli.bucket;
+
+import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.proto.admin.v1.Bucket;
+import dev.quorate.proto.admin.v1.BucketSettings;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Makes the change in any case, and warns if reads no longer overlap with writes. */
+@Command(
+        name = "set",
+        description = "Change settings of a bucket; the others stay as they are.",
+        footer = {
+            "",
+            "Nodes apply the change within seconds. --ttl does not change values that exist. To lower R"
+                    + " without missing older writes: raise W, run 'kvctl repair start --wait', then lower R. For"
+                    + " another N or longest life, create a bucket and use 'kvctl bucket copy'.",
+            "",
+            "Examples:",
+            "  kvctl bucket set carts --w 3",
+            "  kvctl bucket set sessions --ttl none"
+        })
+final class BucketSetCommand extends KvctlCommand {
+    @Parameters(index = "0", paramLabel = "NAME", description = "The bucket.")
+    private String name;
+
+    @Mixin
+    private BucketOptions settings;
+
+    @Override
+    protected ExitCode run() {
+        BucketSettings changes = settings.settings();
+        if (changes.equals(BucketSettings.getDefaultInstance())) {
+            throw CommandFailure.usage(
+                    "no setting is named; nothing was changed", "see the settings: kvctl bucket set --help");
+        }
+        Bucket before;
+        Bucket after;
+        try (AdminConnection admin = AdminConnection.of(options())) {
+            Levels.requireLifecycle(admin.topology(), "bucket set");
+            before = BucketChanges.named(admin, name);
+            after = BucketChanges.update(admin, name, changes);
+        }
+        if (options().json()) {
+            printJson(BucketText.json(after));
+        } else {
+            print(BucketText.table(List.of(after)));
+        }
+        warn(after.getN(), before.getSettings(), after.getSettings());
+        return ExitCode.OK;
+    }
+
+    private void warn(int n, BucketSettings before, BucketSettings after) {
+        if (before.getR() + before.getW() <= n) {
+            return; // reads could miss writes before, too
+        }
+        if (after.getR() + before.getW() <= n) {
+            String set = options().inSameCluster("kvctl bucket set " + name);
+            int w = Math.max(after.getW(), n - after.getR() + 1);
+            say("warning: reads may miss older writes: R=" + after.getR() + " plus the former W=" + before.getW()
+                    + " is not above N=" + n + ". To avoid that, raise W first, repair, then lower R:\n  "
+                    + set + " --r " + before.getR() + " --w " + w + "\n  "
+                    + options().inSameCluster("kvctl repair start --wait") + "\n  "
+                    + set + " --r " + after.getR());
+        } else if (after.getR() + after.getW() <= n) {
+            say("warning: reads may miss acknowledged writes from now on: R=" + after.getR() + " plus W=" + after.getW()
+                    + " is not above N=" + n);
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package dev.quorate.cli.bucket;
+
+import com.google.gson.JsonObject;
+import com.google.protobuf.Duration;
+import dev.quorate.cli.key.Lifetimes;
+import dev.quorate.cli.terminal.Table;
+import dev.quorate.proto.admin.v1.Bucket;
+import dev.quorate.proto.admin.v1.BucketSettings;
+import java.util.List;
+import java.util.Locale;
+
+/** Buckets as a table and as JSON, with the words that the options take. */
+final class BucketText {
+    private BucketText() {}
+
+    static Table table(List<Bucket> buckets) {
+        Table table = new Table(
+                        "NAME",
+                        "ID",
+                        "N",
+                        "R",
+                        "W",
+                        "READS",
+                        "WRITES",
+                        "BLIND WRITES",
+                        "READ REPAIR",
+                        "TTL",
+                        "LONGEST LIFE",
+                        "COMPRESSED")
+                .optional("COMPRESSED");
+        for (Bucket bucket : buckets) {
+            BucketSettings settings = bucket.getSettings();
+            table.row(
+                    bucket.getName(),
+                    Integer.toUnsignedLong(bucket.getId()),
+                    bucket.getN(),
+                    settings.getR(),
+                    settings.getW(),
+                    word(settings.getReadMode(), "MODE_"),
+                    word(settings.getWriteMode(), "MODE_"),
+                    word(settings.getBlindWrites(), "BLIND_WRITES_"),
+                    word(settings.getReadRepair(), "READ_REPAIR_"),
+                    cell(settings.getExpireAfter()),
+                    cell(bucket.getLongestLife()),
+                    bucket.getCompressed() ? "yes" : "-");
+        }
+        return table;
+    }
+
+    static JsonObject json(Bucket bucket) {
+        BucketSettings settings = bucket.getSettings();
+        JsonObject json = new JsonObject();
+        json.addProperty("name", bucket.getName());
+        json.addProperty("id", Integer.toUnsignedLong(bucket.getId()));
+        json.addProperty("n", bucket.getN());
+        json.addProperty("r", settings.getR());
+        json.addProperty("w", settings.getW());
+        json.addProperty("readMode", word(settings.getReadMode(), "MODE_"));
+        json.addProperty("writeMode", word(settings.getWriteMode(), "MODE_"));
+        json.addProperty("blindWrites", word(settings.getBlindWrites(), "BLIND_WRITES_"));
+        json.addProperty("readRepair", word(settings.getReadRepair(), "READ_REPAIR_"));
+        if (settings.getExpireAfter().getSeconds() > 0) {
+            json.addProperty("ttlSeconds", settings.getExpireAfter().getSeconds());
+        }
+        if (bucket.getLongestLife().getSeconds() > 0) {
+            json.addProperty("longestLifeSeconds", bucket.getLongestLife().getSeconds());
+        }
+        json.addProperty("compressed", bucket.getCompressed());
+        return json;
+    }
+
+    private static String cell(Duration lifetime) {
+        return lifetime.getSeconds() == 0 ? "-" : Lifetimes.text(lifetime);
+    }
+
+    /** The name in the API, without its prefix. */
+    private static String word(Enum<?> value, String prefix) {
+        return value.name().replace(prefix, "").replace('_', '-').toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,253 @@
+package dev.quorate.cli.bucket;
+
+import com.google.protobuf.ByteString;
+import com.google.rpc.Code;
+import com.google.rpc.Status;
+import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.connect.ClusterConnection.Effect;
+import dev.quorate.cli.connect.NodeError;
+import dev.quorate.cli.key.Batches;
+import dev.quorate.cli.key.Key;
+import dev.quorate.cli.key.Lifetimes;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.kv.v1.GetResponse;
+import dev.quorate.proto.kv.v1.MultiGetRequest;
+import dev.quorate.proto.kv.v1.MultiGetResponse;
+import dev.quorate.proto.kv.v1.MultiWriteRequest;
+import dev.quorate.proto.kv.v1.MultiWriteResponse;
+import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.proto.kv.v1.Topology;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes scanned keys into a bucket. It reads each key there first, and writes all its values with the context of that read: so they become
+ * siblings of each other under every policy for blind writes, and replace what an interrupted run has left.
+ */
+final class CopyTarget {
+    /** For keys that fail for a passing reason, such as an overloaded node. */
+    private static final int MOST_ROUNDS = 4;
+
+    private static final long FIRST_PAUSE_MILLIS = 100;
+
+    /** A copy's expiry differs from the original's by the difference between the clocks. */
+    private static final long SAME_EXPIRY_SECONDS = 60;
+
+    private final ClusterConnection cluster;
+    private final Topology topology;
+    private final String bucket;
+    private final boolean overwrite;
+    private final CopyTally tally;
+
+    /** One key in one round. */
+    private static final class KeyCopy {
+        final ScanResponse.Entry entry;
+        int unansweredPuts;
+
+        /** Null until the key has been read in the target. */
+        @Nullable
+        GetResponse held;
+
+        @Nullable
+        Status error;
+
+        KeyCopy(ScanResponse.Entry entry) {
+            this.entry = entry;
+        }
+    }
+
+    private record ValueCopy(KeyCopy key, PutRequest put) {}
+
+    CopyTarget(ClusterConnection cluster, Topology topology, String bucket, boolean overwrite, CopyTally tally) {
+        this.cluster = cluster;
+        this.topology = topology;
+        this.bucket = bucket;
+        this.overwrite = overwrite;
+        this.tally = tally;
+    }
+
+    /** @throws CommandFailure unless each key is counted in the tally; the page can be stored again */
+    void store(List<ScanResponse.Entry> page) throws InterruptedException {
+        List<KeyCopy> left = round(page);
+        for (int round = 2; !left.isEmpty(); round++) {
+            if (round > MOST_ROUNDS) {
+                KeyCopy first = left.get(0);
+                throw new CommandFailure(
+                        ExitCode.UNAVAILABLE,
+                        left.size() + (left.size() == 1 ? " key" : " keys") + " failed " + MOST_ROUNDS
+                                + " times in the bucket " + bucket + "; " + new Key(first.entry.getKey()) + ": "
+                                + (first.error == null ? "the node sent no answer" : NodeError.describe(first.error)),
+                        null);
+            }
+            Thread.sleep(FIRST_PAUSE_MILLIS << (round - 2));
+            left = round(left.stream().map(key -> key.entry).toList());
+        }
+    }
+
+    /** @return the keys that another round may copy */
+    private List<KeyCopy> round(List<ScanResponse.Entry> entries) {
+        List<KeyCopy> keys = entries.stream().map(KeyCopy::new).toList();
+        Batches.of(keys, key -> key.entry.getKey().size() + 8).forEach(this::read);
+        Instant now = Instant.now();
+        List<KeyCopy> open = new ArrayList<>();
+        List<ValueCopy> values = new ArrayList<>();
+        for (KeyCopy key : keys) {
+            if (key.held == null || plan(key, key.held, now, values)) {
+                open.add(key);
+            }
+        }
+        Batches.of(values, value -> value.put().getSerializedSize() + 16).forEach(this::write);
+        open.removeIf(this::settle);
+        return open;
+    }
+
+    /** Adds the puts that the key needs; false if it needs none, and has been counted. */
+    private boolean plan(KeyCopy key, GetResponse held, Instant now, List<ValueCopy> values) {
+        Map<ByteString, Sibling> wanted = living(key.entry.getSiblingsList(), now);
+        Map<ByteString, Sibling> present = living(held.getSiblingsList(), now);
+        if (wanted.isEmpty()) {
+            tally.expired();
+            return false;
+        }
+        if (wanted.keySet().equals(present.keySet()) && !(overwrite && expiriesDiffer(wanted, present))) {
+            countUnlessPartial(key, tally::same);
+            return false;
+        }
+        if (!overwrite && !wanted.keySet().containsAll(present.keySet())) {
+            tally.different(key.entry.getKey());
+            return false;
+        }
+        for (Sibling sibling : wanted.values()) {
+            PutRequest.Builder put = PutRequest.newBuilder()
+                    .setBucket(bucket)
+                    .setKey(key.entry.getKey())
+                    .setValue(sibling.getValue())
+                    .setContext(held.getContext());
+            if (held.getContext().isEmpty()) {
+                // Earlier releases give no context for an absent key. A later attempt never replaces a sibling.
+                put.getOptionsBuilder().setAttempt(2);
+            }
+            if (sibling.hasExpireTime()) {
+                requireExpiry(key);
+                put.getOptionsBuilder().setExpireAfter(Lifetimes.remaining(sibling, now));
+            }
+            values.add(new ValueCopy(key, put.build()));
+            key.unansweredPuts++;
+        }
+        return true;
+    }
+
+    /** Nodes of earlier releases would keep the value for ever. */
+    private void requireExpiry(KeyCopy key) {
+        if (!Levels.allowLifecycle(topology)) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    new Key(key.entry.getKey()) + " expires, which needs level 3 in the target cluster; the copy"
+                            + " stopped before this key [NOT_BUILT]",
+                    "run 'kvctl cluster upgrade' in the target cluster");
+        }
+    }
+
+    /** By their bytes; of equal values, the one that lives longest. */
+    private static Map<ByteString, Sibling> living(List<Sibling> siblings, Instant now) {
+        Map<ByteString, Sibling> living = new LinkedHashMap<>();
+        for (Sibling sibling : siblings) {
+            if (sibling.hasValue() && endSeconds(sibling) > now.getEpochSecond()) {
+                living.merge(
+                        sibling.getValue(),
+                        sibling,
+                        (one, other) -> endSeconds(one) >= endSeconds(other) ? one : other);
+            }
+        }
+        return living;
+    }
+
+    private static long endSeconds(Sibling sibling) {
+        return sibling.hasExpireTime() ? sibling.getExpireTime().getSeconds() : Long.MAX_VALUE;
+    }
+
+    /** For example after a touch of the original. */
+    private static boolean expiriesDiffer(Map<ByteString, Sibling> wanted, Map<ByteString, Sibling> present) {
+        return wanted.values().stream().anyMatch(original -> {
+            Sibling copy = present.getOrDefault(original.getValue(), original);
+            return Math.abs(endSeconds(original) - endSeconds(copy)) > SAME_EXPIRY_SECONDS;
+        });
+    }
+
+    /** Counts the key, unless another round may change its outcome. */
+    private boolean settle(KeyCopy key) {
+        Status error = key.error;
+        if (error == null && key.held != null && key.unansweredPuts == 0) {
+            countUnlessPartial(key, tally::copied);
+            return true;
+        }
+        // The key or its value is the cause, for example its size: the other keys can still be copied.
+        if (error != null
+                && (error.getCode() == Code.INVALID_ARGUMENT_VALUE || error.getCode() == Code.ABORTED_VALUE)) {
+            tally.failed(key.entry.getKey(), NodeError.describe(error));
+            return true;
+        }
+        return false;
+    }
+
+    private void countUnlessPartial(KeyCopy key, Runnable count) {
+        if (key.entry.getPartial()) {
+            tally.failed(
+                    key.entry.getKey(),
+                    "only the concurrent values that fit into one answer were copied; merge them with 'kvctl key"
+                            + " resolve', and copy again with --overwrite");
+        } else {
+            count.run();
+        }
+    }
+
+    private void read(List<KeyCopy> batch) {
+        MultiGetRequest.Builder request = MultiGetRequest.newBuilder().setBucket(bucket);
+        batch.forEach(key -> request.addKeys(key.entry.getKey()));
+        List<MultiGetResponse> outcomes = cluster.call(Effect.READS, stubs -> {
+            // Drained inside the call, so that a stream that breaks half-way counts as this call's failure.
+            List<MultiGetResponse> all = new ArrayList<>();
+            stubs.kv().multiGet(request.build()).forEachRemaining(all::add);
+            return all;
+        });
+        for (MultiGetResponse outcome : outcomes) {
+            KeyCopy key = batch.get(outcome.getIndex());
+            if (outcome.hasResponse()) {
+                key.held = outcome.getResponse();
+            } else {
+                key.error = outcome.getError();
+            }
+        }
+    }
+
+    private void write(List<ValueCopy> batch) {
+        MultiWriteRequest.Builder request = MultiWriteRequest.newBuilder();
+        batch.forEach(value -> request.addWritesBuilder().setPut(value.put()));
+        List<MultiWriteResponse> outcomes;
+        try {
+            outcomes = cluster.call(Effect.WRITES, stubs -> {
+                List<MultiWriteResponse> all = new ArrayList<>();
+                stubs.kv().multiWrite(request.build()).forEachRemaining(all::add);
+                return all;
+            });
+        } catch (CommandFailure failure) {
+            // Without the usual advice to read the keys before another write: the next run does that.
+            throw new CommandFailure(failure.exitCode(), failure.text(), null, failure);
+        }
+        for (MultiWriteResponse outcome : outcomes) {
+            KeyCopy key = batch.get(outcome.getIndex()).key();
+            key.unansweredPuts--;
+            if (outcome.hasError()) {
+                key.error = outcome.getError();
+            }
+        }
+    }
+}

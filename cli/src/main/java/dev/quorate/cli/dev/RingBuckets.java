@@ -1,0 +1,55 @@
+package dev.quorate.cli.dev;
+
+import dev.quorate.cli.bucket.BucketChanges;
+import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.local.ClusterFolder;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.proto.admin.v1.Bucket;
+import dev.quorate.proto.kv.v1.Topology;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The buckets of local clusters that run. Their configuration files have only those of the founding, including any that were dropped. */
+final class RingBuckets {
+    private RingBuckets() {}
+
+    static void require(Topology topology, List<String> names, ClusterFolder folder) {
+        for (String name : names) {
+            if (!has(topology, name)) {
+                throw CommandFailure.precondition(
+                        "the cluster in " + folder.root() + " runs, but has no bucket " + name,
+                        (Levels.allowLifecycle(topology) ? "add it: " : "run 'kvctl cluster upgrade', then: ")
+                                + "kvctl bucket create " + name);
+            }
+        }
+    }
+
+    /** With the same ids, which linked clusters need. */
+    static void createMissing(AdminConnection from, AdminConnection to, Consumer<String> progress) {
+        if (!Levels.allowLifecycle(from.topology())) {
+            return;
+        }
+        for (Bucket bucket : BucketChanges.list(from)) {
+            if (!has(to.topology(), bucket.getName())) {
+                BucketChanges.create(to, fitted(bucket, to.topology().getRowWidth()));
+                progress.accept("bucket " + bucket.getName() + " created, with id " + bucket.getId());
+            }
+        }
+    }
+
+    /** As in the founding file: a bucket with more replicas than the cluster gets those of the cluster, and majorities for R and W. */
+    private static Bucket fitted(Bucket bucket, int replicas) {
+        return bucket.getN() <= replicas
+                ? bucket
+                : bucket.toBuilder()
+                        .clearN()
+                        .setSettings(bucket.getSettings().toBuilder().clearR().clearW())
+                        .build();
+    }
+
+    private static boolean has(Topology topology, String name) {
+        return topology.getBucketsList().stream()
+                .anyMatch(bucket -> bucket.getName().equals(name));
+    }
+}

@@ -1,0 +1,346 @@
+package dev.quorate.cli;
+
+import static dev.quorate.cli.FakeLinkedCluster.service;
+import static dev.quorate.cli.FakeLinkedCluster.unary;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import com.google.protobuf.Timestamp;
+import dev.quorate.proto.admin.v1.BlindWrites;
+import dev.quorate.proto.admin.v1.Bucket;
+import dev.quorate.proto.admin.v1.BucketServiceGrpc;
+import dev.quorate.proto.admin.v1.BucketSettings;
+import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
+import dev.quorate.proto.admin.v1.CreateBucketResponse;
+import dev.quorate.proto.admin.v1.DropBucketResponse;
+import dev.quorate.proto.admin.v1.GetClusterResponse;
+import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
+import dev.quorate.proto.admin.v1.GetRepairStatusResponse;
+import dev.quorate.proto.admin.v1.InspectKeyResponse;
+import dev.quorate.proto.admin.v1.InspectServiceGrpc;
+import dev.quorate.proto.admin.v1.LinkServiceGrpc;
+import dev.quorate.proto.admin.v1.ListBucketsResponse;
+import dev.quorate.proto.admin.v1.ListLinksResponse;
+import dev.quorate.proto.admin.v1.NodeServiceGrpc;
+import dev.quorate.proto.admin.v1.ReadRepair;
+import dev.quorate.proto.admin.v1.RepairServiceGrpc;
+import dev.quorate.proto.admin.v1.StartRepairResponse;
+import dev.quorate.proto.admin.v1.UpdateBucketResponse;
+import dev.quorate.proto.admin.v1.UpgradeClusterResponse;
+import dev.quorate.proto.kv.v1.DeleteResponse;
+import dev.quorate.proto.kv.v1.GetResponse;
+import dev.quorate.proto.kv.v1.GetTopologyResponse;
+import dev.quorate.proto.kv.v1.KvServiceGrpc;
+import dev.quorate.proto.kv.v1.Mode;
+import dev.quorate.proto.kv.v1.MultiGetResponse;
+import dev.quorate.proto.kv.v1.MultiWriteResponse;
+import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.Report;
+import dev.quorate.proto.kv.v1.ScanRequest;
+import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.proto.kv.v1.Topology;
+import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
+import io.grpc.Server;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.ServerCalls;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+
+/** A cluster of one node on a real socket, with buckets, keys that expire and scans. A context lists the versions that it covers. */
+final class FakeBuckets implements AutoCloseable {
+    private static final BucketSettings DEFAULTS = BucketSettings.newBuilder()
+            .setR(2)
+            .setW(2)
+            .setReadMode(Mode.MODE_STRICT)
+            .setWriteMode(Mode.MODE_SLOPPY)
+            .setBlindWrites(BlindWrites.BLIND_WRITES_OVERWRITE_SEEN)
+            .setReadRepair(ReadRepair.READ_REPAIR_ASYNC)
+            .build();
+
+    /** Gets, puts, deletes, scans and changes of buckets. */
+    final List<Message> requests = new CopyOnWriteArrayList<>();
+
+    final Map<String, Bucket> buckets = new ConcurrentSkipListMap<>();
+    /** By key: the error of its next put among many. */
+    final Map<String, StatusRuntimeException> refusals = new ConcurrentHashMap<>();
+    /** The peer n2 in the next answers about repair; the last one stays. */
+    final Queue<GetRepairStatusResponse.Peer> comparisons = new ConcurrentLinkedQueue<>();
+
+    volatile int level = 3;
+    volatile int pageKeys = 2;
+    /** Scans that are answered before one fails. */
+    volatile int pagesLeft = Integer.MAX_VALUE;
+
+    volatile Report report = FakeNode.report();
+    volatile GetClusterResponse collection = GetClusterResponse.getDefaultInstance();
+    volatile ListLinksResponse links = ListLinksResponse.getDefaultInstance();
+
+    /** By "bucket/key", with one char for each byte of the key. */
+    private final ConcurrentSkipListMap<String, List<Sibling>> keys = new ConcurrentSkipListMap<>();
+
+    private final AtomicInteger versions = new AtomicInteger();
+    private final AtomicInteger ids = new AtomicInteger();
+    private final Server server;
+
+    FakeBuckets() throws IOException {
+        add("default");
+        server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .addService(service(unary(TopologyServiceGrpc.getGetTopologyMethod(), request -> topology())))
+                .addService(keyService())
+                .addService(bucketService())
+                .addService(service(unary(LinkServiceGrpc.getListLinksMethod(), request -> links)))
+                .addService(service(unary(
+                        NodeServiceGrpc.getGetNodeStatusMethod(),
+                        request -> GetNodeStatusResponse.getDefaultInstance())))
+                .addService(service(
+                        unary(ClusterServiceGrpc.getGetClusterMethod(), request -> cluster()),
+                        unary(
+                                ClusterServiceGrpc.getUpgradeClusterMethod(),
+                                request -> UpgradeClusterResponse.newBuilder()
+                                        .setFormerLevel(level)
+                                        .setLevel(3)
+                                        .build())))
+                .addService(service(
+                        unary(
+                                RepairServiceGrpc.getStartRepairMethod(),
+                                request -> StartRepairResponse.getDefaultInstance()),
+                        unary(
+                                RepairServiceGrpc.getGetRepairStatusMethod(),
+                                request -> GetRepairStatusResponse.newBuilder()
+                                        .addPeers(comparisons.size() > 1 ? comparisons.remove() : comparisons.element())
+                                        .build())))
+                .addService(service(unary(
+                        InspectServiceGrpc.getInspectKeyMethod(),
+                        request -> InspectKeyResponse.newBuilder()
+                                .addReplicas(InspectKeyResponse.Replica.newBuilder()
+                                        .setNode("n1")
+                                        .addAllSiblings(siblings(request.getBucket(), request.getKey())))
+                                .build())))
+                .build()
+                .start();
+    }
+
+    String endpoint() {
+        return "127.0.0.1:" + server.getPort();
+    }
+
+    void add(String bucket) {
+        create(Bucket.newBuilder().setName(bucket).build());
+    }
+
+    /** Adds a sibling. */
+    void store(String bucket, ByteString key, Sibling sibling) {
+        List<Sibling> all = new ArrayList<>(siblings(bucket, key));
+        all.add(sibling.toBuilder()
+                .setVersionId("v" + versions.incrementAndGet())
+                .build());
+        keys.put(place(bucket, key), all);
+    }
+
+    void store(String bucket, String key, String value) {
+        store(bucket, ByteString.copyFromUtf8(key), FakeNode.sibling(value, ""));
+    }
+
+    void store(String bucket, String key, String value, Instant expiry) {
+        store(
+                bucket,
+                ByteString.copyFromUtf8(key),
+                FakeNode.sibling(value, "").toBuilder()
+                        .setExpireTime(Timestamp.newBuilder().setSeconds(expiry.getEpochSecond()))
+                        .build());
+    }
+
+    List<Sibling> siblings(String bucket, ByteString key) {
+        return keys.getOrDefault(place(bucket, key), List.of());
+    }
+
+    List<String> values(String bucket, String key) {
+        return siblings(bucket, ByteString.copyFromUtf8(key)).stream()
+                .map(sibling -> sibling.getValue().toStringUtf8())
+                .toList();
+    }
+
+    <T extends Message> List<T> received(Class<T> type) {
+        return requests.stream().filter(type::isInstance).map(type::cast).toList();
+    }
+
+    @Override
+    public void close() {
+        server.shutdownNow();
+    }
+
+    private static String place(String bucket, ByteString key) {
+        return bucket + "/" + key.toString(StandardCharsets.ISO_8859_1);
+    }
+
+    private GetTopologyResponse topology() {
+        Topology.Builder topology =
+                Topology.newBuilder().setClusterId(endpoint()).setLevel(level);
+        topology.addNodesBuilder().setId("n1").setAdminAddress(endpoint()).setReachable(true);
+        buckets.keySet().forEach(name -> topology.addBucketsBuilder().setName(name));
+        return GetTopologyResponse.newBuilder().setTopology(topology).build();
+    }
+
+    private GetClusterResponse cluster() {
+        GetClusterResponse.Builder cluster =
+                collection.toBuilder().setNode("n1").setLevel(level);
+        cluster.addMembersBuilder().setId("n1").setReachable(true).setAdminAddress(endpoint());
+        return cluster.build();
+    }
+
+    private Bucket create(Bucket wanted) {
+        Bucket bucket = wanted.toBuilder()
+                .setId(wanted.getId() == 0 ? ids.incrementAndGet() : wanted.getId())
+                .setN(wanted.getN() == 0 ? 3 : wanted.getN())
+                .setSettings(DEFAULTS.toBuilder().mergeFrom(wanted.getSettings()))
+                .build();
+        buckets.put(bucket.getName(), bucket);
+        return bucket;
+    }
+
+    private ServerServiceDefinition bucketService() {
+        return service(
+                unary(
+                        BucketServiceGrpc.getListBucketsMethod(),
+                        request -> ListBucketsResponse.newBuilder()
+                                .addAllBuckets(buckets.values())
+                                .build()),
+                unary(BucketServiceGrpc.getCreateBucketMethod(), request -> {
+                    requests.add(request);
+                    return CreateBucketResponse.newBuilder()
+                            .setBucket(create(request.getBucket()))
+                            .build();
+                }),
+                unary(BucketServiceGrpc.getUpdateBucketMethod(), request -> {
+                    requests.add(request);
+                    Bucket changed = buckets.get(request.getName()).toBuilder()
+                            .mergeSettings(request.getSettings())
+                            .build();
+                    buckets.put(request.getName(), changed);
+                    return UpdateBucketResponse.newBuilder().setBucket(changed).build();
+                }),
+                unary(BucketServiceGrpc.getDropBucketMethod(), request -> {
+                    requests.add(request);
+                    buckets.remove(request.getName());
+                    return DropBucketResponse.getDefaultInstance();
+                }));
+    }
+
+    private ServerServiceDefinition keyService() {
+        return service(
+                unary(KvServiceGrpc.getGetMethod(), request -> {
+                    requests.add(request);
+                    return get(request.getBucket(), request.getKey());
+                }),
+                unary(KvServiceGrpc.getPutMethod(), this::put),
+                unary(KvServiceGrpc.getDeleteMethod(), request -> {
+                    requests.add(request);
+                    return DeleteResponse.newBuilder().setReport(report).build();
+                }),
+                unary(KvServiceGrpc.getScanMethod(), this::scan),
+                ServerMethodDefinition.create(
+                        KvServiceGrpc.getMultiGetMethod(), ServerCalls.asyncServerStreamingCall((request, answers) -> {
+                            for (int i = 0; i < request.getKeysCount(); i++) {
+                                answers.onNext(MultiGetResponse.newBuilder()
+                                        .setIndex(i)
+                                        .setResponse(get(request.getBucket(), request.getKeys(i)))
+                                        .build());
+                            }
+                            answers.onCompleted();
+                        })),
+                ServerMethodDefinition.create(
+                        KvServiceGrpc.getMultiWriteMethod(),
+                        ServerCalls.asyncServerStreamingCall((request, answers) -> {
+                            for (int i = 0; i < request.getWritesCount(); i++) {
+                                answers.onNext(outcome(request.getWrites(i).getPut())
+                                        .setIndex(i)
+                                        .build());
+                            }
+                            answers.onCompleted();
+                        })));
+    }
+
+    private GetResponse get(String bucket, ByteString key) {
+        List<Sibling> siblings = siblings(bucket, key);
+        return GetResponse.newBuilder()
+                .addAllSiblings(siblings)
+                .setContext(ByteString.copyFromUtf8(
+                        siblings.stream().map(Sibling::getVersionId).collect(Collectors.joining(",", ",", ","))))
+                .setReport(FakeNode.report())
+                .build();
+    }
+
+    private MultiWriteResponse.Builder outcome(PutRequest put) {
+        StatusRuntimeException refusal = refusals.remove(put.getKey().toStringUtf8());
+        return refusal == null
+                ? MultiWriteResponse.newBuilder().setPut(put(put))
+                : MultiWriteResponse.newBuilder().setError(StatusProto.fromThrowable(refusal));
+    }
+
+    private PutResponse put(PutRequest put) {
+        requests.add(put);
+        String seen = put.getContext().toStringUtf8();
+        keys.put(
+                place(put.getBucket(), put.getKey()),
+                siblings(put.getBucket(), put.getKey()).stream()
+                        .filter(sibling -> !seen.isEmpty() && !seen.contains("," + sibling.getVersionId() + ","))
+                        .toList());
+        Sibling.Builder sibling = Sibling.newBuilder().setValue(put.getValue());
+        if (put.getOptions().hasExpireAfter()) {
+            sibling.getExpireTimeBuilder()
+                    .setSeconds(Instant.now().getEpochSecond()
+                            + put.getOptions().getExpireAfter().getSeconds());
+        }
+        store(put.getBucket(), put.getKey(), sibling.build());
+        return PutResponse.newBuilder().setReport(report).build();
+    }
+
+    /** In the order of the keys. Filters after it has cut the page, so that pages may be empty. */
+    private ScanResponse scan(ScanRequest request) {
+        requests.add(request);
+        pagesLeft = pagesLeft - 1;
+        if (pagesLeft == -1) {
+            throw FakeNode.refusal(Status.Code.UNAVAILABLE, "QUORUM_NOT_MET", "1 of 2 replicas answered");
+        }
+        ScanResponse.Builder page = ScanResponse.newBuilder();
+        int left = request.getPageSize() == 0 ? pageKeys : Math.min(pageKeys, request.getPageSize());
+        for (String place :
+                keys.tailMap(request.getPageToken().toStringUtf8(), false).keySet()) {
+            String bucket = place.substring(0, place.indexOf('/'));
+            ByteString key = ByteString.copyFrom(place.substring(bucket.length() + 1), StandardCharsets.ISO_8859_1);
+            if ((request.getAllBuckets() || bucket.equals(request.getBucket()))
+                    && key.startsWith(request.getPrefix())) {
+                ScanResponse.Entry.Builder entry =
+                        page.addEntriesBuilder().setBucket(bucket).setKey(key);
+                if (!request.getKeysOnly()) {
+                    entry.addAllSiblings(siblings(bucket, key))
+                            .setContext(get(bucket, key).getContext());
+                }
+            }
+            if (--left == 0 && !place.equals(keys.lastKey())) {
+                return page.setNextPageToken(ByteString.copyFromUtf8(place)).build();
+            }
+        }
+        return page.build();
+    }
+}

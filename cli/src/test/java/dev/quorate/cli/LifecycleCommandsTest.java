@@ -1,0 +1,214 @@
+package dev.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.proto.admin.v1.GetClusterResponse;
+import dev.quorate.proto.admin.v1.GetRepairStatusResponse.Peer;
+import dev.quorate.proto.kv.v1.DeleteRequest;
+import dev.quorate.proto.kv.v1.GetRequest;
+import dev.quorate.proto.kv.v1.PutRequest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Expiry, conditions, and what operators see of level 3. */
+class LifecycleCommandsTest {
+    private static final String EXPIRY = "2040-01-02T03:04:05Z";
+
+    @TempDir
+    Path folder;
+
+    private FakeBuckets node;
+
+    @BeforeEach
+    void start() throws IOException {
+        node = new FakeBuckets();
+    }
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    private Run kvctl(String line) {
+        return Run.of(folder, Map.of("KVCTL_ENDPOINTS", node.endpoint(), "KVCTL_TIMEOUT", "20s"), "", line.split(" "));
+    }
+
+    private List<Long> lifetimes() {
+        return node.received(PutRequest.class).stream()
+                .map(put -> put.getOptions().getExpireAfter().getSeconds())
+                .toList();
+    }
+
+    @Test
+    void writesSendTheirTimeToLive() {
+        assertThat(kvctl("put k v --ttl 30m")).isEqualTo(new Run(0, "OK\n", ""));
+        kvctl("mput a=1 b=2 --ttl 3650d");
+        kvctl("key resolve k --value w --ttl 1s");
+        kvctl("put k v");
+        assertThat(lifetimes()).containsExactly(1800L, 315_360_000L, 315_360_000L, 1L, 0L);
+    }
+
+    @Test
+    void aPickedValueKeepsItsExpiry() {
+        node.store("default", "k", "session", Instant.now().plusSeconds(600));
+        node.store("default", "k", "other");
+        kvctl("key resolve k --pick 1");
+        assertThat(lifetimes())
+                .singleElement()
+                .satisfies(seconds -> assertThat(seconds).isBetween(540L, 600L));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "put k v --ttl 500ms | --ttl must be whole seconds from 1s to 3650d, not 500ms",
+                "put k v --ttl 3651d | longer than 3650d",
+                "get k --touch 1500ms | --touch must be whole seconds",
+                "put k v --if-current | --if-current needs --context",
+                "del k --if-current | --if-current needs --context",
+                "put k v --if-absent --if-current --context AAAA | exclude each other"
+            })
+    void wrongOptionsSendNothing(String line, String message) {
+        Run run = kvctl(line);
+        assertThat(run.exitCode()).isEqualTo(2);
+        assertThat(run.err()).contains(message);
+        assertThat(node.requests).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, a node runs an earlier release", "2, the cluster has level 2"})
+    void belowLevelThreeNothingIsSentThatNodesWouldIgnore(int level, String cause) {
+        node.level = level;
+        for (String line : List.of(
+                "put k v --ttl 1m",
+                "mput k=v --ttl 1m",
+                "key resolve k --value v --ttl 1m",
+                "put k v --if-current --context AAAA",
+                "del k --if-current --context AAAA",
+                "get k --touch 1m",
+                "scan",
+                "bucket create b",
+                "bucket set default --w 3",
+                "bucket drop b --yes",
+                "bucket copy default b")) {
+            Run run = kvctl(line);
+            assertThat(run.exitCode()).as(line).isEqualTo(1);
+            assertThat(run.err()).as(line).contains(cause, "nothing was written [NOT_BUILT]", "kvctl cluster upgrade");
+        }
+        assertThat(node.requests).isEmpty();
+        assertThat(kvctl("put k v --if-absent").exitCode()).isZero();
+    }
+
+    @Test
+    void anExpiryIsShownOnlyWhereAValueHasOne() {
+        node.store("default", "plain", "a");
+        node.store("default", "plain", "b");
+        node.store("default", "mixed", "a");
+        node.store("default", "mixed", "b", Instant.parse(EXPIRY));
+        for (String command : List.of("get", "mget", "key inspect")) {
+            assertThat(kvctl(command + " plain").out()).contains("VERSION").doesNotContain("EXPIRES");
+            assertThat(kvctl(command + " plain -o json").out())
+                    .contains("version")
+                    .doesNotContain("expires");
+            assertThat(kvctl(command + " mixed").out()).contains("EXPIRES", EXPIRY);
+            assertThat(kvctl(command + " mixed -o json").out()).containsOnlyOnce("\"expires\":\"" + EXPIRY + "\"");
+        }
+    }
+
+    @Test
+    void aTouchIsSentAndSaysIfItMovesNothing() {
+        node.store("default", "session", "alice", Instant.parse(EXPIRY));
+        node.store("default", "plain", "bob");
+        assertThat(kvctl("get session --touch 2d")).isEqualTo(new Run(0, "alice\n", ""));
+        assertThat(node.received(GetRequest.class).get(0).getTouch().getSeconds())
+                .isEqualTo(172_800);
+        assertThat(kvctl("get session --report").err()).endsWith("expires " + EXPIRY + "\n");
+        assertThat(kvctl("get plain --touch 1m").err()).contains("plain does not expire");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false, alone: ", "false, true, contested: ", "false, false, not known to be alone: "})
+    void aConditionalWriteSaysWhetherItIsAlone(boolean alone, boolean contested, String remark) {
+        node.report = FakeNode.report().toBuilder()
+                .setAlone(alone)
+                .setContested(contested)
+                .build();
+        for (String line : List.of(
+                "put k v --if-absent", "put k v --if-current --context AAAA", "del k --if-current --context AAAA")) {
+            Run run = kvctl(line);
+            assertThat(run.exitCode()).isZero();
+            assertThat(run.out()).isEqualTo("OK\n");
+            assertThat(run.err()).startsWith(remark);
+            assertThat(kvctl(line + " -o json").out()).contains("\"alone\":" + alone + ",\"contested\":" + contested);
+        }
+        assertThat(node.received(PutRequest.class))
+                .extracting(put -> put.getOptions().getIfCurrent())
+                .containsExactly(false, false, true, true);
+        assertThat(node.received(DeleteRequest.class))
+                .hasSize(2)
+                .allMatch(delete -> delete.getOptions().getIfCurrent());
+        assertThat(kvctl("put k v -o json").out()).doesNotContain("alone");
+    }
+
+    @Test
+    void statusNamesWhatHoldsCollectionUpAfterAnHour() {
+        GetClusterResponse.Builder waiting = GetClusterResponse.newBuilder().addCollectionWaitsForNodes("n3");
+        node.collection = waiting.setCollectionOverdueSeconds(3599).build();
+        assertThat(kvctl("cluster status").err()).doesNotContain("deleted data");
+
+        node.collection = waiting.setCollectionOverdueSeconds(11_000)
+                .addCollectionWaitsForLinks("west")
+                .build();
+        assertThat(kvctl("cluster status").err())
+                .contains(
+                        "deleted data has waited 3 h for n3, which is unreachable: start it, or run 'kvctl cluster replace n3'\n")
+                .contains("3 h for the link west", "'kvctl link status'");
+        assertThat(kvctl("cluster status -o json").out())
+                .contains("\"collectionOverdueSeconds\":11000,\"collectionWaitsForNodes\":[\"n3\"],"
+                        + "\"collectionWaitsForLinks\":[\"west\"]");
+    }
+
+    @Test
+    void anUpgradeSaysWhatLevelThreeBrings() {
+        node.level = 2;
+        assertThat(kvctl("cluster upgrade").err())
+                .contains("tombstones", "expire", "buckets", "conditions", "kvctl scan");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "WAITING, WAITING, 5, 0, all comparisons are complete",
+        "EXCHANGING, WAITING, 6, 0, all comparisons are complete",
+        "EXCHANGING, WAITING, 5, 8, 1 comparison is not complete after 1ms",
+        "WAITING, UNREACHABLE, 4, 5, n1 cannot reach n2"
+    })
+    void repairWaitsForAnExchangeThatBeganAfterTheCommand(
+            String before, String after, int completed, int exitCode, String message) {
+        Peer.Builder peer = Peer.newBuilder().setNode("n2");
+        node.comparisons.add(peer.setState(before).setCompletedExchanges(4).build());
+        node.comparisons.add(
+                peer.setState(after).setCompletedExchanges(completed).build());
+        Run run = kvctl("repair start --wait --for 1ms");
+        assertThat(run.err()).contains(message);
+        assertThat(run.exitCode()).isEqualTo(exitCode);
+    }
+
+    @Test
+    void eachNewCommandHasAnExample() {
+        assertThat(kvctl("--help").out()).contains("\n  scan ", "\n  bucket ");
+        for (String command :
+                List.of("scan", "bucket ls", "bucket create", "bucket set", "bucket drop", "bucket copy")) {
+            assertThat(kvctl(command + " --help").out()).contains("Example", "\n  kvctl " + command);
+        }
+    }
+}
