@@ -85,6 +85,7 @@ class KeyCommandsTest {
         assertThat(run.exitCode()).isEqualTo(6);
         assertThat(run.out()).isEmpty();
         assertThat(run.err()).contains("2 concurrent values", "kvctl key resolve 'two words' --pick N");
+        assertThat(kvctl("get", "k", "-b", "carts").err()).contains("kvctl key resolve -b carts k --pick N");
     }
 
     @Test

@@ -88,7 +88,7 @@ public final class GetCommand extends KeyCommand {
                 printSiblings(key, siblings);
             }
             if (response.getPartial()) {
-                sayPartial(key);
+                sayPartial(bucket(), key);
             }
             if (report) {
                 say(Reports.line(response.getReport()));
@@ -115,7 +115,7 @@ public final class GetCommand extends KeyCommand {
             }
             terminal().out().flush();
         } else {
-            String resolve = options().inSameCluster("kvctl key resolve") + " " + key.argument();
+            String resolve = commandOn("kvctl key resolve", bucket(), key);
             if (raw) {
                 throw CommandFailure.precondition(
                         key + " has " + siblings.size()

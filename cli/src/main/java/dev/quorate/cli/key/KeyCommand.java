@@ -77,10 +77,16 @@ abstract class KeyCommand extends KvctlCommand {
         return json;
     }
 
+    /** A command on this key in the same cluster and bucket, for messages. */
+    final String commandOn(String command, String bucketName, Key key) {
+        return options().inSameCluster(command) + (bucketName.equals("default") ? "" : " -b " + bucketName) + " "
+                + key.argument();
+    }
+
     /** For an answer without all concurrent values of the key. */
-    final void sayPartial(Key key) {
-        say(key + " holds more concurrent values than fit into one answer: merge these with 'kvctl key resolve "
-                + key.argument() + " --value TEXT', then read the others");
+    final void sayPartial(String bucketName, Key key) {
+        say(key + " holds more concurrent values than fit into one answer: merge these with '"
+                + commandOn("kvctl key resolve", bucketName, key) + " --value TEXT', then read the others");
     }
 
     /** Takes the place of the answer for a key that failed among several. */

@@ -100,9 +100,8 @@ public final class KeyResolveCommand extends WriteCommand {
     private ExitCode printResolved(Key key, WriteAnswer answer, boolean partial) {
         ExitCode exitCode = printWritten(key, answer, partial);
         if (partial) {
-            say(key
-                    + " holds more concurrent values, which did not fit into one answer: read them with 'kvctl get "
-                    + key.argument() + "', and resolve them too");
+            say(key + " holds more concurrent values, which did not fit into one answer: read them with '"
+                    + commandOn("kvctl get", bucket(), key) + "', and resolve them too");
         }
         return exitCode;
     }

@@ -98,7 +98,7 @@ public final class MgetCommand extends KeyCommand {
                 siblings.forEach(sibling ->
                         table.row(key, Siblings.cell(sibling), sibling.getVersionId(), Siblings.expires(sibling)));
                 if (outcome.getResponse().getPartial()) {
-                    sayPartial(key);
+                    sayPartial(bucket(), key);
                 }
             }
         }

@@ -128,7 +128,7 @@ public final class ScanCommand extends KeyCommand {
             text.append('\n');
         }
         if (entry.getPartial()) {
-            sayPartial(new Key(entry.getKey()));
+            sayPartial(entry.getBucket(), new Key(entry.getKey()));
         }
     }
 

@@ -101,8 +101,7 @@ abstract class WriteCommand extends KeyCommand {
         ExitCode exitCode = printAnswer(key, answer, false, true);
         if (answer.report().getContested()) {
             say("contested: another value was written at the same time, and " + contested + ". See: "
-                    + options().inSameCluster("kvctl get") + (bucket().equals("default") ? "" : " -b " + bucket())
-                    + " " + key.argument());
+                    + commandOn("kvctl get", bucket(), key));
         } else if (!options().json()) {
             say(
                     answer.report().getAlone()
