@@ -176,6 +176,10 @@ class LifecycleCommandsTest {
         assertThat(kvctl("cluster status -o json").out())
                 .contains("\"collectionOverdueSeconds\":11000,\"collectionWaitsForNodes\":[\"n3\"],"
                         + "\"collectionWaitsForLinks\":[\"west\"]");
+
+        node.collection = waiting.setPaused(true).build();
+        assertThat(kvctl("cluster status").err())
+                .contains("waits while the cluster is paused: run 'kvctl cluster resume'");
     }
 
     @Test

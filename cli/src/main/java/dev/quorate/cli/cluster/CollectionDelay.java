@@ -51,6 +51,10 @@ final class CollectionDelay {
                     + Levels.LIFECYCLE + " or has other links: see '" + options.inSameCluster("kvctl link status")
                     + "'");
         }
+        if (longest.getPaused()) {
+            lines.add(waited + ", and waits while the cluster is paused: run '"
+                    + options.inSameCluster("kvctl cluster resume") + "'");
+        }
         if (lines.isEmpty()) {
             lines.add(waited + " on " + longest.getNode()
                     + ", which reaches all nodes now: if the time keeps growing, see its log");

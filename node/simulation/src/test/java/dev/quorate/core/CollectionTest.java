@@ -54,7 +54,7 @@ class CollectionTest {
     void aMemberThatIsAwayHoldsCollectionUpAndIsNamed() {
         world.delete(world.put("v", null));
         cluster.node(world.d).disconnect();
-        world.collect();
+        world.askFirstQuestion();
         cluster.pass(Duration.ofMinutes(1));
 
         Collector.CollectionStatus status =
@@ -136,6 +136,30 @@ class CollectionTest {
 
         assertThat(wiped.core().state()).isEqualTo(NodeState.READY);
         assertThat(wiped.core().whole().ring().state()).isEqualTo(cluster.committedRing());
+    }
+
+    /** As after a virtual machine was reverted to a snapshot with its memory. */
+    @Test
+    void aProcessThatBeganWithAnEmptyDiskCanBecomeAnOldCopy() {
+        world.put("v", null);
+        cluster.commit(edit -> edit);
+        long version = cluster.committedRing().version().packed();
+        cluster.commit(edit -> edit.floor(version));
+        cluster.node(world.a).learnRing();
+        cluster.pass(Duration.ofSeconds(3));
+
+        assertThat(cluster.node(world.b).core().state()).isEqualTo(NodeState.OLD_COPY);
+    }
+
+    @Test
+    void noRunBeginsWhileTheRingIsPaused() {
+        world.delete(world.put("v", null));
+        world.change(edit -> edit.paused(true));
+        cluster.pass(Duration.ofMinutes(2));
+
+        assertThat(cluster.node(world.a).count("tombstones_postponed_total")).isZero();
+        assertThat(cluster.node(world.a).core().shard().collector().status().overdueSeconds())
+                .isGreaterThan(100);
     }
 
     private ManualCluster.Node returnAfterTheFloorRose(boolean wiped) {

@@ -25,11 +25,12 @@ class ConditionalWritesTest {
     private final LifecycleWorld world = new LifecycleWorld();
     private final ManualCluster cluster = world.cluster;
 
+    /** @param value also the request id; one that begins with "delete" deletes */
     private static ClientWrite conditional(String value, Bytes context, int w, Duration life) {
         return new ClientWrite(
                 "",
                 Bytes.utf8("k"),
-                Bytes.utf8(value),
+                value.startsWith("delete") ? null : Bytes.utf8(value),
                 context,
                 Consistency.DEFAULT,
                 OptionalInt.of(w),
@@ -114,6 +115,31 @@ class ConditionalWritesTest {
         assertThat(ClientCalls.failure(write(world.b, "stale", context)).details())
                 .containsEntry("condition", "if_current");
         assertThat(world.values()).containsExactly("next");
+    }
+
+    @Test
+    void ifCurrentIsRefusedAfterADeleteThatItsWriterHasNotRead() {
+        Bytes context = world.put("job", null);
+        assertThat(contest(write(world.a, "delete", context))).isEqualTo(Contest.ALONE);
+
+        for (String late : List.of("delete too", "revived")) {
+            assertThat(ClientCalls.failure(write(world.b, late, context)).kind())
+                    .isEqualTo(Failure.Kind.PRECONDITION_FAILED);
+        }
+        Bytes deleted = ClientCalls.answer(world.get(world.a, 2, null)).contextToken();
+        assertThat(contest(write(world.b, "next job", deleted))).isEqualTo(Contest.ALONE);
+    }
+
+    @Test
+    void deletesThatMeetOnTheOwnersAreNotBothAlone() {
+        Bytes context = world.put("job", null);
+        CompletableFuture<Result<ClientAnswer>> first = cluster.write(world.a, conditional("delete", context, 3, null));
+        CompletableFuture<Result<ClientAnswer>> second =
+                cluster.write(world.b, conditional("delete too", context, 3, null));
+        cluster.deliver();
+        cluster.pass(Duration.ofMillis(120));
+
+        assertThat(List.of(contest(first), contest(second))).containsAnyOf(Contest.UNKNOWN);
     }
 
     @Test

@@ -7,6 +7,8 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.storage.Table;
@@ -172,6 +174,19 @@ class ExpiryTest {
         };
         assertThat(afterAClockWasAhead(new LifecycleRules())).isEmpty();
         assertThat(afterAClockWasAhead(byOwnTime)).as("E5").containsExactly("v");
+    }
+
+    @Test
+    void anOwnerWhoseClockIsFarAheadDoesNotAcknowledgeWhatItWouldForget() {
+        LifecycleWorld world = sessions(LifecycleWorld.QUICK, new LifecycleRules());
+        world.without(world.b, () -> world.put("v", LIFE));
+        PeerRequest.Replicate repair = world.copyFrom(world.a);
+        PeerRequest.Replicate write =
+                PeerRequest.Replicate.of(repair.key(), repair.object(), PeerRequest.Cause.CLIENT, repair.asOf());
+        world.cluster.setWallMillis(wallMillis(world) + 3_600_000);
+
+        assertThat(world.send(world.b, write)).containsExactly(new PeerReply.Refused(PeerReply.Refusal.EXPIRED));
+        assertThat(world.send(world.b, repair)).containsExactly(PeerReply.Replicated.INSTANCE);
     }
 
     private static List<String> afterAClockWasAhead(LifecycleRules rules) {

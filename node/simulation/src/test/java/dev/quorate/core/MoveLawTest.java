@@ -95,9 +95,9 @@ class MoveLawTest {
      */
     @Test
     void anOldOwnerThatLostItsDiskDoubtsAllItsMoves() {
-        assertThat(new MoveWorld(327, new TransferRules()).trustingEmptyDisks().run(STEPS))
+        assertThat(new MoveWorld(2892, new TransferRules()).trustingEmptyDisks().run(STEPS))
                 .isNotEmpty();
-        assertThat(new MoveWorld(327, new TransferRules()).run(STEPS)).isEmpty();
+        assertThat(new MoveWorld(2892, new TransferRules()).run(STEPS)).isEmpty();
     }
 
     @ParameterizedTest

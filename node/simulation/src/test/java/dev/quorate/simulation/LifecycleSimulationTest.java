@@ -84,7 +84,7 @@ class LifecycleSimulationTest {
                         return List.of();
                     }
                 })),
-                arguments("L10 two clusters of a chain collect", "I18", 398, with(new LifecycleRules() {
+                arguments("L10 two clusters of a chain collect", "I18", 848, with(new LifecycleRules() {
                     @Override
                     public boolean asksAllOf(List<Integer> theirLinks, List<Integer> asked) {
                         return true;

@@ -228,7 +228,7 @@ class LinkedClustersTest {
         assertThat(status().map(LinkStatus::condition)).containsOnly(Condition.UP);
         assertThat(arrivedOf(20)).isEqualTo(20);
         assertThat(status().map(link -> link.skippedBuckets().toString()))
-                .containsOnly("{regional=c1 has another name or dictionary for bucket id 2}");
+                .containsOnly("{regional=c1 has another name, dictionary or longest life for bucket id 2}");
     }
 
     private void found(LinkConfig config) {

@@ -9,8 +9,10 @@ import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.version.CausalContext;
+import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +59,7 @@ record WriteCondition(LocalReplica local, ReadCoordinator reads) {
     }
 
     /**
-     * Null if the object has no value that the writer has not read.
+     * Null if the object has no value, and for {@code if_current} no delete, that the writer has not read.
      *
      * @param ended what {@link #askOwners} returned: a stale record may still have a value that the owners know to be deleted
      */
@@ -65,9 +67,13 @@ record WriteCondition(LocalReplica local, ReadCoordinator reads) {
     Failure violation(WriteCommand command, VersionedObject object, CausalContext ended) {
         CausalContext seen =
                 Objects.requireNonNullElse(command.seen(), CausalContext.EMPTY).union(ended);
-        long unseen = local.lifetimes().shown(object).stream()
-                .filter(value -> !seen.covers(value.dot()))
-                .count();
+        List<Sibling> rivals = local.lifetimes().shown(object);
+        CausalContext read = command.seen();
+        if (!command.ifAbsent() && read != null && !read.isEmpty()) {
+            // A reader that found nothing has an empty context, which covers no tombstone.
+            object.siblings().stream().filter(sibling -> !sibling.isValue()).forEach(rivals::add);
+        }
+        long unseen = rivals.stream().filter(rival -> !seen.covers(rival.dot())).count();
         return unseen == 0
                 ? null
                 : Failure.of(Failure.Kind.PRECONDITION_FAILED)

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class Collector {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
 
+    /** After a run that a linked cluster held up, which this node cannot foresee. */
+    private static final int WALKS_WITHOUT_A_RUN = 5;
+
     /**
      * @param overdueSeconds for how long the oldest key has been due that the latest walk or run left behind; 0 if there is none
      * @param nodes the members that this node does not reach
@@ -45,6 +48,7 @@ public final class Collector {
     private final Metrics.Counter postponed;
     private DueTable.@Nullable Reminder walked;
     private int oldestLeftSeconds = DueTable.NEVER;
+    private int walksUntilNextRun;
     private SortedSet<Integer> inTheWay = new TreeSet<>();
 
     /** @param own this shard, as peers reach it */
@@ -95,7 +99,11 @@ public final class Collector {
 
     /** While no run can succeed, a walk continues where the last one ended: what waits may grow for weeks, and is not read again and again. */
     private void walk() {
-        boolean gathers = unreachable().isEmpty()
+        boolean backsOff = walksUntilNextRun > 0;
+        walksUntilNextRun = Math.max(0, walksUntilNextRun - 1);
+        boolean gathers = !backsOff
+                && !node.ring().state().paused()
+                && unreachable().isEmpty()
                 && local
                         .rules()
                         .lifecycle()
@@ -107,7 +115,9 @@ public final class Collector {
             walked = walk.position();
             if (walk.candidates().size() == 0) {
                 oldestLeftSeconds = Math.min(gathers ? DueTable.NEVER : oldestLeftSeconds, walk.oldestLeftSeconds());
-                inTheWay.clear();
+                if (!backsOff) {
+                    inTheWay.clear();
+                }
                 walkLater();
                 return;
             }
@@ -116,6 +126,8 @@ public final class Collector {
                 postponed.add(run.postponed());
                 oldestLeftSeconds = Math.min(run.oldestLeftSeconds(), walk.oldestLeftSeconds());
                 inTheWay = run.inTheWay();
+                boolean heldUpByALink = inTheWay.stream().anyMatch(cluster -> cluster != ownCluster);
+                walksUntilNextRun = heldUpByALink ? WALKS_WITHOUT_A_RUN : 0;
                 walkLater();
             });
         });

@@ -138,6 +138,10 @@ public final class LocalReplica {
         if (rules.lifecycle().holdsAnother(lifetimes.shown(held), written)) {
             return Contest.CONTESTED;
         }
+        if (held.siblings().stream().anyMatch(sibling -> !sibling.isValue() && !written.contains(sibling.dot()))) {
+            // A concurrent delete, which may have had the same condition. It leaves no sibling to resolve.
+            return Contest.UNKNOWN;
+        }
         // The receiver of a slot may own it already, and have taken other writes.
         boolean mayLackWrites = recovering.mayLack(hash) || moving.proxyOf(ownership.slot(hash)) != null;
         return ownership.owners(key, hash).contains(node.self())

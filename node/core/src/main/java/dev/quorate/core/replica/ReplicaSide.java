@@ -68,8 +68,12 @@ public final class ReplicaSide {
 
     public void replicate(PeerRequest.Replicate request, KeyHash hash, Consumer<PeerReply> answer) {
         if (local.lifetimes().isWithheld(request.key(), request.object())) {
-            // No node needs it, so its sender may drop its hint or mark.
-            answer.accept(PeerReply.Replicated.INSTANCE);
+            // No node needs it, so its sender may drop its hint or mark. But a new write seems that old only to a clock
+            // that is far ahead, and this node must not count towards its W.
+            boolean isNew = request.cause() == PeerRequest.Cause.CLIENT
+                    && request.moveAttempt() == null
+                    && !local.keyspace().isDropped(request.key());
+            answer.accept(isNew ? new PeerReply.Refused(PeerReply.Refusal.EXPIRED) : PeerReply.Replicated.INSTANCE);
             return;
         }
         List<NodeId> owners = ownership.owners(request.key(), hash);

@@ -55,7 +55,7 @@ final class RingKeeper {
     /** A request for a later ring than {@code before}, which {@code peer} is known to have. */
     private record Pull(NodeId peer, RingVersion before, Consumer<Boolean> done) {}
 
-    /** What this process found on its disk. */
+    /** A disk counts as empty until the process has a ring in which it is a member: from then on, the floor waits for it. */
     private enum Disk {
         LOADING,
         EMPTY,
@@ -102,6 +102,11 @@ final class RingKeeper {
                 "Above 0 until `kvctl cluster upgrade`",
                 () -> Feature.LATEST_LEVEL - ring.state().level());
         metrics.gauge("ring_pulls", "Pending requests for a later ring", pulls::size);
+        ring.onChange((before, now) -> {
+            if (disk == Disk.EMPTY && now.table().contains(self)) {
+                disk = Disk.WITH_RECORDS;
+            }
+        });
         remember(ring.state());
     }
 
@@ -122,7 +127,7 @@ final class RingKeeper {
         storeNext();
     }
 
-    boolean startedWithRecords() {
+    boolean mayHoldRecords() {
         return disk != Disk.EMPTY;
     }
 

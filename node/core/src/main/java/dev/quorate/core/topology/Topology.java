@@ -99,9 +99,9 @@ public final class Topology {
         keeper.diskLoaded(withRecords);
     }
 
-    /** Whether this process may have found records on its disk. One that began with an empty disk is welcome with any ring. */
-    public boolean startedWithRecords() {
-        return keeper.startedWithRecords();
+    /** False only while a process that began with an empty disk waits for the ring. Until then it is welcome with any. */
+    public boolean mayHoldRecords() {
+        return keeper.mayHoldRecords();
     }
 
     /** The listener receives the floor, if this node ever meets one above the ring that its disk had with records (rules.md G10). */

@@ -170,7 +170,7 @@ public final class NodeProcess implements AutoCloseable {
             ClusterIdentity clusterIdentity = ClusterIdentity.of(
                     cluster,
                     core.shard()::boot,
-                    core.whole().topology()::startedWithRecords,
+                    core.whole().topology()::mayHoldRecords,
                     core.whole().ring(),
                     addressBook::location);
             GrpcListeners listeners = new GrpcListeners(settings, context);

@@ -47,7 +47,7 @@ final class RingLog {
                         bucket.id());
             } else if (!catalog.buckets().contains(bucket.withDictionary(Bytes.EMPTY))) {
                 LOG.info(
-                        "bucket {} differs from the configuration; the ring counts: see 'kvctl bucket ls'",
+                        "bucket {} differs from the configuration; the ring counts (see 'kvctl bucket ls'). Leave the file as it is: all founding nodes need the same",
                         bucket.name());
             }
         }

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * where the others do not look for it, so they are refused at the first message. Rings may differ, since nodes adopt a new one at different times, but not
  * under the same version. Confined to the event loop.
  *
- * @param startedWithRecords whether this process found records on its disk
+ * @param mayHoldRecords false only while a process with an empty disk waits for the ring
  * @param digest of the settings that must be equal
  * @param proof of the nodes' addresses
  */
@@ -32,7 +32,7 @@ public record ClusterIdentity(
         String clusterId,
         NodeId self,
         LongSupplier boot,
-        BooleanSupplier startedWithRecords,
+        BooleanSupplier mayHoldRecords,
         CurrentRing ring,
         long digest,
         PeerProof proof) {
@@ -43,7 +43,7 @@ public record ClusterIdentity(
     public static ClusterIdentity of(
             ClusterSettings cluster,
             LongSupplier boot,
-            BooleanSupplier startedWithRecords,
+            BooleanSupplier mayHoldRecords,
             CurrentRing ring,
             Supplier<Optional<PeerProof.Location>> location) {
         MessageDigest sha256 = sha256();
@@ -62,7 +62,7 @@ public record ClusterIdentity(
         }
         long digest = ByteBuffer.wrap(sha256.digest()).getLong();
         PeerProof proof = new PeerProof(cluster.clusterKey(), location);
-        return new ClusterIdentity(cluster.clusterId(), cluster.node(), boot, startedWithRecords, ring, digest, proof);
+        return new ClusterIdentity(cluster.clusterId(), cluster.node(), boot, mayHoldRecords, ring, digest, proof);
     }
 
     /** Releases without levels send none. */
@@ -100,7 +100,7 @@ public record ClusterIdentity(
                 .setExpectedNode(peer.number())
                 .setRingVersion(state.version().packed())
                 .setRingDigest(state.table().digest())
-                .setHoldsRecords(startedWithRecords.getAsBoolean())
+                .setHoldsRecords(mayHoldRecords.getAsBoolean())
                 .build());
     }
 

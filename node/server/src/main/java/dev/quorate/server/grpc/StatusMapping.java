@@ -372,7 +372,7 @@ final class StatusMapping {
             case PRECONDITION_FAILED ->
                 refused(d.or("condition", "if_absent") + " was set, and the key has " + d.or("siblings", "at least 1")
                         + (d.or("condition", "").equals("if_current")
-                                ? " value(s) that the context does not cover. Nothing was written: read the key again."
+                                ? " value(s) or delete(s) that the context does not cover. Nothing was written: read the key again."
                                 : " value(s). Nothing was written."));
             case NOT_BUILT -> needsLevel(d.or("feature", "The request"), d);
             case QUORUM_INVALID ->
