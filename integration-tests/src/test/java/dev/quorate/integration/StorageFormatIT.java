@@ -78,6 +78,25 @@ final class StorageFormatIT {
         }
     }
 
+    /** Commit 7412a203 wrote one node. The value of {@code alice} expires in 2035. */
+    @Test
+    void keepsTheBucketsAndExpiriesOfFormat3() throws Exception {
+        run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-3.tar.gz");
+        run(KVCTL, "dev", "up");
+
+        assertThat(run(KVCTL, "scan"))
+                .as("without the deleted and the expired key")
+                .isEqualTo("kept\tforever\n");
+        assertThat(run(KVCTL, "get", "alice", "--bucket", "sessions", "-o", "json"))
+                .contains("\"value\":\"here\"", "\"expires\":\"2035-03-13T19:34:46Z\"");
+        assertThat(run(KVCTL, "bucket", "ls"))
+                .containsPattern("sessions +1000 .* 3000d +3650d")
+                .doesNotContain("gone");
+        assertThat(run(KVCTL, "bucket", "create", "gone"))
+                .as("1001 was dropped")
+                .containsPattern("gone +1002 ");
+    }
+
     private String run(String... command) throws IOException, InterruptedException {
         Map<String, String> environment =
                 Map.of("KVCTL_DEV_DIR", folder.toString(), "KVCTL_BUILD", "never", "KVNODE_BUILD", "never");
