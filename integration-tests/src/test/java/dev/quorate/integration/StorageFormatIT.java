@@ -1,6 +1,7 @@
 package dev.quorate.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.integration.Programs.Ended;
 import dev.quorate.sdk.Bucket;
@@ -20,6 +21,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens data of each storage format. Never write an archive anew: a new format gets one of its own. */
@@ -61,6 +63,23 @@ final class StorageFormatIT {
             store.put("key-1", conflict.with("merged"));
             assertThat(store.get("key-1", ALL).value()).isEqualTo("merged");
         }
+    }
+
+    /** At the real times; {@code CollectingNodesTest} has them shortened. */
+    @Test
+    @EnabledIfSystemProperty(named = "lifecycle.full", matches = "true")
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void collectsTheTombstonesOfFormat1() throws Exception {
+        run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-1.tar.gz");
+        run(KVCTL, "dev", "up");
+        assertThat(run(KVCTL, "key", "inspect", "doomed", "-o", "json")).contains("\"deleted\":true");
+        run(KVCTL, "cluster", "upgrade");
+
+        await().atMost(Duration.ofMinutes(25))
+                .pollInterval(Duration.ofSeconds(20))
+                .untilAsserted(() -> assertThat(run(KVCTL, "key", "inspect", "doomed", "-o", "json"))
+                        .doesNotContain("\"present\":true", "\"answered\":false"));
+        assertThat(run(KVCTL, "scan", "--keys-only").lines()).hasSize(400);
     }
 
     /** Commit e79b3bf6 wrote two linked clusters while they were cut apart. East has its marks in LMDB; west was killed, and has them in its log. */

@@ -102,14 +102,21 @@ class CollectingNodesTest {
     /** A backup copies one node after the other, and all its copies have to be accepted together. */
     @Test
     void theFloorStaysWhileTheRingIsPaused() throws Exception {
-        nodes = LocalNodes.start(folder, 1, "", QUICK);
+        LifecycleConfig restlessFloor = new LifecycleConfig(
+                QUICK.ripening(),
+                QUICK.takeOver(),
+                QUICK.interval(),
+                QUICK.floorDelay(),
+                QUICK.floorDelay(),
+                QUICK.grace());
+        nodes = LocalNodes.start(folder, 1, "", restlessFloor);
         cluster().upgradeCluster(UpgradeClusterRequest.getDefaultInstance());
         cluster().pauseTransfers(PauseTransfersRequest.getDefaultInstance());
         long paused =
                 cluster().getCluster(GetClusterRequest.getDefaultInstance()).getRingVersion();
         nodes.kv(1).delete(DeleteRequest.newBuilder().setKey(key(0)).build());
 
-        await().atMost(PATIENCE).until(() -> metric(1, "tombstones_postponed_total") > 0);
+        await().atMost(PATIENCE).until(() -> metric(1, "tombstones_waiting_seconds") >= 3);
         assertThat(cluster().getCluster(GetClusterRequest.getDefaultInstance()).getRingVersion())
                 .isEqualTo(paused);
 
