@@ -36,7 +36,9 @@ final class LifecycleSimulation {
 
     static final int LONGEST_LIFE_SECONDS = 4;
 
-    private static final String TEMPORARY = "temporary";
+    /** Is dropped and created again; then it is another bucket, whose keys have other hashes. */
+    static final String TEMPORARY = "temporary";
+
     private static final long CHAOS_NANOS = 10_000_000_000L;
     private static final long STEP_NANOS = 250_000_000;
     private static final long REST_NANOS = 90_000_000_000L;

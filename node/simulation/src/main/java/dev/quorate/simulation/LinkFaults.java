@@ -131,6 +131,10 @@ final class LinkFaults {
     }
 
     void forAWhile(Runnable begin, Runnable end) {
+        if (healed) {
+            // It has waited for a suspended process, and would never end.
+            return;
+        }
         begin.run();
         later(random.betweenByMagnitude(50_000_000, 3_000_000_000L), end);
     }

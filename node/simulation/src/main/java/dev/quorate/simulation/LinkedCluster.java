@@ -224,7 +224,15 @@ final class LinkedCluster implements SimNetwork.Paths {
                 && processes.values().stream()
                         .allMatch(process -> process.serves()
                                 && !process.core().whole().topology().isForgetful());
-        return !wiped && allRemember && machines.size() > 2 && settings.w() > 1;
+        // A cluster that shrinks to two nodes has one voter, whose lost disk needs 'cluster recover'.
+        boolean threeVote = processes.values().stream()
+                .map(LinkedProcess::ring)
+                .allMatch(ring -> ring.voters().size() > 2
+                        && (machines.size() > 3
+                                || ring.staged().isEmpty()
+                                        && ring.moves().isEmpty()
+                                        && ring.newVoters().isEmpty()));
+        return !wiped && allRemember && threeVote && settings.w() > 1;
     }
 
     void copyDisk(int number) {

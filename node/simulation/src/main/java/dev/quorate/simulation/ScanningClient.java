@@ -82,7 +82,8 @@ final class ScanningClient {
     private void take(ClientScan.ScanAnswer answer) {
         for (ClientScan.ScannedKey key : answer.keys()) {
             expected.remove(key.key().utf8());
-            if (!given.add(key.bucket() + "/" + key.key().utf8())) {
+            if (!given.add(key.bucket() + "/" + key.key().utf8())
+                    && !key.bucket().equals(LifecycleSimulation.TEMPORARY)) {
                 findings.violated("I22", key.key().utf8(), "is given twice");
             }
         }

@@ -249,7 +249,7 @@ final class SimClient {
             if (owners < required) {
                 situations.happened(Situation.READ_WITH_STAND_INS);
             }
-            if (!cluster.isFenced(required)) {
+            if (!cluster.isFenced(owners)) {
                 owners -= cluster.removedAmong(received.report().acknowledged());
             }
             Answer answer = received.partial()

@@ -183,7 +183,7 @@ final class SimCluster implements FaultyPaths.Host {
         return settings.antiEntropy().enabled();
     }
 
-    /** Whether so many replies include one of a node that knows of each removed one (rules.md A18). */
+    /** Whether so many replies of owners include one of a node that knows of each removed one (rules.md A18). */
     boolean isFenced(int replies) {
         return replies >= Math.min(setup.r(), setup.w());
     }

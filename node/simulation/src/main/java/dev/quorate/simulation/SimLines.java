@@ -152,7 +152,10 @@ final class SimLines {
                 return;
             }
             Deque<PeerCalls.Waiter> once = new ArrayDeque<>(List.of(waiter));
-            EventLoop.Timer timer = loop.after(timeout, () -> once.remove().failed(PeerCalls.CallFailure.TIMEOUT));
+            EventLoop.Timer timer = loop.after(
+                    timeout,
+                    () -> Optional.ofNullable(once.poll())
+                            .ifPresent(first -> first.failed(PeerCalls.CallFailure.TIMEOUT)));
             int line = lineOf(home, cluster);
             LinkedProcess gateway = Objects.requireNonNull(gateways.get(cluster));
             Consumer<PeerReply> answer = reply -> {

@@ -240,6 +240,14 @@ class RegressionSimulationTest {
         assertThat(run(1_500_041).violations()).isEmpty();
     }
 
+    /** The checker expected the latest write from a sloppy read whose only owner was replaced and cut off. No fallback tells it so. */
+    @Test
+    void aSloppyReadOfAReplacedNodeMayBeStale() {
+        assertThat(Simulation.run(PlanGenerator.plan(2_700_945, 1), new Subject())
+                        .violations())
+                .isEmpty();
+    }
+
     /** The only voter could not leave, since its successor had abstained once and was never asked again. */
     @Test
     void aNodeThatAbstainedOnceBecomesAVoterLater() {
