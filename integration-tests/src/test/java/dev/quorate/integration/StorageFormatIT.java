@@ -73,7 +73,7 @@ final class StorageFormatIT {
         run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-1.tar.gz");
         run(KVCTL, "dev", "up");
         assertThat(run(KVCTL, "key", "inspect", "doomed", "-o", "json")).contains("\"deleted\":true");
-        run(KVCTL, "cluster", "upgrade");
+        run(KVCTL, "cluster", "upgrade", "--yes");
 
         await().atMost(Duration.ofMinutes(25))
                 .pollInterval(Duration.ofSeconds(20))

@@ -36,6 +36,7 @@ final class ExpiringClients {
         final LinkedCluster cluster;
         long acknowledgedNanos = FOR_EVER;
         long livesUntilNanos;
+        long untouchedUntilNanos;
         long goneByNanos;
         boolean perhapsReplaced;
         long replacedNanos = FOR_EVER;
@@ -102,12 +103,17 @@ final class ExpiringClients {
                 expires ? Duration.ofSeconds(random.between(1, LifecycleSimulation.LONGEST_LIFE_SECONDS)) : null;
         ValueNotes notes = new ValueNotes("v" + ++writes, cluster);
         notes.livesUntilNanos = life == null ? FOR_EVER : world.now() + life.toNanos();
+        notes.untouchedUntilNanos = notes.livesUntilNanos;
         // Until it is acknowledged, it may be minted at any time.
         notes.goneByNanos = FOR_EVER;
         if (!deletes) {
             key.values.add(notes);
         }
-        replaced.forEach(each -> each.perhapsReplaced = true);
+        // The context also covers a value that had expired for this reader, though a touch of it was under way.
+        key.values.stream()
+                .filter(each -> replaced.contains(each)
+                        || each != notes && each.untouchedUntilNanos < world.now() + ERROR_NANOS / 2)
+                .forEach(each -> each.perhapsReplaced = true);
         calls.write(
                 cluster,
                 ApiCalls.request(key.bucket, key.key, deletes ? null : notes.value, seen.contextToken(), false, life),

@@ -65,11 +65,19 @@ final class Touch implements WriteFanOut.QuorumListener {
         VersionedObject touched = object == null || bucket == null
                 ? null
                 : local.lifetimes().touched(bucket, object, command.touchSeconds());
-        if (found == null || bucket == null || touched == null) {
+        if (found == null || object == null || bucket == null) {
             finish(read);
             return;
         }
-        answer = new GetAnswer(touched, found.report());
+        // The node that answers the client has its own clock, and must not show what was too late to be touched.
+        answer = new GetAnswer(
+                local.lifetimes().withExpiredHidden(touched == null ? object : touched),
+                found.report(),
+                found.partial());
+        if (touched == null) {
+            finish(Result.of(answer));
+            return;
+        }
         timer = node.timers().after(node.timeUntil(deadlineNanos), this::missedQuorum);
         if (!local.records().update(command.key(), hash, lookup -> store(bucket, touched, lookup))) {
             refuse(Failure.Kind.OVERLOADED, "too many writes of this key are waiting");

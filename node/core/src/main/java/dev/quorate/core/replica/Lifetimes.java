@@ -88,6 +88,13 @@ public final class Lifetimes {
                 : rules.touched(object, extension);
     }
 
+    /** The object as an answer in which every clock, also a slower one, hides the values that have expired here. Never store it. */
+    public VersionedObject withExpiredHidden(VersionedObject object) {
+        int nowSeconds = nowSeconds();
+        return object.map(
+                sibling -> sibling.expires() && !rules.isShown(sibling, nowSeconds) ? sibling.withExpiry(1) : sibling);
+    }
+
     /** Whether this node may remove the object without asking any other: its bucket was dropped, or all that it superseded has expired everywhere. */
     public boolean isForgettable(Key key, VersionedObject object) {
         Bucket bucket = keyspace.bucketOf(key);

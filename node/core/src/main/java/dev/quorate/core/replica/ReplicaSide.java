@@ -142,7 +142,11 @@ public final class ReplicaSide {
         RingState ring = node.ring().state();
         boolean accepted = local.records().update(key, hash, lookup -> {
             if (ring != node.ring().state()) {
-                // The slot may have moved while the request waited for its turn.
+                // The bucket may have been dropped, or the slot have moved, while the request waited for its turn.
+                if (local.keyspace().isDropped(key)) {
+                    answer.accept(PeerReply.Replicated.INSTANCE);
+                    return;
+                }
                 PeerReply.Refusal mayNot = mayNotHold(request, hash, ownership.owners(key, hash), fallbackFor);
                 if (mayNot != null) {
                     answer.accept(
