@@ -37,6 +37,7 @@ final class ExpiringClients {
         long acknowledgedNanos = FOR_EVER;
         long livesUntilNanos;
         long untouchedUntilNanos;
+        long extendedNanos;
         long goneByNanos;
         boolean perhapsReplaced;
         long replacedNanos = FOR_EVER;
@@ -144,6 +145,7 @@ final class ExpiringClients {
                 }
                 if (notes.cluster == cluster && key.bucket.equals(LinkedSettings.SHARED)) {
                     notes.livesUntilNanos = Math.max(notes.livesUntilNanos, begunNanos + life.toNanos() * 9 / 10);
+                    notes.extendedNanos = world.now();
                 }
             }
             then.run();
@@ -165,7 +167,10 @@ final class ExpiringClients {
         for (ValueNotes notes : key.values) {
             if (!shown.contains(notes)) {
                 boolean known = (atRest || strict && notes.cluster == cluster) && notes.acknowledgedNanos < begunNanos;
-                if (known && !notes.perhapsReplaced && world.now() + ERROR_NANOS / 2 < notes.livesUntilNanos) {
+                // A read need not see a touch that ended after it began.
+                long livesUntilNanos =
+                        notes.extendedNanos < begunNanos ? notes.livesUntilNanos : notes.untouchedUntilNanos;
+                if (known && !notes.perhapsReplaced && world.now() + ERROR_NANOS / 2 < livesUntilNanos) {
                     findings.violated(
                             "I20", key.key, notes.value + " is missing in " + cluster + ", though it has not expired");
                 }
