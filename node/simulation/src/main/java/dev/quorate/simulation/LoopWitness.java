@@ -61,7 +61,10 @@ final class LoopWitness {
         }
         boolean leaves =
                 request instanceof PeerRequest.ReportMove reported && reported.report() instanceof MoveReport.Left;
-        if (leaves && !process.storage().content(Table.DATA).isEmpty()) {
+        // A report that is repeated after the leave was withdrawn is refused by the voters.
+        boolean withdrawn =
+                !process.core().shards().get(0).replica().ownership().isLeaving();
+        if (leaves && !withdrawn && !process.storage().content(Table.DATA).isEmpty()) {
             violated("C7", "reports that the node has left, which still has records");
         }
     }

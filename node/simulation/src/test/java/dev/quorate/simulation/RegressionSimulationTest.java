@@ -248,6 +248,14 @@ class RegressionSimulationTest {
                 .isEmpty();
     }
 
+    /** The checker took the repeated report of a node whose leave had been withdrawn for a new one. */
+    @Test
+    void aNodeThatStaysAfterAllHasRecordsAgain() {
+        assertThat(Simulation.run(PlanGenerator.plan(2_804_002, 4), new Subject())
+                        .violations())
+                .isEmpty();
+    }
+
     /** The only voter could not leave, since its successor had abstained once and was never asked again. */
     @Test
     void aNodeThatAbstainedOnceBecomesAVoterLater() {
