@@ -6,27 +6,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.LongStream;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Runs seeds of a simulation of whole clusters, and prints what they met. Exit code 1 means that an invariant failed. */
 abstract class ClustersSimCommand implements Callable<Integer> {
-    @Option(
-            names = "--seeds",
-            paramLabel = "N",
-            defaultValue = "1000",
-            description = "Number of seeds (default ${DEFAULT-VALUE}).")
-    private int seeds;
-
-    @Option(
-            names = "--from",
-            paramLabel = "SEED",
-            defaultValue = "1",
-            description = "The first seed (default ${DEFAULT-VALUE}).")
-    private long from;
+    @Mixin
+    private SimCommand.SeedRange seeds;
 
     @Spec
     private CommandSpec spec;
@@ -44,11 +32,9 @@ abstract class ClustersSimCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (seeds < 1) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "--seeds " + seeds + " is not positive");
-        }
+        seeds.check(spec.commandLine());
         PrintWriter out = spec.commandLine().getOut();
-        LongStream.range(from, from + seeds).parallel().forEach(seed -> add(out, run(seed)));
+        LongStream.range(seeds.first(), seeds.endExclusive()).parallel().forEach(seed -> add(out, run(seed)));
         totals.forEach((name, total) -> out.printf(Locale.ROOT, "%-40s %,d%n", name, total));
         out.flush();
         return totals.getOrDefault("violations", 0L) == 0 ? 0 : 1;

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -29,19 +30,43 @@ import picocli.CommandLine.Spec;
 public final class SimCommand implements Callable<Integer> {
     private static final int VIOLATION = 1;
 
-    @Option(
-            names = "--seeds",
-            paramLabel = "N",
-            defaultValue = "1000",
-            description = "Number of seeds (default ${DEFAULT-VALUE}).")
-    private int seeds;
+    /** The options that choose the seeds of a sweep. */
+    static final class SeedRange {
+        @Option(
+                names = "--seeds",
+                paramLabel = "N",
+                defaultValue = "1000",
+                description = "Number of seeds (default ${DEFAULT-VALUE}).")
+        private int seeds;
 
-    @Option(
-            names = "--from",
-            paramLabel = "SEED",
-            defaultValue = "1",
-            description = "The first seed (default ${DEFAULT-VALUE}).")
-    private long from;
+        @Option(
+                names = "--from",
+                paramLabel = "SEED",
+                defaultValue = "1",
+                description = "The first seed (default ${DEFAULT-VALUE}).")
+        private long from;
+
+        void check(CommandLine command) {
+            if (seeds < 1) {
+                throw new CommandLine.ParameterException(command, "--seeds " + seeds + " is not positive");
+            }
+        }
+
+        int count() {
+            return seeds;
+        }
+
+        long first() {
+            return from;
+        }
+
+        long endExclusive() {
+            return from + seeds;
+        }
+    }
+
+    @Mixin
+    private SeedRange seeds;
 
     @Option(names = "--threads", paramLabel = "N", description = "Seeds at a time (default: the number of processors).")
     private @Nullable Integer threads;
@@ -88,9 +113,7 @@ public final class SimCommand implements Callable<Integer> {
         if (only != null) {
             return print(out, run(only));
         }
-        if (seeds < 1) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "--seeds " + seeds + " is not positive");
-        }
+        seeds.check(spec.commandLine());
         long start = System.nanoTime();
         Sweep sweep = sweep();
         out.print(sweep.table((System.nanoTime() - start) / 1e9));
@@ -151,8 +174,8 @@ public final class SimCommand implements Callable<Integer> {
         ExecutorService workers = Executors.newFixedThreadPool(parallel);
         Progress progress = new Progress();
         try {
-            AtomicLong next = new AtomicLong(from);
-            long endExclusive = from + seeds;
+            AtomicLong next = new AtomicLong(seeds.first());
+            long endExclusive = seeds.endExclusive();
             Sweep sweep = new Sweep();
             List<Future<?>> shares = new ArrayList<>();
             for (int worker = 0; worker < parallel; worker++) {
@@ -196,7 +219,8 @@ public final class SimCommand implements Callable<Integer> {
                 shown = true;
                 spec.commandLine()
                         .getErr()
-                        .print("\r" + sweep.seeds() + " of " + seeds + " seeds, " + sweep.failedSeeds() + " failed ");
+                        .print("\r" + sweep.seeds() + " of " + seeds.count() + " seeds, " + sweep.failedSeeds()
+                                + " failed ");
                 spec.commandLine().getErr().flush();
             }
         }
