@@ -20,6 +20,7 @@
     <module>bom</module>
     <module>proto-kv</module>
     <module>proto</module>
+    <module>certificates</module>
     <module>node</module>
     <module>sdk-java</module>
     <module>cli</module>
@@ -102,6 +103,7 @@
       </dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto-kv</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.quorate</groupId><artifactId>quorate-certificates</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>dev.quorate</groupId><artifactId>quorate-simulation</artifactId><version>${project.version}</version></dependency>

@@ -12,7 +12,7 @@ options_folder="$home/node/server/src/main/conf"
 launcher_sources="pom.xml proto-kv/pom.xml proto/pom.xml proto/src/main node/pom.xml node/core/pom.xml node/core/src/main
     node/simulation/pom.xml node/simulation/src/main node/server/pom.xml node/server/src/main/java
     node/server/src/main/resources sdk-java/pom.xml sdk-java/src/main cli/pom.xml cli/src/main/java
-    benchmarks/pom.xml benchmarks/src/main"
+    certificates/pom.xml certificates/src/main benchmarks/pom.xml benchmarks/src/main"
 
 # $1 what is wrong, $2 the next step, $3 the exit code when it is not 1
 die() {

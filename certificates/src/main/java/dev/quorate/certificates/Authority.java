@@ -1,0 +1,176 @@
+package dev.quorate.certificates;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * The content of {@code ca.pem} or {@code ca.crt}. All its certificates are trusted, and the first one with a key issues.
+ *
+ * <p>If a second one has a key, it vouches for the first in every chain. So while the authority is being changed, a new certificate is accepted by those who
+ * trust only the former authority and by those who trust only the new one.
+ */
+public final class Authority {
+    public static final Duration NODE_LIFE = Duration.ofDays(30);
+    public static final Duration ADMIN_LIFE = Duration.ofHours(1);
+
+    private static final Duration OWN_LIFE = Duration.ofDays(3653);
+    private static final int LONGEST_NAME = 64;
+
+    private final List<X509Certificate> trusted;
+    private final List<Credential> issuers;
+
+    private Authority(List<X509Certificate> trusted, List<Credential> issuers) {
+        this.trusted = List.copyOf(trusted);
+        this.issuers = List.copyOf(issuers);
+    }
+
+    /** A new authority for ten years. */
+    public static Authority create(Instant now) {
+        KeyPair keys = Keys.generate();
+        List<X509Certificate> certificate = List.of(CertificateWriter.selfSigned(keys, now, OWN_LIFE));
+        return new Authority(certificate, List.of(new Credential(certificate, keys.getPrivate())));
+    }
+
+    public static Authority read(Path file) throws PemException {
+        return of(file.toString(), Pem.read(file));
+    }
+
+    /** @param source names the file in errors */
+    public static Authority of(String source, Pem pem) throws PemException {
+        if (pem.certificates().isEmpty()) {
+            throw new PemException(source + " holds no certificate: kvctl cert ca creates an authority");
+        }
+        List<Credential> issuers = new ArrayList<>();
+        for (X509Certificate certificate : pem.certificates()) {
+            for (PrivateKey key : pem.keys()) {
+                if (!Keys.belongs(key, certificate)) {
+                    continue;
+                }
+                if (certificate.getBasicConstraints() < 0) {
+                    throw new PemException(source + " holds the key of " + certificate.getSubjectX500Principal()
+                            + ", which is no certificate authority: name the file of the authority that issued it");
+                }
+                issuers.add(new Credential(List.of(certificate), key));
+                break;
+            }
+        }
+        if (issuers.isEmpty() && !pem.keys().isEmpty()) {
+            throw new PemException(
+                    "the key in " + source + " belongs to none of its certificates: copy the whole file again");
+        }
+        return new Authority(pem.certificates(), issuers);
+    }
+
+    /** Trusts the certificates of both. This one issues, if it can. */
+    public Authority before(Authority former) {
+        return new Authority(
+                Stream.concat(trusted.stream(), former.trusted.stream()).toList(),
+                Stream.concat(issuers.stream(), former.issuers.stream()).toList());
+    }
+
+    public List<X509Certificate> trusted() {
+        return trusted;
+    }
+
+    /** Whether the file holds a key. Without one, all that issues throws {@link IllegalStateException}. */
+    public boolean canIssue() {
+        return !issuers.isEmpty();
+    }
+
+    /** The certificate that issues. */
+    public X509Certificate issuer() {
+        return issuing().certificate();
+    }
+
+    /** @param hosts names and addresses; the first is also the common name */
+    public Credential issueNode(List<String> hosts, Instant now) {
+        String name =
+                hosts.get(0).substring(0, Math.min(LONGEST_NAME, hosts.get(0).length()));
+        return issue(new Subject(Role.NODE, name, hosts), now, NODE_LIFE);
+    }
+
+    /** @param name appears in the audit log */
+    public Credential issueAdmin(String name, Instant now) {
+        return issue(new Subject(Role.ADMIN, name, List.of()), now, ADMIN_LIFE);
+    }
+
+    public Credential issueClient(String user, Instant now, Duration life) {
+        return issue(new Subject(Role.CLIENT, user, List.of()), now, life);
+    }
+
+    private Credential issue(Subject subject, Instant now, Duration life) {
+        KeyPair keys = Keys.generate();
+        List<X509Certificate> chain = new ArrayList<>();
+        chain.add(new CertificateWriter(issuing(), now, life).leaf(subject, keys.getPublic()));
+        if (issuers.size() > 1) {
+            chain.add(new CertificateWriter(issuers.get(1), now, life).crossSigned(issuer()));
+        }
+        return new Credential(chain, keys.getPrivate());
+    }
+
+    private Credential issuing() {
+        if (issuers.isEmpty()) {
+            throw new IllegalStateException("the authority has no key");
+        }
+        return issuers.get(0);
+    }
+
+    /** Whether the certificate that issues now has signed it. */
+    public boolean issued(Credential credential) {
+        if (!canIssue()) {
+            return false;
+        }
+        try {
+            credential.certificate().verify(issuer().getPublicKey());
+            return true;
+        } catch (GeneralSecurityException another) {
+            return false;
+        }
+    }
+
+    /** Accepts valid chains that lead to one of the certificates. */
+    public X509ExtendedTrustManager trustManager() {
+        try {
+            KeyStore store = KeyStore.getInstance("JKS");
+            store.load(null, null);
+            for (X509Certificate certificate : trusted) {
+                store.setCertificateEntry("authority " + store.size(), certificate);
+            }
+            TrustManagerFactory managers = TrustManagerFactory.getInstance("PKIX");
+            managers.init(store);
+            return (X509ExtendedTrustManager) managers.getTrustManagers()[0];
+        } catch (GeneralSecurityException | IOException failed) {
+            throw new IllegalStateException("this Java cannot verify certificates: " + failed.getMessage(), failed);
+        }
+    }
+
+    /** Each certificate, followed by its key if it has one. */
+    public String pem() {
+        StringBuilder text = new StringBuilder();
+        for (X509Certificate certificate : trusted) {
+            text.append(issuers.stream()
+                    .filter(issuer -> issuer.certificate().equals(certificate))
+                    .findFirst()
+                    .map(Credential::pem)
+                    .orElseGet(() -> Pem.text(List.of(certificate))));
+        }
+        return text.toString();
+    }
+
+    /** The certificates without keys, for clients. */
+    public String publicPem() {
+        return Pem.text(trusted);
+    }
+}
