@@ -100,7 +100,7 @@ final class RollingUpgradeIT {
         int logged = node.logText().length();
         node.start();
         assertThat(node.awaitEnd()).isNotZero();
-        assertThat(node.logText().substring(logged)).contains("storage format 3");
+        assertThat(node.logText().substring(logged)).contains("storage format 4");
 
         ClusterPlan plan = cluster.plan();
         cluster.configure(
@@ -109,7 +109,7 @@ final class RollingUpgradeIT {
         await("the refusal")
                 .atMost(Duration.ofSeconds(30))
                 .untilAsserted(
-                        () -> assertThat(node.logText().substring(logged)).contains("level 3", "install"));
+                        () -> assertThat(node.logText().substring(logged)).contains("level 4", "install"));
         assertThat(cluster.node(1).unreachableBecause(node.id())).isPresent();
         node.kill();
 

@@ -22,13 +22,19 @@ public enum Feature {
     /** Keys can be listed. */
     SCANS(3),
     /** Conditions of writes are checked on R owners. */
-    CONDITIONS(3);
+    CONDITIONS(3),
+    /** A member's disk is known by its uuid, and a node with an empty one takes its place again. */
+    DISKS(4),
+    /** Callers are users with rights. */
+    USERS(4),
+    /** The ring can require TLS, and holds the authorities of linked clusters. */
+    SECURITY(4);
 
     /** Of every first ring, and of releases that know no levels. */
     public static final int FIRST_LEVEL = 1;
 
     /** The highest level that this release supports. */
-    public static final int LATEST_LEVEL = 3;
+    public static final int LATEST_LEVEL = 4;
 
     private final int level;
 

@@ -17,6 +17,8 @@ final class RingSections {
     private static final int LINKS = 1;
     private static final int FLOOR = 2;
     private static final int BUCKETS = 3;
+    private static final int USERS = 4;
+    private static final int SECURITY = 5;
     private static final int MAX_TEXT = 1024;
 
     private RingSections() {}
@@ -37,24 +39,40 @@ final class RingSections {
             out.varint(BUCKETS);
             out.sized(buckets(state.buckets()));
         }
+        if (!state.users().equals(base == null ? UserCatalog.NONE : base.users())) {
+            out.varint(USERS);
+            out.sized(UserCodec.encode(state.users().users()));
+        }
+        if (state.security() != (base == null ? Security.PLAINTEXT_ALLOWED : base.security())) {
+            ByteWriter security = new ByteWriter(1);
+            security.varint(state.security().ordinal());
+            out.varint(SECURITY);
+            out.sized(security.bytes());
+        }
     }
 
     /** Reads to the end of the input. */
     static void read(ByteReader in, RingEdit edit) {
         for (int tag = 0; in.left() > 0; ) {
-            tag = in.intBetween(tag + 1, BUCKETS, "section");
+            tag = in.intBetween(tag + 1, SECURITY, "section");
             ByteReader section = new ByteReader(in.sized("bytes of a section"));
-            List<Object> before = List.of(edit.links, edit.floor, edit.buckets);
+            List<Object> before = contents(edit);
             switch (tag) {
                 case LINKS -> edit.links(links(section));
                 case FLOOR -> edit.floor(section.fixed64());
-                default -> edit.buckets(buckets(section));
+                case BUCKETS -> edit.buckets(buckets(section));
+                case USERS -> edit.users(UserCodec.decode(section));
+                default -> edit.security(constant(section, Security.values()));
             }
             section.end();
-            if (before.equals(List.of(edit.links, edit.floor, edit.buckets))) {
+            if (before.equals(contents(edit))) {
                 throw in.malformed("a section that changes nothing");
             }
         }
+    }
+
+    private static List<Object> contents(RingEdit edit) {
+        return List.of(edit.links, edit.floor, edit.buckets, edit.users, edit.security);
     }
 
     /** Constants of enums are stored as their ordinals. */
@@ -117,7 +135,7 @@ final class RingSections {
     }
 
     private static <E> E constant(ByteReader in, E[] all) {
-        return all[in.intBetween(0, all.length - 1, "setting of a bucket")];
+        return all[in.intBetween(0, all.length - 1, "setting")];
     }
 
     private static Bytes links(List<ClusterLink> links) {
@@ -128,8 +146,7 @@ final class RingSections {
             out.varint(link.number());
             out.varint(link.addresses().size());
             link.addresses().forEach(out::text);
-            // The place of the other cluster's certificate authority, for links over TLS.
-            out.text("");
+            out.sized(link.authority());
         }
         return out.bytes();
     }
@@ -144,8 +161,7 @@ final class RingSections {
             for (int left = in.count(ClusterLink.MAX_ADDRESSES, "addresses"); left > 0; left--) {
                 addresses.add(in.text(MAX_TEXT, "address"));
             }
-            in.text(0, "authority");
-            links.add(new ClusterLink(name, clusterId, number, addresses));
+            links.add(new ClusterLink(name, clusterId, number, addresses, in.sized("bytes of an authority")));
         }
         return links;
     }

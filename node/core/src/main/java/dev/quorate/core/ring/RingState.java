@@ -36,6 +36,8 @@ public final class RingState {
     private final List<ClusterLink> links;
     private final long floor;
     private final BucketCatalog buckets;
+    private final UserCatalog users;
+    private final Security security;
     // By slot: the first of its unfinished moves, which is the only one that may run.
     private final SortedMap<Integer, Move> firstMoves = new TreeMap<>();
     private final SortedMap<Integer, List<Move>> movesBySlot = new TreeMap<>();
@@ -67,6 +69,16 @@ public final class RingState {
                 floor);
         Check.argument(
                 buckets.equals(BucketCatalog.NONE) || allows(Feature.BUCKETS), "a ring of level %d has buckets", level);
+        this.users = edit.users;
+        this.security = edit.security;
+        Check.argument(users.users().isEmpty() || allows(Feature.USERS), "a ring of level %d has users", level);
+        Check.argument(
+                allows(Feature.SECURITY)
+                        || (security == Security.PLAINTEXT_ALLOWED
+                                && linksEver.stream()
+                                        .allMatch(link -> link.authority().isEmpty())),
+                "a ring of level %d requires TLS, or has the authority of a link",
+                level);
         for (Bucket bucket : buckets.buckets()) {
             Check.argument(
                     bucket.n() <= table.width(),
@@ -90,7 +102,16 @@ public final class RingState {
      * @param replicas wanted per slot; the ring has fewer if there are fewer hosts
      */
     public static RingState genesis(List<NodeEntry> founders, int replicas, int log2Slots) {
-        return RingEdit.genesis(founders, replicas, log2Slots).build();
+        return RingEdit.genesis(founders, replicas, log2Slots, Feature.FIRST_LEVEL)
+                .build();
+    }
+
+    /**
+     * Begins the first state of a cluster that starts at a higher level: set its buckets, users and security, and build it. Until then it allows
+     * plaintext, and has {@link UserCatalog#OPEN} if the level has users.
+     */
+    public static RingEdit founding(List<NodeEntry> founders, int replicas, int log2Slots, int level) {
+        return RingEdit.genesis(founders, replicas, log2Slots, level);
     }
 
     /** The first state of a cluster with the given table, for tests and benchmarks. Its nodes have no addresses. */
@@ -243,6 +264,15 @@ public final class RingState {
         return buckets;
     }
 
+    /** {@link UserCatalog#NONE} below level 4: then every caller may do everything. */
+    public UserCatalog users() {
+        return users;
+    }
+
+    public Security security() {
+        return security;
+    }
+
     /** The clusters to which this one replicates. */
     public List<ClusterLink> links() {
         return links;
@@ -274,6 +304,8 @@ public final class RingState {
                 && level == state.level
                 && floor == state.floor
                 && buckets.equals(state.buckets)
+                && users.equals(state.users)
+                && security == state.security
                 && linksEver.equals(state.linksEver)
                 && table.equals(state.table)
                 && Arrays.equals(rowEpochs, state.rowEpochs)

@@ -48,6 +48,10 @@ final class LinkChanges {
             return "links need level " + Feature.LINKS.level() + ", and this cluster has level " + ring.level()
                     + "; run 'kvctl cluster upgrade'";
         }
+        if (!link.authority().isEmpty() && !ring.allows(Feature.SECURITY)) {
+            return "the authority of a link needs level " + Feature.SECURITY.level() + ", and this cluster has level "
+                    + ring.level() + "; run 'kvctl cluster upgrade'";
+        }
         List<ClusterLink> others = ring.links().stream()
                 .filter(each -> !each.clusterId().equals(link.clusterId()))
                 .toList();

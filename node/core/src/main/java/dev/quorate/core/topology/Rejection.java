@@ -67,7 +67,9 @@ public record Rejection(Reason reason, SortedMap<String, String> details) {
         /** No bucket has this name, or this name and id. */
         BUCKET_UNKNOWN,
         /** The bucket cannot be created, changed or dropped; "because" has the cause and the next step. */
-        BUCKET_REFUSED
+        BUCKET_REFUSED,
+        /** The users cannot be changed in this way; "because" has the cause and the next step. */
+        USER_REFUSED
     }
 
     public Rejection {

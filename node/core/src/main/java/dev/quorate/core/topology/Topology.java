@@ -313,6 +313,12 @@ public final class Topology {
         proposer.submit(bucketChanges.drop(name, id), timeout, done);
     }
 
+    /** @param adminCertificates whether an authority can issue one; if not, a change that leaves no admin is refused */
+    public void changeUsers(
+            UserChange change, boolean adminCertificates, Duration timeout, Consumer<ChangeOutcome> done) {
+        proposer.submit(change.asChange(adminCertificates), timeout, done);
+    }
+
     public void removeLink(String name, Duration timeout, Consumer<ChangeOutcome> done) {
         proposer.submit(LinkChanges.remove(name), timeout, done);
     }

@@ -54,7 +54,7 @@ final class AnyRingState {
     private void change(RingState ring, RingEdit edit) {
         List<NodeId> all = List.copyOf(new TreeSet<>(ring.nodes().keySet()));
         NodeId any = all.get(random.nextInt(all.size()));
-        switch (random.nextInt(11)) {
+        switch (random.nextInt(12)) {
             case 0 -> {
                 NodeId id = new NodeId(edit.nextNodeNumber);
                 Member member = new Member(id, 0.5 + random.nextDouble(), "dc1", "r" + random.nextInt(3), "hä" + id);
@@ -68,6 +68,7 @@ final class AnyRingState {
             case 7 -> endMove(edit);
             case 8 -> changeLifecycle(edit);
             case 9 -> changeLinks(edit);
+            case 10 -> changeUsers(edit);
             default -> prefer(edit);
         }
     }
@@ -106,6 +107,19 @@ final class AnyRingState {
                                 100 * random.nextInt(3))));
     }
 
+    /** Adds, replaces or removes a user; perhaps requires TLS. */
+    void changeUsers(RingEdit edit) {
+        edit.level(Feature.LATEST_LEVEL);
+        List<User> present = edit.users.users();
+        edit.users(
+                !present.isEmpty() && random.nextInt(3) == 0
+                        ? edit.users.without(present.get(0).name())
+                        : edit.users.with(AnyUser.of(random)));
+        if (random.nextInt(4) == 0) {
+            edit.security(Security.TLS);
+        }
+    }
+
     /** Adds a link, removes one, or forgets all. */
     void changeLinks(RingEdit edit) {
         List<ClusterLink> links = new ArrayList<>(edit.links);
@@ -116,7 +130,8 @@ final class AnyRingState {
                         "site-" + number,
                         "id-" + random.nextInt(),
                         number,
-                        List.of("a:7401", "[::1]:7401", "ü:1").subList(0, 1 + random.nextInt(3))));
+                        List.of("a:7401", "[::1]:7401", "ü:1").subList(0, 1 + random.nextInt(3)),
+                        Bytes.utf8("certificate".repeat(random.nextInt(3)))));
             case 2 -> links.set(0, links.get(0).removed());
             default -> links.clear();
         }

@@ -150,6 +150,7 @@ class RingCodecLawTest {
         return AnyRingState.evenly(3, 3, 3, 2)
                 .edit()
                 .level(Feature.LATEST_LEVEL)
+                .users(UserCatalog.NONE)
                 .build();
     }
 

@@ -21,6 +21,7 @@ class RingFuzzTest {
             for (int links = seed % 3; links > 0; links--) {
                 any.changeLinks(edit);
                 any.changeLifecycle(edit);
+                any.changeUsers(edit);
             }
             rings.add(edit.build());
         }

@@ -69,6 +69,20 @@ final class StatusMapping {
         return status(new Form(Code.PERMISSION_DENIED, words), "JOIN_REFUSED", Map.of());
     }
 
+    /** @param words name the cluster that exists */
+    static Status alreadyFounded(String words) {
+        return status(new Form(Code.ALREADY_EXISTS, words), "ALREADY_FOUNDED", Map.of());
+    }
+
+    /** The caller has no credentials, or none of a user. */
+    static Status tokenUnknown(String words) {
+        return status(new Form(Code.UNAUTHENTICATED, words), "TOKEN_UNKNOWN", Map.of());
+    }
+
+    static Status rightMissing(String words, Map<String, String> metadata) {
+        return status(new Form(Code.PERMISSION_DENIED, words), "RIGHT_MISSING", metadata);
+    }
+
     /** A field in the request of an operator, or of a node that joins, is wrong. */
     static Status invalidRequest(String field, String why) {
         return of(invalidField(field, why));
@@ -196,13 +210,16 @@ final class StatusMapping {
             case LINK_REFUSED ->
                 refused("No link was changed: " + rejection.details().getOrDefault("because", "see 'kvctl link status'")
                         + ".");
-            case LEVEL_TOO_LOW -> needsLevel("A change of buckets", d);
+            case LEVEL_TOO_LOW -> needsLevel(d.or("feature", "A change of buckets"), d);
             case BUCKET_UNKNOWN ->
                 new Form(
                         Code.NOT_FOUND,
                         "There is no such bucket" + why + ". Nothing was changed: see 'kvctl bucket ls'.");
             case BUCKET_REFUSED ->
                 refused("No bucket was changed: " + rejection.details().getOrDefault("because", "see 'kvctl bucket ls'")
+                        + ".");
+            case USER_REFUSED ->
+                refused("Nothing was changed: " + rejection.details().getOrDefault("because", "see 'kvctl user ls'")
                         + ".");
             case CONFIRMATION_WRONG ->
                 refused("The confirmation does not match the nodes that are given up" + why + ". Nothing was changed.");
@@ -234,7 +251,8 @@ final class StatusMapping {
                     CONFIRMATION_WRONG,
                     MEMBERS_NOT_UPGRADED,
                     LINK_REFUSED,
-                    BUCKET_REFUSED -> "CHANGE_REFUSED";
+                    BUCKET_REFUSED,
+                    USER_REFUSED -> "CHANGE_REFUSED";
             case LEVEL_TOO_LOW -> "NOT_BUILT";
             case BUCKET_UNKNOWN -> "BUCKET_NOT_FOUND";
             case RELEASE_TOO_OLD -> "CLUSTER_MISMATCH";

@@ -1,0 +1,74 @@
+package dev.quorate.core.ring;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Check;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The users of a ring.
+ *
+ * @param users by name
+ */
+public record UserCatalog(List<User> users) {
+    public static final int MAX_USERS = 500;
+
+    /** Of the encoding, which every node receives with each change of a user. */
+    public static final int MAX_BYTES = 100 << 10;
+
+    /** Only admin certificates and node certificates are accepted. */
+    public static final UserCatalog NONE = new UserCatalog(List.of());
+
+    /** Every caller may do everything, as in a cluster below the level of users. */
+    public static final UserCatalog OPEN = new UserCatalog(List.of(User.admin(User.ANONYMOUS)));
+
+    public UserCatalog {
+        Check.argument(users.size() <= MAX_USERS, "a cluster has at most %d users; remove one first", MAX_USERS);
+        users = users.stream().sorted(Comparator.comparing(User::name)).toList();
+        Check.argument(
+                users.stream().map(User::name).distinct().count() == users.size(), "two users have the same name");
+        List<Bytes> hashes = users.stream()
+                .flatMap(user -> user.tokens().stream())
+                .map(TokenHash::sha256)
+                .toList();
+        Check.argument(
+                hashes.stream().sorted().distinct().count() == hashes.size(),
+                "a token can be given only once, and to one user");
+        int bytes = UserCodec.encode(users).length();
+        Check.argument(
+                bytes <= MAX_BYTES,
+                "all users together take at most %d bytes, not %d; remove users, rights or tokens",
+                MAX_BYTES,
+                bytes);
+    }
+
+    public @Nullable User named(String name) {
+        return users.stream()
+                .filter(user -> user.name().equals(name))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Adds the user, or replaces the one with its name. */
+    public UserCatalog with(User user) {
+        return new UserCatalog(
+                Stream.concat(except(user.name()), Stream.of(user)).toList());
+    }
+
+    public UserCatalog without(String name) {
+        return new UserCatalog(except(name).toList());
+    }
+
+    /** Whether the cluster can be administered without a certificate. */
+    public boolean admitsAnAdmin() {
+        return users.stream()
+                .anyMatch(user -> user.admin()
+                        && (user.name().equals(User.ANONYMOUS) || !user.tokens().isEmpty()));
+    }
+
+    private Stream<User> except(String name) {
+        return users.stream().filter(user -> !user.name().equals(name));
+    }
+}

@@ -1,0 +1,190 @@
+package dev.quorate.core.topology;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Check;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Right;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.Security;
+import dev.quorate.core.ring.TokenHash;
+import dev.quorate.core.ring.User;
+import dev.quorate.core.ring.UserCatalog;
+import dev.quorate.core.topology.Change.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A change of who may use the cluster, for {@link Topology#changeUsers}. */
+public final class UserChange {
+    /** An {@link IllegalArgumentException} refuses the change, with words for the operator. */
+    @FunctionalInterface
+    private interface Edit {
+        /** @param proposed whether the voters may have committed this change already, so that what it removes may be missing */
+        UserCatalog of(UserCatalog users, boolean proposed);
+    }
+
+    private final Edit edit;
+    private final boolean requiresTls;
+
+    private UserChange(Edit edit, boolean requiresTls) {
+        this.edit = edit;
+        this.requiresTls = requiresTls;
+    }
+
+    private UserChange(Edit edit) {
+        this(edit, false);
+    }
+
+    /** Succeeds also if the user exists with these rights and tokens, so that a request can be repeated. */
+    public static UserChange add(User user) {
+        return new UserChange((users, proposed) -> {
+            User present = users.named(user.name());
+            if (present == null) {
+                return users.with(user);
+            }
+            Check.argument(
+                    present.admin() == user.admin()
+                            && present.rights().equals(user.rights())
+                            && hashes(present).equals(hashes(user)),
+                    "user %s exists; change it with 'kvctl user set' or 'kvctl user token'",
+                    user.name());
+            return users;
+        });
+    }
+
+    /** Adds the user, or replaces the one with its name. */
+    public static UserChange put(User user) {
+        return new UserChange((users, proposed) -> users.with(user));
+    }
+
+    /**
+     * Changes some rights and keeps the others.
+     *
+     * @param admin null leaves it as it is
+     * @param granted each replaces a right with its bucket and prefix
+     * @param revoked only bucket and prefix count; the user must have these, since a misspelt one would leave a right in force unnoticed
+     */
+    public static UserChange set(String name, @Nullable Boolean admin, List<Right> granted, List<Right> revoked) {
+        return new UserChange((users, proposed) -> {
+            User user = existing(users, name);
+            List<Right> rights = new ArrayList<>(user.rights());
+            for (Right right : revoked) {
+                Check.argument(
+                        proposed || user.rights().stream().anyMatch(right::hasKeysOf),
+                        "%s has no right for exactly %s; see 'kvctl user ls'",
+                        name,
+                        right.keys());
+                rights.removeIf(right::hasKeysOf);
+            }
+            granted.forEach(right -> rights.removeIf(right::hasKeysOf));
+            rights.addAll(granted);
+            return users.with(new User(name, admin == null ? user.admin() : admin, rights, user.tokens()));
+        });
+    }
+
+    public static UserChange remove(String name) {
+        return new UserChange((users, proposed) ->
+                users.without(proposed ? name : existing(users, name).name()));
+    }
+
+    /** The token gets the number after the user's highest. Succeeds also if the user has it. */
+    public static UserChange addToken(String name, Bytes sha256, long createdSeconds) {
+        return new UserChange((users, proposed) -> {
+            User user = existing(users, name);
+            if (hashes(user).contains(sha256)) {
+                return users;
+            }
+            int highest =
+                    user.tokens().stream().mapToInt(TokenHash::number).max().orElse(0);
+            TokenHash token = new TokenHash(highest + 1, sha256, createdSeconds);
+            return users.with(user.withTokens(
+                    Stream.concat(user.tokens().stream(), Stream.of(token)).toList()));
+        });
+    }
+
+    public static UserChange revokeToken(String name, int number) {
+        // The change may run again after a new token has taken the number, so its first run fixes the hash.
+        List<Bytes> meant = new ArrayList<>(1);
+        return new UserChange((users, proposed) -> {
+            User user = existing(users, name);
+            if (!proposed) {
+                meant.clear();
+                user.tokens().stream()
+                        .filter(token -> token.number() == number)
+                        .forEach(token -> meant.add(token.sha256()));
+                Check.argument(!meant.isEmpty(), "%s has no token %d; see 'kvctl user ls'", name, number);
+            }
+            return users.with(user.withTokens(user.tokens().stream()
+                    .filter(token -> !meant.contains(token.sha256()))
+                    .toList()));
+        });
+    }
+
+    /** Ends plaintext. If {@code anonymous} is an admin, it keeps only the right to write all keys. */
+    public static UserChange secure() {
+        return new UserChange(
+                (users, proposed) -> {
+                    User anonymous = users.named(User.ANONYMOUS);
+                    return anonymous != null && anonymous.admin()
+                            ? users.with(User.of(User.ANONYMOUS, Right.write(Right.ALL_BUCKETS)))
+                            : users;
+                },
+                true);
+    }
+
+    private static List<Bytes> hashes(User user) {
+        return user.tokens().stream().map(TokenHash::sha256).toList();
+    }
+
+    private static User existing(UserCatalog users, String name) {
+        User user = users.named(name);
+        if (user == null) {
+            // What is no name may be a token in the wrong place.
+            throw new IllegalArgumentException(
+                    "there is no " + (User.isName(name) ? "user " + name : "such user") + "; see 'kvctl user ls'");
+        }
+        return user;
+    }
+
+    /** @param adminCertificates whether an authority can issue one, so that the cluster needs no admin among its users */
+    Change asChange(boolean adminCertificates) {
+        return new Change() {
+            private boolean proposed;
+
+            @Override
+            public Step on(RingState ring) {
+                Step step = step(ring, proposed, adminCertificates);
+                proposed |= step instanceof Step.To;
+                return step;
+            }
+        };
+    }
+
+    private Step step(RingState ring, boolean proposed, boolean adminCertificates) {
+        if (!ring.allows(Feature.USERS)) {
+            return new Step.Not(Rejection.of(Rejection.Reason.LEVEL_TOO_LOW)
+                    .with("feature", requiresTls ? "Requiring TLS" : "A change of users")
+                    .with("needed", Feature.USERS.level())
+                    .with("level", ring.level()));
+        }
+        UserCatalog users;
+        try {
+            users = edit.of(ring.users(), proposed);
+        } catch (IllegalArgumentException invalid) {
+            return refused(String.valueOf(invalid.getMessage()));
+        }
+        if (!adminCertificates && ring.users().admitsAnAdmin() && !users.admitsAnAdmin()) {
+            return refused("no admin with a token would be left, and this node has no authority that issues admin"
+                    + " certificates; first run 'kvctl user add NAME --admin'");
+        }
+        Security security = requiresTls ? Security.TLS : ring.security();
+        return users.equals(ring.users()) && security == ring.security()
+                ? Step.Done.INSTANCE
+                : new Step.To(ring.edit().users(users).security(security).build());
+    }
+
+    private static Step refused(String because) {
+        return new Step.Not(Rejection.of(Rejection.Reason.USER_REFUSED).with("because", because));
+    }
+}
