@@ -15,6 +15,7 @@ import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.IdentityFile;
 import dev.quorate.server.system.JoinedFile;
 import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.server.tls.TransportSecurity;
 import dev.quorate.server.zstd.ZstdDictionary;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,10 +96,10 @@ final class ClusterSettingsLoader {
      *
      * @throws JoinClient.RefusedException if the node is not admitted
      */
-    ClusterSettings obtain(NettyEventLoop loop) throws IOException, InterruptedException {
+    ClusterSettings obtain(NettyEventLoop loop, TransportSecurity security) throws IOException, InterruptedException {
         if (known.isEmpty() && settings.origin() instanceof NodeSettings.Joining joining) {
             ClusterSettings received =
-                    new JoinClient(joining, JoinedFile.uuidToAskUnder(directory), loop).join(JOIN_PATIENCE);
+                    new JoinClient(joining, JoinedFile.uuidToAskUnder(directory), loop, security).join(JOIN_PATIENCE);
             JoinedFile.write(directory, received.encode());
             known = Optional.of(received);
         }

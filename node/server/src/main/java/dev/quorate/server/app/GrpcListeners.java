@@ -8,8 +8,10 @@ import dev.quorate.server.grpc.ClientConnections;
 import dev.quorate.server.grpc.ConnectionLiveness;
 import dev.quorate.server.grpc.GrpcRefusals;
 import dev.quorate.server.grpc.KvGrpcService;
+import dev.quorate.server.grpc.PeerPortGuard;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.UnreadableRequests;
+import dev.quorate.server.tls.Port;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
@@ -69,7 +71,7 @@ final class GrpcListeners {
     Server clients(List<BindableService> services) throws IOException {
         int messageBytes = KvGrpcService.MESSAGE_BYTES;
         int calls = settings.limits().callsPerConnection();
-        NettyServerBuilder builder = listener(settings.listen().client(), messageBytes)
+        NettyServerBuilder builder = listener(Port.CLIENT, settings.listen().client(), messageBytes)
                 .channelFactory(watched(calls))
                 .addTransportFilter(connections)
                 // Fixed: a growing window would accept more than the node has time for.
@@ -81,19 +83,21 @@ final class GrpcListeners {
     }
 
     Server peers(int messageBytes, List<BindableService> services) throws IOException {
-        NettyServerBuilder builder = listener(settings.listen().peer(), messageBytes)
+        NettyServerBuilder builder = listener(Port.PEER, settings.listen().peer(), messageBytes)
                 .maxConcurrentCallsPerConnection(PEER_CALLS)
                 // A host without power closes no connection, and the answers for it would take memory from other peers.
                 .keepAliveTime(ConnectionLiveness.LISTENER_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(ConnectionLiveness.LISTENER_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .maxRstFramesPerWindow(RESETS, RESETS_SECONDS);
         UnreadableRequests unreadable = new UnreadableRequests(messageBytes);
-        services.forEach(service -> builder.addService(unreadable.inFrontOf(service.bindService())));
+        List<PeerPortGuard> guard = context.security().hasTls() ? List.of(new PeerPortGuard()) : List.of();
+        services.forEach(
+                service -> builder.addService(unreadable.inFrontOf(ServerInterceptors.intercept(service, guard))));
         return bind(builder, "listen.peer", settings.listen().peer());
     }
 
     Server admin(List<BindableService> services) throws IOException {
-        NettyServerBuilder builder = listener(settings.listen().admin(), KvGrpcService.MESSAGE_BYTES)
+        NettyServerBuilder builder = listener(Port.ADMIN, settings.listen().admin(), KvGrpcService.MESSAGE_BYTES)
                 .channelFactory(watched(ADMIN_CALLS))
                 .addTransportFilter(connections)
                 .maxConcurrentCallsPerConnection(ADMIN_CALLS)
@@ -136,9 +140,10 @@ final class GrpcListeners {
         }
     }
 
-    private NettyServerBuilder listener(Address address, int messageBytes) throws IOException {
+    private NettyServerBuilder listener(Port port, Address address, int messageBytes) throws IOException {
         InetSocketAddress bound = address.resolveToListen();
-        NettyServerBuilder builder = NettyServerBuilder.forAddress(bound)
+        NettyServerBuilder builder = NettyServerBuilder.forAddress(
+                        bound, context.security().listening(port))
                 .bossEventLoopGroup(context.loop().group())
                 .workerEventLoopGroup(context.loop().group())
                 .channelType(context.loop().serverChannel())

@@ -11,6 +11,7 @@ import dev.quorate.server.system.Daemons;
 import dev.quorate.server.system.HostLookup;
 import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.LogSetup;
+import dev.quorate.server.tls.TransportSecurity;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileAlreadyExistsException;
@@ -205,6 +206,11 @@ public final class Kvnode extends CommandBase {
             public Integer call() throws ConfigException {
                 List<String> warnings = new ArrayList<>();
                 NodeSettings settings = ConfigFile.read(file, System.getenv(), warnings::add);
+                try {
+                    TransportSecurity.check(settings);
+                } catch (IOException unusable) {
+                    throw new ConfigException(List.of(file + ": tls: " + unusable.getMessage()));
+                }
                 String verdict = warnings.isEmpty() ? "valid" : "valid, with a warning: " + String.join("; ", warnings);
                 String node = settings.origin()
                         .match(

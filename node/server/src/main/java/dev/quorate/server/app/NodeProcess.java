@@ -46,6 +46,7 @@ import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.system.SocketBuffers;
 import dev.quorate.server.system.SystemClock;
 import dev.quorate.server.system.SystemRandom;
+import dev.quorate.server.tls.TransportSecurity;
 import dev.quorate.server.zstd.ZstdCompression;
 import io.grpc.Server;
 import java.io.IOException;
@@ -85,6 +86,7 @@ public final class NodeProcess implements AutoCloseable {
     private final NodeHealth health;
     private final AtomicBoolean stopped = new AtomicBoolean();
 
+    private final TransportSecurity security;
     private final LmdbStorage storage;
     private final ZstdCompression compression;
     private final NodeCore core;
@@ -138,10 +140,13 @@ public final class NodeProcess implements AutoCloseable {
             throws IOException, IdentityException, InterruptedException {
         this.loop = loop;
         ClusterSettingsLoader loader = new ClusterSettingsLoader(given);
+        this.security = TransportSecurity.open(given, loop, metrics);
         this.storage = LmdbStorage.open(given.storage(), loop, metrics, fatal);
         Deque<Runnable> undo = new ArrayDeque<>();
         try {
-            ClusterSettings cluster = loader.obtain(loop);
+            security.watchFiles();
+            undo.push(security::close);
+            ClusterSettings cluster = loader.obtain(loop, security);
             this.self = cluster.node();
             named.accept(self);
             this.settings = loader.effective(cluster);
@@ -157,14 +162,15 @@ public final class NodeProcess implements AutoCloseable {
                     new SocketBuffers(none -> fatal.stopProcess("the sockets have no direct memory left", none)),
                     new Capacity(settings.limits().operations(), heldBytes(settings.limits()), metrics),
                     new Defects(self.toString(), identity::current, metrics),
-                    metrics);
+                    metrics,
+                    security);
             PeerLimits peerLimits = PeerLimits.of(settings.limits().peerQueueBytes(), storage.largestBatchBytes());
             PeerGrpcTransport transport = new PeerGrpcTransport(context, peerLimits);
             undo.push(() -> loop.execute(transport::stop));
             LinkGrpcTransport links = new LinkGrpcTransport(transport);
             undo.push(() -> loop.execute(links::stop));
             this.core = onLoop(() -> newCore(cluster, lifecycle, context, transport, links, identity));
-            LinkPort linkPort = new LinkPort(cluster, core, settings.insecure());
+            LinkPort linkPort = new LinkPort(cluster, core);
             AddressBook addressBook = new AddressBook(
                     settings, self, identity.nodeUuid(), core.whole().ring());
             ClusterIdentity clusterIdentity = ClusterIdentity.of(
@@ -191,6 +197,8 @@ public final class NodeProcess implements AutoCloseable {
 
             await("load its state", core::recall);
             ClusterSettingsLoader.requireMember(cluster, onLoop(core.whole().ring()::state));
+            runOnLoop(network::followSecurity);
+            requireWelcome();
             var joins = new MembershipGrpcService(
                     cluster, settings.joinToken(), core.whole().topology()::admit, context.clock());
             this.peers =
@@ -381,6 +389,7 @@ public final class NodeProcess implements AutoCloseable {
         if (metricsListener != null) {
             metricsListener.close();
         }
+        security.close();
         storage.close();
         metricsText.close();
         runOnLoop(compression::close);

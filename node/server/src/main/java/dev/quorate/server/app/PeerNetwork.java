@@ -75,6 +75,14 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
         links.follow(linkPort, identity.ring().state().links());
     }
 
+    /** Call before the peer port opens. A node without TLS stops serving when its ring requires it. */
+    void followSecurity() {
+        context.security().follow(identity.ring().state());
+        if (!context.security().objection().isEmpty()) {
+            onRefusedAsGone(identity.self(), context.security().objection());
+        }
+    }
+
     void stop() {
         service.endStreams();
         links.stop();
@@ -92,6 +100,7 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
 
     /** Connects to new nodes, and disconnects from removed ones. */
     void ringChanged(RingState before, RingState now) {
+        followSecurity();
         transport.meet(addressBook.peers());
         links.follow(linkPort, now.links());
         if (before.level() != now.level()

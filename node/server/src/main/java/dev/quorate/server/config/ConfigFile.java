@@ -110,17 +110,19 @@ public final class ConfigFile {
     NodeSettings settings(String text) throws ConfigException {
         YamlSection root = YamlSection.root(reading, parse(text));
         boolean insecure = root.flag("insecure", false);
+        Optional<TlsSettings> tls = TlsSettings.read(root, directory);
+        boolean beyondLoopback = insecure || tls.isPresent() || root.has("tls");
         NodeSettings.Origin origin;
         NodeSettings.Addresses listen;
         Optional<String> joinToken = root.has("joinToken") || root.isOverridden("joinToken")
                 ? Optional.of(secret(root, "joinToken", NO_TOKEN, ConfigFile::token))
                 : Optional.empty();
         if (root.has("join")) {
-            listen = listen(root, DEFAULT_LISTEN, insecure);
-            origin = joining(root, listen);
+            listen = listen(root, DEFAULT_LISTEN, beyondLoopback);
+            origin = joining(root, listen, tls.isPresent());
         } else {
             origin = founding(root);
-            listen = listen(root, origin.addresses(), insecure);
+            listen = listen(root, origin.addresses(), beyondLoopback);
         }
         YamlSection storageSection = root.section("storage");
         StorageConfig storage = Tuning.storage(storageSection, directory);
@@ -134,10 +136,12 @@ public final class ConfigFile {
         Optional<Address> metricsListen =
                 metrics.value("listen", Optional.empty(), address -> Optional.of(Address.parse(address)));
         metrics.end();
-        metricsListen.ifPresent(address -> requireLoopback(metrics, "listen", address, insecure));
+        metricsListen.ifPresent(address -> requireLoopback(metrics, "listen", address, beyondLoopback));
         requireOwnPorts(root, listen, metricsListen);
         YamlSection logging = root.section("logging");
         NodeSettings.LogLevel level = logging.choice("level", NodeSettings.LogLevel.INFO, NodeSettings.LogLevel.class);
+        Optional<Path> auditFile =
+                logging.value("audit", Optional.empty(), name -> Optional.of(directory.resolve(name)));
         logging.end();
         root.end();
         return new NodeSettings(
@@ -152,6 +156,8 @@ public final class ConfigFile {
                 limits,
                 metricsListen,
                 level,
+                auditFile,
+                tls,
                 insecure);
     }
 
@@ -171,7 +177,7 @@ public final class ConfigFile {
         return new NodeSettings.Founding(cluster, node, members, replicas, log2Slots, hashSeed, clusterKey, buckets);
     }
 
-    private NodeSettings.Joining joining(YamlSection root, NodeSettings.Addresses listen) {
+    private NodeSettings.Joining joining(YamlSection root, NodeSettings.Addresses listen, boolean tls) {
         for (String sent : SENT_BY_THE_CLUSTER) {
             if (root.has(sent)) {
                 root.problem(
@@ -185,7 +191,7 @@ public final class ConfigFile {
                     "seeds",
                     "join.seeds is empty: list peer addresses of members, such as [10.0.0.1:7401, 10.0.0.2:7401]");
         }
-        String token = secret(section, "token", NO_TOKEN, ConfigFile::token);
+        String token = tls && !section.has("token") ? NO_TOKEN : secret(section, "token", NO_TOKEN, ConfigFile::token);
         double weight = section.decimal("weight", 1, 0.001, 1_000_000);
         String datacenter = section.value("datacenter", "dc1", ConfigFile::label);
         String rack = section.value("rack", "rack1", ConfigFile::label);
@@ -316,16 +322,16 @@ public final class ConfigFile {
     }
 
     private static NodeSettings.Addresses listen(
-            YamlSection root, NodeSettings.Addresses whenAbsent, boolean insecure) {
+            YamlSection root, NodeSettings.Addresses whenAbsent, boolean beyondLoopback) {
         YamlSection section = root.section("listen");
         NodeSettings.Addresses listen = new NodeSettings.Addresses(
                 section.value("client", whenAbsent.client(), Address::parse),
                 section.value("peer", whenAbsent.peer(), Address::parse),
                 section.value("admin", whenAbsent.admin(), Address::parse));
         section.end();
-        requireLoopback(section, "client", listen.client(), insecure);
-        requireLoopback(section, "peer", listen.peer(), insecure);
-        requireLoopback(section, "admin", listen.admin(), insecure);
+        requireLoopback(section, "client", listen.client(), beyondLoopback);
+        requireLoopback(section, "peer", listen.peer(), beyondLoopback);
+        requireLoopback(section, "admin", listen.admin(), beyondLoopback);
         return listen;
     }
 
@@ -346,13 +352,12 @@ public final class ConfigFile {
         metrics.ifPresent(address -> take.accept("metrics.listen", address));
     }
 
-    private static void requireLoopback(YamlSection section, String key, Address address, boolean insecure) {
-        if (!insecure && !address.isLoopback()) {
+    private static void requireLoopback(YamlSection section, String key, Address address, boolean beyondLoopback) {
+        if (!beyondLoopback && !address.isLoopback()) {
             section.problem(
                     key,
-                    address
-                            + " can be reached by other machines, and nothing is encrypted or authenticated yet:"
-                            + " listen on 127.0.0.1, or write 'insecure: true' to accept that");
+                    address + " can be reached by other machines without encryption:"
+                            + " set tls.ca (kvctl cert ca creates one), or 'insecure: true'");
         }
     }
 

@@ -121,6 +121,9 @@ public final class ConfigText {
               callsPerConnection: 1024
               peerQueue: 32MiB
 
+            # Encrypts all connections, and allows addresses that other machines can reach: see docs/security.md.
+            # tls: {ca: ca.pem}
+
             # metrics:
             #   listen: 127.0.0.1:7403
 
@@ -157,7 +160,9 @@ public final class ConfigText {
         line("  callsPerConnection: " + limits.callsPerConnection());
         line("  peerQueue: " + Quantities.writeSize(limits.peerQueueBytes()));
         settings.metricsListen().ifPresent(address -> line("metrics: {listen: " + quoted(address) + "}"));
-        line("logging: {level: " + YamlSection.writtenAs(settings.logLevel()) + "}");
+        line("logging: {level: " + YamlSection.writtenAs(settings.logLevel())
+                + settings.auditFile().map(file -> ", audit: " + quoted(file)).orElse("") + "}");
+        settings.tls().ifPresent(this::tls);
         line("insecure: " + settings.insecure());
         return yaml.toString();
     }
@@ -200,7 +205,9 @@ public final class ConfigText {
     private StringBuilder joining(NodeSettings.Joining joining) {
         line("join:");
         line("  seeds: " + joining.seeds().stream().map(ConfigText::quoted).toList());
-        line("  token: \"" + SECRET + "\"");
+        if (!joining.token().isEmpty()) {
+            line("  token: \"" + SECRET + "\"");
+        }
         line("  weight: " + decimal(joining.weight()));
         line("  datacenter: " + quoted(joining.datacenter()) + "\n  rack: " + quoted(joining.rack()) + "\n  host: "
                 + quoted(joining.host()));
@@ -208,6 +215,19 @@ public final class ConfigText {
                 + quoted(joining.addresses().peer()) + "\n  admin: "
                 + quoted(joining.addresses().admin()));
         return yaml;
+    }
+
+    private void tls(TlsSettings tls) {
+        line("tls:");
+        line("  ca: " + quoted(tls.ca()));
+        if (!tls.names().isEmpty()) {
+            line("  names: " + tls.names().stream().map(ConfigText::quoted).toList());
+        }
+        tls.given().ifPresent(given -> {
+            line("  certificate: " + quoted(given.certificate()));
+            line("  key: " + quoted(given.key()));
+            line("  nodes: " + given.nodes().stream().map(ConfigText::quoted).toList());
+        });
     }
 
     private void storage(StorageConfig storage) {

@@ -9,6 +9,7 @@ import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.transfer.TransferConfig;
 import dev.quorate.server.lmdb.StorageConfig;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -17,7 +18,8 @@ import java.util.function.Function;
  * All settings of a node, checked against each other.
  *
  * @param joinToken the secret by which a node may join; without one, this node admits no others
- * @param insecure allows addresses that other machines can reach, though nothing is encrypted or authenticated yet
+ * @param auditFile empty if audit records go to the log
+ * @param insecure allows plaintext with other machines
  */
 public record NodeSettings(
         Origin origin,
@@ -31,6 +33,8 @@ public record NodeSettings(
         RequestLimits limits,
         Optional<Address> metricsListen,
         LogLevel logLevel,
+        Optional<Path> auditFile,
+        Optional<TlsSettings> tls,
         boolean insecure) {
     /** How the node came to be a member of its cluster. */
     public sealed interface Origin {
@@ -94,7 +98,7 @@ public record NodeSettings(
      * A node that asks members to admit it, and receives from them the settings that all have in common.
      *
      * @param seeds peer addresses of members
-     * @param token proves that it may join
+     * @param token proves that it may join; empty if its certificate does
      * @param ownReplication whether the file says how to replicate; else the cluster does
      */
     public record Joining(
@@ -193,6 +197,8 @@ public record NodeSettings(
                 limits,
                 metricsListen,
                 logLevel,
+                auditFile,
+                tls,
                 insecure);
     }
 }

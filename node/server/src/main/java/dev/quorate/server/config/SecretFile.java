@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /** Whether a file keeps its secret. */
-final class SecretFile {
+public final class SecretFile {
     private static final Path PROCESS = Path.of("/proc/self/status");
     private static final int READABLE_BY_ALL = 0004;
     private static final int READABLE_BY_GROUP = 0040;
@@ -20,7 +20,7 @@ final class SecretFile {
      * read them otherwise. Orchestrators mount secrets like that, read-only, so that their mode cannot be changed. If this process could change the mode, the
      * file is readable by mistake.
      */
-    static boolean isReadableByOthers(Path file) throws IOException {
+    public static boolean isReadableByOthers(Path file) throws IOException {
         if (!file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             return false;
         }

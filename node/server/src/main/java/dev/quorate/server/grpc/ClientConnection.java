@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's connection: the answers that wait for the client, and whether it reads. As the handler next to the socket it sees which frames leave. Confined
+ * One client's connection: the answers that wait for the client, and whether it reads. As the handler below HTTP/2 it sees which frames leave. Confined
  * to the event loop.
  */
 final class ClientConnection extends ChannelOutboundHandlerAdapter {
@@ -111,6 +111,8 @@ final class ClientConnection extends ChannelOutboundHandlerAdapter {
         ChannelHandlerContext context =
                 channel == null ? null : channel.pipeline().context(Http2ConnectionHandler.class);
         if (context != null) {
+            // Before TLS encrypts the frames.
+            context.pipeline().addBefore(context.name(), null, this);
             http2Context = context;
             http2 = (Http2ConnectionHandler) context.handler();
             RequestDiscarder.discard(http2, unreadBytes -> {

@@ -117,7 +117,7 @@ public final class ClientConnections extends ServerTransportFilter {
     private void accepted(Channel channel, int mostCalls) {
         Ends ends = new Ends(channel.localAddress(), channel.remoteAddress());
         ClientConnection connection = new ClientConnection(capacity, channel, mostCalls);
-        channel.pipeline().addFirst(connection);
+
         open.put(ends, connection);
         var unused = channel.closeFuture().addListener(closed -> open.remove(ends, connection));
         if (!looking) {

@@ -24,7 +24,10 @@ final class ClusterProbe {
         this.found = found;
         for (String address : unknown.addresses()) {
             streams.add(new ClusterStream(
-                    peers, port, new ClusterLink(unknown.name(), "", 0, List.of(address)), this::tried));
+                    peers,
+                    port,
+                    new ClusterLink(unknown.name(), "", 0, List.of(address), unknown.authority()),
+                    this::tried));
         }
         this.timer = peers.context.loop().after(timeout, this::giveUp);
     }

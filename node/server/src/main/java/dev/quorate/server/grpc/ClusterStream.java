@@ -10,6 +10,12 @@ import dev.quorate.core.peer.PeerTransport;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.proto.peer.v1.PeerGreeting;
+import dev.quorate.server.tls.Handshakes;
+import dev.quorate.server.tls.TransportSecurity;
+import io.grpc.Channel;
+import io.grpc.ChannelCredentials;
+import io.grpc.ClientInterceptors;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,11 +110,52 @@ final class ClusterStream implements Counterpart {
 
     @Override
     public Optional<String> objectionTo(InetSocketAddress socket) {
-        return port.mayConnectTo(socket)
+        TransportSecurity security = context.security();
+        return security.hasTls() || security.isInsecure() || socket.getAddress().isLoopbackAddress()
                 ? Optional.empty()
                 : Optional.of(
-                        " is on another machine, and links are neither encrypted nor authenticated: protect the line,"
-                                + " and set 'insecure: true' on every node");
+                        " is on another machine, and this node has no TLS: set tls.ca on every node, or protect the line and set 'insecure: true'");
+    }
+
+    @Override
+    public ChannelCredentials credentials() throws IOException {
+        return context.security().toCluster(link);
+    }
+
+    /** A link keeps working while its clusters get TLS and learn each other's authority. An authority that is being added must fit. */
+    @Override
+    public boolean mayLackTls(Handshakes.Mismatch mismatch) {
+        return !isProbe() || link.authority().isEmpty();
+    }
+
+    @Override
+    public String explain(Handshakes.Mismatch mismatch, Throwable thrown) {
+        return mismatch
+                + switch (mismatch) {
+                    case NO_TLS ->
+                        isProbe() && !link.authority().isEmpty()
+                                ? ": leave out --link-ca, or set tls.ca there"
+                                : ": set tls.ca there";
+                    case REQUIRES_TLS -> context.security().hasTls() ? "" : ": set tls.ca on every node here";
+                    case UNTRUSTED ->
+                        " (" + Handshakes.innermost(thrown) + "): add the link with --link-ca and the ca.crt of "
+                                + link.name();
+                    case DISTRUSTS ->
+                        ": in " + link.name() + ", add the link with --link-ca and the ca.crt of this cluster";
+                };
+    }
+
+    @Override
+    public Channel introduced(Channel channel) {
+        return isProbe() ? ClientInterceptors.intercept(channel, PeerPortGuard.showing(port.familyDigest())) : channel;
+    }
+
+    private boolean isProbe() {
+        return link.clusterId().isEmpty();
+    }
+
+    boolean encrypted() {
+        return connector.encrypted();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc;
 
+import dev.quorate.server.tls.Handshakes;
 import io.grpc.Status;
 
 /** Why a connection between two nodes ended, or was refused. The text is for the operators of both. */
@@ -32,6 +33,18 @@ record ConnectionEnd(Reason reason, String text) {
         return cause.contains("Connection reset")
                 ? closed(address + " reset the connection: the process there has probably ended")
                 : closed(address + ": " + cause);
+    }
+
+    /** What is wrong with TLS between two nodes of one cluster, in words that follow the other's address. */
+    static String withMember(Handshakes.Mismatch mismatch, Throwable thrown) {
+        return mismatch
+                + switch (mismatch) {
+                    case NO_TLS -> ": set tls.ca there";
+                    case REQUIRES_TLS ->
+                        ": set tls.ca here. If the cluster is not secure yet, that node needs 'insecure: true'";
+                    case UNTRUSTED -> " (" + Handshakes.innermost(thrown) + "): compare tls.ca and tls.nodes of both";
+                    case DISTRUSTS -> ": compare tls.ca and the clocks of both";
+                };
     }
 
     /** The message of the innermost cause, because gRPC's own "io exception" says nothing. */

@@ -3,6 +3,10 @@ package dev.quorate.server.grpc;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.proto.peer.v1.PeerGreeting;
+import dev.quorate.server.tls.Handshakes;
+import io.grpc.Channel;
+import io.grpc.ChannelCredentials;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +21,20 @@ interface Counterpart {
     /** Why this node may not connect there, in words that follow the address; empty if it may. */
     default Optional<String> objectionTo(InetSocketAddress socket) {
         return Optional.empty();
+    }
+
+    /** TLS, if this node has it. */
+    ChannelCredentials credentials() throws IOException;
+
+    /** Whether plaintext may follow this failure of TLS, if it is allowed at all. */
+    boolean mayLackTls(Handshakes.Mismatch mismatch);
+
+    /** The cause and the next step, in words that follow the address. */
+    String explain(Handshakes.Mismatch mismatch, Throwable thrown);
+
+    /** Adds what the other node needs before it reads the greeting. */
+    default Channel introduced(Channel channel) {
+        return channel;
     }
 
     /** Why the node that answered at this address is the wrong one; empty if it is the right one. */

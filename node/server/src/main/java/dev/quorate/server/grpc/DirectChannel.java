@@ -1,6 +1,7 @@
 package dev.quorate.server.grpc;
 
 import dev.quorate.server.system.NettyEventLoop;
+import io.grpc.ChannelCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import java.net.InetSocketAddress;
@@ -12,9 +13,8 @@ final class DirectChannel {
     private DirectChannel() {}
 
     /** @param address resolved, and without a host name, see {@link dev.quorate.server.system.HostLookup} */
-    static NettyChannelBuilder to(InetSocketAddress address, NettyEventLoop loop) {
-        return NettyChannelBuilder.forAddress(address)
-                .usePlaintext()
+    static NettyChannelBuilder to(InetSocketAddress address, ChannelCredentials credentials, NettyEventLoop loop) {
+        return NettyChannelBuilder.forAddress(address, credentials)
                 .proxyDetector(target -> null)
                 .eventLoopGroup(loop.group())
                 .channelType(loop.channel())

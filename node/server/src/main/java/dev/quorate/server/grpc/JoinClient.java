@@ -8,6 +8,8 @@ import dev.quorate.server.config.Address;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.system.HostLookup;
 import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.server.tls.Handshakes;
+import dev.quorate.server.tls.TransportSecurity;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -44,10 +46,12 @@ public final class JoinClient {
     private final NodeSettings.Joining settings;
     private final String uuid;
     private final NettyEventLoop loop;
+    private final TransportSecurity security;
     private final Map<Address, String> said = new LinkedHashMap<>();
 
     /** @param uuid of the data directory */
-    public JoinClient(NodeSettings.Joining settings, String uuid, NettyEventLoop loop) {
+    public JoinClient(NodeSettings.Joining settings, String uuid, NettyEventLoop loop, TransportSecurity security) {
+        this.security = security;
         this.settings = settings;
         this.uuid = uuid;
         this.loop = loop;
@@ -122,7 +126,7 @@ public final class JoinClient {
 
     private ClusterSettings ask(InetSocketAddress seed) {
         NodeSettings.Addresses own = settings.addresses();
-        ManagedChannel channel = DirectChannel.to(seed, loop)
+        ManagedChannel channel = DirectChannel.to(seed, security.toMember(), loop)
                 .maxInboundMessageSize(MAX_ANSWER_BYTES)
                 .build();
         try {
@@ -163,6 +167,10 @@ public final class JoinClient {
         String description = String.valueOf(status.getDescription());
         if (!reason.isEmpty()) {
             return reason + ", " + description;
+        }
+        Optional<String> mismatch = Handshakes.mismatch(failure).map(found -> ConnectionEnd.withMember(found, failure));
+        if (mismatch.isPresent()) {
+            return "it " + mismatch.get();
         }
         String innermost = ConnectionEnd.rootCause(status);
         return innermost.contains("Connection refused")

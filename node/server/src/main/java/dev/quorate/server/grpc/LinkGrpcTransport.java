@@ -50,6 +50,12 @@ public final class LinkGrpcTransport implements LinkTransport {
         streams.values().forEach(stream -> stream.close("this node is shutting down"));
     }
 
+    /** Whether the cluster is reachable through TLS. */
+    boolean encrypted(int cluster) {
+        ClusterStream stream = streams.get(cluster);
+        return stream != null && stream.encrypted();
+    }
+
     @Override
     public Contact contact(int cluster) {
         ClusterStream stream = streams.get(cluster);

@@ -11,7 +11,6 @@ import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.proto.peer.v1.LinkGreeting;
 import dev.quorate.proto.peer.v1.PeerGreeting;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.TreeMap;
@@ -21,14 +20,13 @@ import java.util.function.Consumer;
 public final class LinkPort {
     private final ClusterSettings cluster;
     private final NodeCore core;
-    private final boolean insecure;
+
     private final long familyDigest;
 
-    /** @param insecure whether records may leave this machine without encryption */
-    public LinkPort(ClusterSettings cluster, NodeCore core, boolean insecure) {
+    public LinkPort(ClusterSettings cluster, NodeCore core) {
         this.cluster = cluster;
         this.core = core;
-        this.insecure = insecure;
+
         byte[] secrets = cluster.hashSeed().concat(cluster.clusterKey()).unsafeArray();
         this.familyDigest =
                 ByteBuffer.wrap(ClusterIdentity.sha256().digest(secrets)).getLong();
@@ -42,8 +40,8 @@ public final class LinkPort {
         return cluster.node();
     }
 
-    boolean mayConnectTo(InetSocketAddress socket) {
-        return insecure || socket.getAddress().isLoopbackAddress();
+    long familyDigest() {
+        return familyDigest;
     }
 
     /** If not, other clusters should use another node. */

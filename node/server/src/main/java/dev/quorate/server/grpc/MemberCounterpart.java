@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.proto.peer.v1.PeerGreeting;
+import dev.quorate.server.tls.Handshakes;
+import io.grpc.ChannelCredentials;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,6 +24,22 @@ record MemberCounterpart(NodeId peer, ClusterIdentity identity, PeerEvents event
                 ? Optional.of(address + " is n" + answer.getNode() + ", not " + peer
                         + ": check the peer addresses in members")
                 : objection.map(ConnectionEnd::text);
+    }
+
+    @Override
+    public ChannelCredentials credentials() {
+        return transport.context.security().toMember();
+    }
+
+    /** A member with another authority is a mistake that plaintext would hide. */
+    @Override
+    public boolean mayLackTls(Handshakes.Mismatch mismatch) {
+        return mismatch == Handshakes.Mismatch.NO_TLS;
+    }
+
+    @Override
+    public String explain(Handshakes.Mismatch mismatch, Throwable thrown) {
+        return ConnectionEnd.withMember(mismatch, thrown);
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.quorate.proto.peer.v1.JoinRequest;
 import dev.quorate.proto.peer.v1.JoinResponse;
 import dev.quorate.proto.peer.v1.MembershipServiceGrpc;
 import dev.quorate.server.system.LogRateLimits;
+import dev.quorate.server.tls.Caller;
 import io.grpc.stub.StreamObserver;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Admits nodes that send the right token. Runs on the event loop. */
+/** Admits nodes that show a node certificate, or send the right token. Runs on the event loop. */
 public final class MembershipGrpcService extends MembershipServiceGrpc.MembershipServiceImplBase {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipGrpcService.class);
     private static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -87,11 +88,12 @@ public final class MembershipGrpcService extends MembershipServiceGrpc.Membershi
     }
 
     private com.google.rpc.@Nullable Status refusal(JoinRequest request) {
-        if (token.isEmpty()) {
+        boolean certified = PeerPortGuard.caller().kind() == Caller.Kind.NODE;
+        if (!certified && token.isEmpty()) {
             return StatusMapping.joinRefused("Node " + cluster.node()
                     + " admits no other nodes: set joinToken in its configuration, or use a seed that has one.");
         }
-        if (!same(token.get(), request.getToken())) {
+        if (!certified && !same(token.orElseThrow(), request.getToken())) {
             return StatusMapping.joinRefused(
                     "The token is not the joinToken of node " + cluster.node() + ": compare join.token with it.");
         }

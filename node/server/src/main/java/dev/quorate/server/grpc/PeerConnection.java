@@ -15,11 +15,17 @@ import dev.quorate.proto.peer.v1.PeerOperation;
 import dev.quorate.proto.peer.v1.ReplicaServiceGrpc;
 import dev.quorate.server.grpc.ConnectionLiveness.ConnectionState;
 import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.server.tls.Handshakes;
+import dev.quorate.server.tls.TransportSecurity;
+import io.grpc.ChannelCredentials;
 import io.grpc.Context;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -43,9 +49,10 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
     private final long number;
     private final Counterpart peer;
     /** For messages. */
-    private final String address;
+    final String address;
 
-    private final InetSocketAddress socketAddress;
+    final InetSocketAddress socketAddress;
+    final boolean encrypted;
     private final ByteString challenge = PeerProof.newChallenge();
 
     private final PeerGrpcTransport transport;
@@ -64,9 +71,12 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
     private boolean established;
     private boolean stalled;
     private boolean ended;
+    private boolean mayLackTls;
     private int largestOperation;
 
-    PeerConnection(long number, String address, InetSocketAddress socketAddress, PeerConnector connector) {
+    PeerConnection(
+            long number, String address, InetSocketAddress socketAddress, boolean encrypted, PeerConnector connector) {
+        this.encrypted = encrypted;
 
         this.number = number;
         this.peer = connector.peer;
@@ -87,9 +97,16 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
                 GREETING_LIMIT,
                 () -> close(address + " did not accept the connection and greet within " + GREETING_LIMIT.toSeconds()
                         + " s"));
+        ChannelCredentials credentials;
+        try {
+            credentials = encrypted ? peer.credentials() : InsecureChannelCredentials.create();
+        } catch (IOException unusable) {
+            end(ConnectionEnd.mismatch(String.valueOf(unusable.getMessage())));
+            return;
+        }
         // The stream belongs to the node, not to the call under way.
         guarded(() -> Context.ROOT.run(() -> {
-            ManagedChannel opened = DirectChannel.to(socketAddress, loop)
+            ManagedChannel opened = DirectChannel.to(socketAddress, credentials, loop)
                     .withOption(ChannelOption.ALLOCATOR, transport.context.buffers())
                     .directExecutor()
                     .maxInboundMessageSize(transport.limits.messageBytes())
@@ -98,8 +115,18 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
                     .keepAliveWithoutCalls(true)
                     .build();
             channel = opened;
-            var unused = ReplicaServiceGrpc.newStub(opened).exchange(this);
+            var unused = ReplicaServiceGrpc.newStub(peer.introduced(opened)).exchange(this);
         }));
+    }
+
+    /** Whether TLS has failed in such a way that the same address may be tried without it. */
+    boolean leavesPlaintext() {
+        return mayLackTls && allowsPlaintext();
+    }
+
+    private boolean allowsPlaintext() {
+        TransportSecurity security = transport.context.security();
+        return !security.hasTls() || security.allowsPlaintextWith(socketAddress.getAddress());
     }
 
     /** Whether requests may be sent now. */
@@ -250,6 +277,10 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
             close(unanswered());
             return;
         }
+        if (!encrypted && !allowsPlaintext()) {
+            close("the cluster requires TLS now");
+            return;
+        }
         stalled = state == ConnectionState.STALLED;
         if (state != ConnectionState.ACTIVE && stream != null && stream.isReady()) {
             stream.onNext(ExchangeRequest.getDefaultInstance());
@@ -259,6 +290,19 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
 
     @Override
     public void onError(Throwable thrown) {
+        Handshakes.Mismatch mismatch = Handshakes.mismatch(thrown).orElse(null);
+        if (mismatch != null) {
+            onLoop(() -> {
+                mayLackTls = encrypted && peer.mayLackTls(mismatch);
+                end(ConnectionEnd.mismatch(address + " " + peer.explain(mismatch, thrown)));
+            });
+            return;
+        }
+        Status status = Status.fromThrowable(thrown);
+        if (status.getCode() == Status.Code.PERMISSION_DENIED) {
+            onLoop(() -> end(ConnectionEnd.mismatch(address + " refuses this node: " + status.getDescription())));
+            return;
+        }
         ConnectionEnd reason = ConnectionEnd.of(address, thrown);
         onLoop(() ->
                 end(ended || reason.reason() == ConnectionEnd.Reason.CLOSED ? reason : peer.refused(reason, address)));

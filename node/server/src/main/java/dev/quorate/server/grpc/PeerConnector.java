@@ -150,8 +150,14 @@ final class PeerConnector {
         }
         String ip = socket.getAddress().getHostAddress();
         boolean named = !address.contains(ip) && !address.startsWith("[");
-        PeerConnection next = new PeerConnection(
-                LAST_CONNECTION.incrementAndGet(), named ? address + " (" + ip + ")" : address, socket, this);
+        open(
+                named ? address + " (" + ip + ")" : address,
+                socket,
+                context.security().hasTls());
+    }
+
+    private void open(String shown, InetSocketAddress socket, boolean encrypted) {
+        PeerConnection next = new PeerConnection(LAST_CONNECTION.incrementAndGet(), shown, socket, encrypted, this);
         connection = next;
         next.open();
     }
@@ -162,6 +168,11 @@ final class PeerConnector {
 
     boolean reachable() {
         return connection != null && connection.usable();
+    }
+
+    /** Whether it is reachable through TLS. */
+    boolean encrypted() {
+        return connection != null && connection.usable() && connection.encrypted;
     }
 
     /** Whether the last round met a node that does not fit. */
@@ -211,7 +222,12 @@ final class PeerConnector {
         connection = null;
 
         if (!wasEstablished) {
-            failed(end);
+            if (!stopped && ended.leavesPlaintext()) {
+                reasons.add(ConnectionEnd.closed(end.text()));
+                open(ended.address, ended.socketAddress, false);
+            } else {
+                failed(end);
+            }
             return;
         }
         because = end.toString();

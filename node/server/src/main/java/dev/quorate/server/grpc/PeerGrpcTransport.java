@@ -114,6 +114,12 @@ public final class PeerGrpcTransport implements PeerTransport {
         return connector != null && connector.reachable();
     }
 
+    /** Whether the peer is reachable through TLS. */
+    boolean encrypted(NodeId peer) {
+        PeerConnector connector = connectors.get(peer);
+        return connector != null && connector.encrypted();
+    }
+
     @Override
     public String unreachableBecause(NodeId peer) {
         PeerConnector connector = connectors.get(peer);

@@ -16,6 +16,7 @@ import dev.quorate.proto.peer.v1.PeerAnswer;
 import dev.quorate.proto.peer.v1.PeerGreeting;
 import dev.quorate.proto.peer.v1.PeerOperation;
 import dev.quorate.proto.peer.v1.PeerRefusal;
+import dev.quorate.server.tls.Caller;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -49,6 +50,7 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
     private final ServerContext context;
     private final ConnectionLiveness liveness;
     private final PeerGrpcService service;
+    private final Caller caller = PeerPortGuard.caller();
     private final ArrayDeque<PeerAnswer> answers = new ArrayDeque<>();
     private final ArrayDeque<PeerAnswer> largeAnswers = new ArrayDeque<>();
     // After the greeting: where requests go, their sender in words, and its id if it is a member.
@@ -86,7 +88,14 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
         observer.disableAutoRequest();
         observer.setOnReadyHandler(this::drain);
         observer.setOnCancelHandler(this::close);
-        observer.request(1);
+        boolean probes = service.links
+                .filter(port -> PeerPortGuard.shows(port.familyDigest()))
+                .isPresent();
+        if (probes || PeerPortGuard.mayBeMember(caller) || caller.kind() == Caller.Kind.LINKED) {
+            observer.request(1);
+        } else {
+            refuse(PeerPortGuard.notLinked());
+        }
     }
 
     @Override
@@ -120,6 +129,10 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
         if (greeting.hasLink() && service.links.isPresent()) {
             return greetCluster(greeting, service.links.get());
         }
+        if (!PeerPortGuard.mayBeMember(caller)) {
+            refuse(PeerPortGuard.notANode());
+            return null;
+        }
         Optional<ConnectionEnd> objection =
                 service.identity.objectionTo(greeting).or(() -> objectionToTwin(greeting));
         if (objection.isPresent()) {
@@ -144,17 +157,24 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
         return (request, timeout, answer) -> service.requests.onPeerRequest(from, request, timeout, answer);
     }
 
-    /** Any cluster gets an answer, which it needs to add a link; only a linked one gets more. */
+    /** A cluster gets an answer, which it needs to add a link. Only a linked one gets more, and with TLS only by the certificate of its own link. */
     private @Nullable RequestSink greetCluster(PeerGreeting greeting, LinkPort port) {
         if (!port.serves()) {
             end("The node is starting, stopping, or no longer a member.");
             return null;
         }
         ClusterGreeting theirs = LinkPort.decode(greeting);
+        boolean vouchedFor = PeerPortGuard.mayBeMember(caller) || caller.links().contains(theirs.number());
+        if (!vouchedFor && caller.kind() == Caller.Kind.LINKED) {
+            refuse(PeerPortGuard.notLinked());
+            return null;
+        }
         sender = "n" + greeting.getNode() + " of cluster number " + theirs.number();
         answerGreeting(greeting, port.greeting(port.isLinkedWith(theirs)));
         sendSignsOfLife();
-        return (request, timeout, answer) -> port.onRequest(theirs, request, timeout, answer);
+        return vouchedFor
+                ? (request, timeout, answer) -> port.onRequest(theirs, request, timeout, answer)
+                : (request, timeout, answer) -> answer.accept(PeerReply.Refused.NOT_READY);
     }
 
     /** Unasked: on a slow line, the requests for them wait behind a large record. */

@@ -6,6 +6,7 @@ import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.RandomSource;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.system.SocketBuffers;
+import dev.quorate.server.tls.TransportSecurity;
 
 /**
  * What the listeners, services and connections of one node share. All of it is confined to {@code loop}.
@@ -20,4 +21,5 @@ public record ServerContext(
         SocketBuffers buffers,
         Capacity capacity,
         Defects defects,
-        Metrics metrics) {}
+        Metrics metrics,
+        TransportSecurity security) {}

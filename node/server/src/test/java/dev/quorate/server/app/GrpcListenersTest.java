@@ -241,7 +241,14 @@ class GrpcListenersTest {
         SocketBuffers buffers = new SocketBuffers(directBytes, none -> {});
         ServerContext usual = TestContext.of(loop, metrics);
         ServerContext context = new ServerContext(
-                loop, usual.clock(), usual.random(), buffers, usual.capacity(), usual.defects(), metrics);
+                loop,
+                usual.clock(),
+                usual.random(),
+                buffers,
+                usual.capacity(),
+                usual.defects(),
+                metrics,
+                usual.security());
         server = new GrpcListeners(settings(folder, ""), context).clients(List.of(new Taking()));
         PipelineRequest large = PipelineRequest.newBuilder()
                 .addOperations(PipelineRequest.Operation.newBuilder().setPut(LARGE))

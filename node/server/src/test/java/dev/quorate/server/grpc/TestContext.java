@@ -7,6 +7,7 @@ import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.system.SocketBuffers;
 import dev.quorate.server.system.SystemClock;
 import dev.quorate.server.system.SystemRandom;
+import dev.quorate.server.tls.TransportSecurity;
 
 /** Contexts for tests of one service or listener. */
 public final class TestContext {
@@ -28,6 +29,7 @@ public final class TestContext {
                 new SocketBuffers(none -> {}),
                 capacity,
                 new Defects("n1", () -> 0x4f, metrics),
-                metrics);
+                metrics,
+                TransportSecurity.none(loop, metrics));
     }
 }

@@ -1,0 +1,16 @@
+package dev.quorate.server.tls;
+
+import io.grpc.Attributes;
+
+/** Notes what {@code cluster status} lists about the open connections of a node with TLS. Confined to the event loop. */
+public final class Callers {
+    private Callers() {}
+
+    /** A call on this connection had no credentials. */
+    public static void servedAnonymously(Attributes attributes) {
+        AcceptedConnection connection = attributes.get(AcceptedConnection.KEY);
+        if (connection != null) {
+            connection.anonymous = true;
+        }
+    }
+}

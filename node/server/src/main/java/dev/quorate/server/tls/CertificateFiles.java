@@ -1,0 +1,142 @@
+package dev.quorate.server.tls;
+
+import dev.quorate.certificates.Authority;
+import dev.quorate.certificates.Credential;
+import dev.quorate.certificates.Pem;
+import dev.quorate.certificates.PemException;
+import dev.quorate.certificates.Subject;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.server.config.NodeSettings;
+import dev.quorate.server.config.SecretFile;
+import dev.quorate.server.config.TlsSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads and checks the files that {@code tls} names. It compares their content, so a change is seen behind symbolic links too. One thread at a time. */
+final class CertificateFiles {
+    private static final Duration RENEWAL = Duration.ofDays(10);
+
+    private final NodeSettings node;
+    private final TlsSettings tls;
+    private List<Bytes> inUse = List.of();
+
+    CertificateFiles(NodeSettings node) {
+        this.node = node;
+        this.tls = node.tls().orElseThrow();
+    }
+
+    /** Whether the files differ from those of the last successful {@link #load}. */
+    boolean changed() throws PemException {
+        return !contents().equals(inUse);
+    }
+
+    NodeCertificate load(Instant now) throws IOException {
+        List<Bytes> contents = contents();
+        Authority authority = Authority.of(tls.ca().toString(), parse(tls.ca(), contents.get(0)));
+        if (authority.canIssue()) {
+            requirePrivate(tls.ca());
+        }
+        NodeCertificate loaded = tls.given().isEmpty()
+                ? issued(authority, now)
+                : given(authority, tls.given().get(), contents, now);
+        inUse = contents;
+        return loaded;
+    }
+
+    /** The same one, unless the node has issued it and two thirds of its life are over, or the clock was set back to before its start. */
+    NodeCertificate renewed(NodeCertificate current, Instant now) {
+        Credential own = current.credential();
+        boolean due = now.isAfter(own.end().minus(RENEWAL))
+                || now.isBefore(own.certificate().getNotBefore().toInstant());
+        return current.isSelfIssued() && due ? issue(current.authority(), now) : current;
+    }
+
+    private List<Bytes> contents() throws PemException {
+        List<Bytes> contents = new ArrayList<>();
+        contents.add(Bytes.owning(Pem.bytes(tls.ca())));
+        if (tls.given().isPresent()) {
+            contents.add(Bytes.owning(Pem.bytes(tls.given().get().certificate())));
+            contents.add(Bytes.owning(Pem.bytes(tls.given().get().key())));
+        }
+        return contents;
+    }
+
+    private NodeCertificate issued(Authority authority, Instant now) throws PemException {
+        if (!authority.canIssue()) {
+            throw new PemException(tls.ca() + " holds no private key, so the node cannot issue its certificate: use"
+                    + " the file that kvctl cert ca wrote, or set tls.certificate, tls.key and tls.nodes");
+        }
+        requireValid(tls.ca(), authority.issuer(), now);
+        return issue(authority, now);
+    }
+
+    private NodeCertificate issue(Authority authority, Instant now) {
+        return new NodeCertificate(authority, authority.issueNode(OwnHosts.of(node), now), List.of());
+    }
+
+    private NodeCertificate given(Authority authority, TlsSettings.Given given, List<Bytes> contents, Instant now)
+            throws IOException {
+        Path file = given.certificate();
+        Credential credential = Credential.of(
+                file.toString(),
+                parse(file, contents.get(1)),
+                given.key().toString(),
+                parse(given.key(), contents.get(2)));
+        requirePrivate(given.key());
+        for (X509Certificate certificate : credential.chain()) {
+            requireValid(file, certificate, now);
+        }
+        Subject subject = Subject.of(credential.certificate());
+        String names = subject.hosts().isEmpty() ? "no host (subjectAltName)" : String.join(", ", subject.hosts());
+        String host = node.origin().addresses().client().advertised().host();
+        if (!subject.isValidFor(host)) {
+            throw new PemException(file + " is not valid for " + host + ", where clients reach this node; it names "
+                    + names + ": add " + host + " to the certificate, or give the node one of these addresses");
+        }
+        if (given.nodes().stream().noneMatch(subject::isNamed)) {
+            throw new PemException(file + " names " + names + ", and tls.nodes allows only "
+                    + String.join(", ", given.nodes()) + ": other nodes would refuse this one");
+        }
+        X509Certificate[] chain = credential.chain().toArray(X509Certificate[]::new);
+        try {
+            authority.trustManager().checkServerTrusted(chain, Trust.ANY_KEY_EXCHANGE);
+            authority.trustManager().checkClientTrusted(chain, Trust.ANY_KEY_EXCHANGE);
+        } catch (CertificateException refused) {
+            throw new PemException(
+                    file + " is not accepted by " + tls.ca() + " (" + Handshakes.innermost(refused)
+                            + "): it must come from that authority, be followed by any intermediate certificates,"
+                            + " and allow both serverAuth and clientAuth",
+                    refused);
+        }
+        return new NodeCertificate(authority, credential, given.nodes());
+    }
+
+    private static Pem parse(Path file, Bytes content) throws PemException {
+        return Pem.parse(file.toString(), content.unsafeArray());
+    }
+
+    private static void requirePrivate(Path file) throws IOException {
+        if (SecretFile.isReadableByOthers(file)) {
+            throw new PemException(
+                    "other users can read " + file + ", which holds a private key: run chmod 600 " + file);
+        }
+    }
+
+    private static void requireValid(Path file, X509Certificate certificate, Instant now) throws PemException {
+        Instant start = certificate.getNotBefore().toInstant();
+        Instant end = certificate.getNotAfter().toInstant();
+        String which = "the certificate " + certificate.getSubjectX500Principal() + " in " + file;
+        if (now.isAfter(end)) {
+            throw new PemException(which + " expired at " + end + ": replace it");
+        }
+        if (now.isBefore(start)) {
+            throw new PemException(which + " is valid only from " + start + ": check the clock of this machine");
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package dev.quorate.server.tls;
+
+import dev.quorate.core.ring.ClusterLink;
+import dev.quorate.server.config.NodeSettings;
+import dev.quorate.server.system.Daemons;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the node's certificate up to date: a thread of its own reloads changed files and renews. Files that do not fit leave the former ones in use. */
+final class CurrentTls {
+    private static final Logger LOG = LoggerFactory.getLogger(CurrentTls.class);
+    private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+    private final CertificateFiles files;
+    private final InstantSource time;
+    private final Thread watcher = Daemons.thread("tls-reload", this::watch);
+    private volatile TlsContexts contexts;
+    private volatile String problem = "";
+
+    CurrentTls(NodeSettings settings, InstantSource time) throws IOException {
+        this.files = new CertificateFiles(settings);
+        this.time = time;
+        this.contexts = new TlsContexts(files.load(time.instant()), List.of());
+    }
+
+    void start() {
+        watcher.start();
+    }
+
+    void stop() {
+        watcher.interrupt();
+    }
+
+    TlsContexts contexts() {
+        return contexts;
+    }
+
+    synchronized void trust(List<ClusterLink> links) {
+        contexts = new TlsContexts(contexts.own, links);
+    }
+
+    private synchronized void present(NodeCertificate certificate) {
+        contexts = new TlsContexts(certificate, contexts.links);
+        LOG.info(
+                "new connections use the certificate {}, valid until {}",
+                certificate.credential(),
+                certificate.credential().end());
+    }
+
+    private void watch() {
+        try {
+            while (true) {
+                Thread.sleep(INTERVAL.toMillis());
+                look();
+            }
+        } catch (InterruptedException stopped) {
+            // The node stops.
+        }
+    }
+
+    void look() {
+        Instant now = time.instant();
+        try {
+            NodeCertificate renewed = files.renewed(contexts.own, now);
+            if (!renewed.equals(contexts.own)) {
+                present(renewed);
+            }
+            if (files.changed()) {
+                present(files.load(now));
+            }
+            problem = "";
+        } catch (IOException | RuntimeException unusable) {
+            String words = "the node keeps its former certificates: " + unusable.getMessage();
+            if (!words.equals(problem) && !Thread.currentThread().isInterrupted()) {
+                LOG.warn("{}", words);
+            }
+            problem = words;
+        }
+    }
+
+    long secondsLeft() {
+        return Math.max(0, Duration.between(time.instant(), contexts.own.end()).toSeconds());
+    }
+
+    /** What an operator has to do about the certificates. */
+    List<String> warnings() {
+        return List.of(contexts.own.warning(time.instant()), problem).stream()
+                .filter(warning -> !warning.isEmpty())
+                .toList();
+    }
+}

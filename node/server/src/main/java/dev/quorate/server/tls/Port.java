@@ -1,0 +1,8 @@
+package dev.quorate.server.tls;
+
+/** The listeners that speak gRPC. */
+public enum Port {
+    CLIENT,
+    PEER,
+    ADMIN
+}
