@@ -262,7 +262,7 @@ abstract class Call<A> extends Exchange implements Runnable {
 
     private static int weight(Failure failure) {
         return switch (failure.kind()) {
-            case NOT_CONNECTED -> 0;
+            case NOT_CONNECTED -> RetryPolicy.isDenial(failure) ? 2 : 0;
             case WRONG_CLUSTER -> 1;
             case LOST, SILENT, ANSWERED -> 2;
         };

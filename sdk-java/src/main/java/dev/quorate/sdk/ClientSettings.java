@@ -1,5 +1,6 @@
 package dev.quorate.sdk;
 
+import dev.quorate.sdk.transport.Credentials;
 import dev.quorate.sdk.transport.HostLookup;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +15,8 @@ record ClientSettings(
         Destination destination,
         @Nullable RequestListener listener,
         boolean systemProxy,
-        HostLookup hostLookup) {
+        HostLookup hostLookup,
+        Credentials credentials) {
     /** @param first of calls that begin before the client has reached the cluster for the first time */
     record Timeouts(Duration request, Duration first, Duration attempt) {}
 

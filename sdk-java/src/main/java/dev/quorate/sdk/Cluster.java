@@ -2,27 +2,21 @@ package dev.quorate.sdk;
 
 import dev.quorate.sdk.routing.Ring;
 import dev.quorate.sdk.transport.ClientLoop;
-import dev.quorate.sdk.transport.ConnectionSettings;
 import dev.quorate.sdk.transport.Failure;
 import dev.quorate.sdk.transport.NodeConnection;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the client knows of the cluster: the ring, the nodes and how they do. Learns the ring from the seeds and keeps it up to date, chooses
- * the node for an attempt, and looks after nodes that are down or silent. Confined to the client's loop, except for reading the ring.
+ * What the client knows of the cluster: the ring and its members. Chooses the node for an attempt, and passes the events of connections on to {@link Nodes},
+ * {@link RingFetcher} and the calls that wait. Confined to the client's loop, except for reading the ring.
  */
 final class Cluster implements NodeConnection.Watcher {
     /** Receives the events that calls may be waiting for. */
@@ -41,20 +35,7 @@ final class Cluster implements NodeConnection.Watcher {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(QuorateClient.class);
-    private static final long UPKEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(30);
-    /** While no member answers. */
-    private static final long SEEDS_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(4);
-    /** While slots move the ring changes several times a second; a table that is a moment old costs a hop, a table each time costs more. */
-    private static final long BETWEEN_REFRESHES_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-    /** A write that may have been applied at a node that has left the ring can still be asked about for so long. */
-    private static final long FORMER_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-    private static final Duration KEEP_ALIVE = Duration.ofSeconds(20);
-    /** For each address of a host: one that is dead shall not use up the time of the one behind it. */
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
-
-    private static final int LOOKUP_THREADS = 4;
+    static final long UPKEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     // Costs are nanoseconds of latency times calls in flight, far below one tier: a better tier always wins.
     private static final double TIER = 1e15;
@@ -69,28 +50,17 @@ final class Cluster implements NodeConnection.Watcher {
     private final ClientSettings settings;
     private final ClientLoop loop;
     private final Listener listener;
-    private final ConnectionSettings connectionSettings;
-    private final ThreadPoolExecutor nameLookups;
+    private final Nodes nodes;
+    private final RingFetcher fetcher;
 
     private volatile @Nullable Ring ring;
     private @Nullable String clusterId;
-    private final Map<String, Node> nodes = new LinkedHashMap<>();
 
     /** In the order of the ring's members. */
     private Node[] members = new Node[0];
 
     private List<String> datacenters = List.of();
     private final Seeds seeds;
-    private boolean refreshing;
-    private long lastRefreshNanos = System.nanoTime();
-    /** How long to wait before asking again where a member is that cannot be reached: longer while it stays away. */
-    private long searchNanos = UPKEEP_NANOS;
-
-    /** The latest epoch that a node has reported, which may be later than the ring's. */
-    private long epochReported;
-
-    private boolean catchUpScheduled;
-    private int seedTurn;
     private long connectionsLost;
     private boolean closed;
 
@@ -99,28 +69,12 @@ final class Cluster implements NodeConnection.Watcher {
         this.loop = loop;
         this.listener = listener;
         this.clusterId = settings.destination().clusterId();
-        connectionSettings = new ConnectionSettings(
-                settings.transport() == Transport.PIPELINE,
-                settings.timeouts().request().compareTo(CONNECT_TIMEOUT) < 0
-                        ? settings.timeouts().request()
-                        : CONNECT_TIMEOUT,
-                KEEP_ALIVE,
-                "quorate-sdk-java",
-                settings.systemProxy(),
-                settings.hostLookup());
-        // Looking up a host name blocks, for many seconds where a name server is away, so it gets threads, which live
-        // only while there are names to look up.
-        nameLookups = new ThreadPoolExecutor(
-                LOOKUP_THREADS, LOOKUP_THREADS, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
-                    Thread thread = new Thread(task, "quorate-client-dns");
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        nameLookups.allowCoreThreadTimeOut(true);
+        nodes = new Nodes(settings, loop, this, this::ring);
+        fetcher = new RingFetcher(settings, loop, this, nodes);
         seeds = new Seeds(
                 settings,
                 loop,
-                address -> node(address).connection,
+                address -> nodes.at(address).connection,
                 this::begin,
                 failures -> listener.topologyUnavailable(failures));
     }
@@ -148,11 +102,6 @@ final class Cluster implements NodeConnection.Watcher {
         return owners;
     }
 
-    /** After the loop has ended. */
-    void endNameLookups() {
-        nameLookups.shutdown();
-    }
-
     // ---- Life ----
 
     void begin() {
@@ -162,28 +111,31 @@ final class Cluster implements NodeConnection.Watcher {
 
     void close() {
         closed = true;
-        nodes.values().forEach(node -> node.connection.close());
+        fetcher.close();
+        nodes.close();
     }
 
-    boolean isTerminated() {
-        return nodes.values().stream().allMatch(node -> node.connection.isTerminated());
+    Nodes nodes() {
+        return nodes;
+    }
+
+    RingFetcher fetcher() {
+        return fetcher;
     }
 
     long connectionsLost() {
         return connectionsLost;
     }
 
-    private void schedule(Runnable task) {
-        if (!closed) {
-            var unused = loop.schedule(task, UPKEEP_NANOS);
-        }
-    }
-
     private void scheduleUpkeep() {
-        schedule(() -> {
-            upkeep();
-            scheduleUpkeep();
-        });
+        if (!closed) {
+            var unused = loop.schedule(
+                    () -> {
+                        upkeep();
+                        scheduleUpkeep();
+                    },
+                    UPKEEP_NANOS);
+        }
     }
 
     private void upkeep() {
@@ -202,27 +154,26 @@ final class Cluster implements NodeConnection.Watcher {
                 connection.connect();
             }
         }
-        if (refreshing) {
-            return;
-        }
-        if (!anyDown) {
-            searchNanos = UPKEEP_NANOS;
-        } else if (nowNanos - lastRefreshNanos >= searchNanos) {
-            searchNanos = Math.min(2 * searchNanos, anyReady ? REFRESH_NANOS : SEEDS_AGAIN_NANOS);
-            if (anyReady) {
-                refreshAnywhere();
-            } else {
-                // Every member has moved or died: the seeds may know where they are now.
-                refresh(node(settings.seeds().get(seedTurn++ % settings.seeds().size())));
-            }
-            return;
-        }
+        nodes.presentToken();
         if (anyReady) {
-            closeFormerMembers();
+            nodes.closeAllBut(members);
         }
-        if (nowNanos - lastRefreshNanos > REFRESH_NANOS) {
-            refreshAnywhere(); // nodes tell of a new epoch on open streams; this is for the case that none is open
+        fetcher.upkeep(nowNanos, anyReady, anyDown);
+    }
+
+    /** A member that can be asked for the ring; null if there is none. */
+    @Nullable
+    Node readyMember() {
+        for (Node member : members) {
+            if (member.connection.state() == NodeConnection.State.READY && !member.suspect) {
+                return member;
+            }
         }
+        return null;
+    }
+
+    boolean hasLostMember() {
+        return Arrays.stream(members).anyMatch(Node::isLost);
     }
 
     // ---- Choosing ----
@@ -325,52 +276,7 @@ final class Cluster implements NodeConnection.Watcher {
         return false;
     }
 
-    // ---- Nodes ----
-
-    private Node node(String address) {
-        return nodes.computeIfAbsent(
-                address, unknown -> new Node(new NodeConnection(loop, nameLookups, connectionSettings, unknown, this)));
-    }
-
-    /** Requests go unanswered and nothing else comes either: others are asked first until the node answers a probe. */
-    void suspect(Node node) {
-        if (!node.suspect) {
-            node.suspect = true;
-            LOG.info("{} does not answer; asking others first", node);
-            probe(node);
-        }
-    }
-
-    private void probe(Node node) {
-        if (node.probing || closed) {
-            return;
-        }
-        node.probing = true;
-        Ring known = ring;
-        node.connection.fetchTopology(
-                known == null ? 0 : known.epoch(), UPKEEP_NANOS, new NodeConnection.TopologyReceiver() {
-                    @Override
-                    public void received(NodeConnection from, @Nullable Ring newer) {
-                        node.probing = false;
-                        cleared(node);
-                    }
-
-                    @Override
-                    public void failed(NodeConnection from, Failure failure) {
-                        node.probing = false;
-                        if (node.suspect) {
-                            schedule(() -> probe(node));
-                        }
-                    }
-                });
-    }
-
-    private static void cleared(Node node) {
-        if (node.suspect) {
-            node.suspect = false;
-            LOG.info("{} answers again", node);
-        }
-    }
+    // ---- Events of connections ----
 
     @Override
     public @Nullable String objection(NodeConnection connection, String greetedClusterId) {
@@ -385,11 +291,11 @@ final class Cluster implements NodeConnection.Watcher {
 
     @Override
     public void ready(NodeConnection connection) {
-        Node node = nodes.get(connection.address());
+        Node node = nodes.of(connection);
         if (node == null) {
             return;
         }
-        cleared(node);
+        Nodes.cleared(node);
         node.objection = "";
         node.greeted(connection.boot(), System.nanoTime());
         epochReported(connection, connection.epoch());
@@ -402,95 +308,27 @@ final class Cluster implements NodeConnection.Watcher {
         if (known == null || Long.compareUnsigned(epoch, known.epoch()) <= 0) {
             return;
         }
-        if (Long.compareUnsigned(epoch, epochReported) > 0) {
-            epochReported = epoch;
-        }
-        Node node = nodes.get(connection.address());
+        Node node = nodes.of(connection);
         if (node != null) {
-            catchUp(node);
-        }
-    }
-
-    /** Gets the ring that nodes have announced, as soon as the bound on asking allows. */
-    private void catchUp(Node teller) {
-        Ring known = ring;
-        boolean behind = known != null && Long.compareUnsigned(epochReported, known.epoch()) > 0;
-        if (!behind || refreshing || catchUpScheduled || closed) {
-            return;
-        }
-        long waitNanos = lastRefreshNanos + BETWEEN_REFRESHES_NANOS - System.nanoTime();
-        if (waitNanos > 0) {
-            catchUpScheduled = true;
-            var unused = loop.schedule(
-                    () -> {
-                        catchUpScheduled = false;
-                        catchUp(teller);
-                    },
-                    waitNanos);
-        } else if (teller.connection.state() == NodeConnection.State.READY) {
-            refresh(teller);
-        } else {
-            refreshAnywhere();
+            fetcher.announced(node, epoch);
         }
     }
 
     @Override
     public void lost(NodeConnection connection, Failure failure) {
-        Node node = nodes.get(connection.address());
+        Node node = nodes.of(connection);
         if (node == null) {
             return;
         }
         if (failure.kind() == Failure.Kind.LOST || failure.kind() == Failure.Kind.ANSWERED) {
             connectionsLost++;
             LOG.info("lost the connection to {}: {}", node, failure.text());
-            refreshAnywhere();
+            fetcher.refreshAnywhere();
         }
         if (failure.kind() == Failure.Kind.WRONG_CLUSTER) {
-            refuse(node, failure.text());
+            Nodes.refuse(node, failure.text());
         }
         listener.nodeDidNotReturn(node.takeAwaitingReturn(), failure);
-    }
-
-    private static void refuse(Node stranger, String objection) {
-        if (!objection.equals(stranger.objection)) {
-            LOG.warn("{} is not used: {}", stranger, objection);
-            stranger.objection = objection;
-        }
-    }
-
-    /** Addresses that the program or the ring named and where another cluster answers now. */
-    List<Failure> strangers() {
-        return nodes.values().stream()
-                .filter(node -> !node.objection.isEmpty())
-                .map(node -> Failure.local(
-                        Failure.Kind.WRONG_CLUSTER,
-                        node.connection.node(),
-                        node.connection.address(),
-                        0,
-                        node.objection,
-                        null))
-                .toList();
-    }
-
-    private void closeFormerMembers() {
-        long nowNanos = System.nanoTime();
-        List<Node> current = List.of(members);
-        nodes.values().removeIf(node -> {
-            if (current.contains(node)) {
-                node.formerSinceNanos = 0;
-                return false;
-            }
-            if (node.formerSinceNanos == 0) {
-                node.formerSinceNanos = nowNanos;
-            }
-            boolean leave = nowNanos - node.formerSinceNanos >= FORMER_NANOS
-                    && node.connection.inFlight() == 0
-                    && node.awaitingReturn.isEmpty();
-            if (leave) {
-                node.connection.close();
-            }
-            return leave;
-        });
     }
 
     // ---- Topology ----
@@ -536,76 +374,6 @@ final class Cluster implements NodeConnection.Watcher {
         }
     }
 
-    private void refreshAnywhere() {
-        for (Node member : members) {
-            if (member.connection.state() == NodeConnection.State.READY && !member.suspect) {
-                refresh(member);
-                return;
-            }
-        }
-    }
-
-    private void refresh(Node from) {
-        Ring known = ring;
-        if (refreshing || closed || known == null) {
-            return;
-        }
-        refreshing = true;
-        lastRefreshNanos = System.nanoTime();
-        boolean seeking = Arrays.stream(members).anyMatch(Node::isLost);
-        from.connection.fetchTopology(
-                seeking ? 0 : known.epoch(),
-                settings.timeouts().request().toNanos(),
-                new NodeConnection.TopologyReceiver() {
-                    @Override
-                    public void received(NodeConnection connection, @Nullable Ring newer) {
-                        refreshing = false;
-                        String objection = newer == null ? null : install(newer);
-                        if (objection != null) {
-                            refuse(from, objection);
-                        }
-                        catchUp(from);
-                    }
-
-                    @Override
-                    public void failed(NodeConnection connection, Failure failure) {
-                        refreshing = false; // the next loss or greeting, or the next turn of upkeep, asks again
-                        catchUp(from);
-                    }
-                });
-    }
-
-    /**
-     * Asks this node for a newer ring at once, for calls that wait.
-     *
-     * @param timeoutNanos is raised to the attempt timeout
-     * @param done receives null if the ring is now at least as new as the node's
-     */
-    void refreshNow(Node from, long timeoutNanos, Consumer<@Nullable Failure> done) {
-        Ring known = ring;
-        from.connection.fetchTopology(
-                known == null ? 0 : known.epoch(),
-                Math.max(timeoutNanos, settings.timeouts().attempt().toNanos()),
-                new NodeConnection.TopologyReceiver() {
-                    @Override
-                    public void received(NodeConnection connection, @Nullable Ring newer) {
-                        String objection = newer == null || closed ? null : install(newer);
-                        if (objection == null) {
-                            done.accept(null);
-                        } else {
-                            refuse(from, objection);
-                            done.accept(Failure.local(
-                                    Failure.Kind.WRONG_CLUSTER, from.id, connection.address(), 0, objection, null));
-                        }
-                    }
-
-                    @Override
-                    public void failed(NodeConnection connection, Failure failure) {
-                        done.accept(failure);
-                    }
-                });
-    }
-
     /**
      * The ring of the present epoch with the addresses of members that were lost and are elsewhere now; null when there are none. Founding
      * nodes move so, when their files were edited: the ring itself does not change by it.
@@ -623,7 +391,8 @@ final class Cluster implements NodeConnection.Watcher {
     }
 
     /** Null when the ring is now in use, or not newer; else why it cannot be used. */
-    private @Nullable String install(Ring told) {
+    @Nullable
+    String install(Ring told) {
         if (clusterId != null && !clusterId.equals(told.clusterId())) {
             return otherCluster(told.clusterId(), clusterId);
         }
@@ -652,14 +421,14 @@ final class Cluster implements NodeConnection.Watcher {
         Node[] next = new Node[newer.members().size()];
         for (int i = 0; i < next.length; i++) {
             Ring.Member member = newer.members().get(i);
-            next[i] = node(member.clientAddress());
+            next[i] = nodes.at(member.clientAddress());
             next[i].id = member.id();
             next[i].far = own != null && !own.equals(member.datacenter());
         }
         List<Node> before = List.of(members);
         members = next;
         ring = newer;
-        closeFormerMembers();
+        nodes.closeAllBut(members);
         if (known == null) {
             LOG.info("cluster {}: {} nodes, ring epoch {}", clusterId, next.length, newer.epoch());
         } else {

@@ -62,7 +62,7 @@ final class Engine implements Cluster.Listener {
                 loop, settings.limits().carriedContexts(), settings.limits().carriedContextBytes());
         budget = new RetryBudget(settings.limits().retryReserve());
         cluster = new Cluster(settings, loop, this);
-        topologyCheck = new TopologyCheck(cluster, this::dispatch);
+        topologyCheck = new TopologyCheck(cluster.fetcher(), this::dispatch);
         // Waits, since this loads most of gRPC: in the first call, that would take time from its deadline.
         try {
             CompletableFuture.runAsync(cluster::begin, loop).join();
@@ -159,10 +159,10 @@ final class Engine implements Cluster.Listener {
                 fail(call, clientClosed(unknown));
             }
             cluster.close();
-            loop.endWhen(cluster::isTerminated);
+            loop.endWhen(cluster.nodes()::isTerminated);
         });
         boolean ended = loop.awaitEnd();
-        cluster.endNameLookups();
+        cluster.nodes().endNameLookups();
         if (!ended) {
             throw new IllegalStateException("the client ends only when its thread does, which is still at "
                     + whatTheLoopDoes() + "; a callback or listener blocks it");
@@ -250,7 +250,7 @@ final class Engine implements Cluster.Listener {
             send(call, node);
         } else {
             if (call.mostTelling == null || call.mostTelling.kind() == Failure.Kind.NOT_CONNECTED) {
-                cluster.strangers().forEach(call::addFailure);
+                cluster.nodes().strangers().forEach(call::addFailure);
             }
             fail(call, call.failure());
         }
@@ -522,7 +522,7 @@ final class Engine implements Cluster.Listener {
             return;
         }
         if (node.connection.lastReceivedNanos() - call.attemptStartNanos < 0) {
-            cluster.suspect(node);
+            cluster.nodes().suspect(node);
         }
         boolean sent = call.wasSent();
         if (sent && call.isWrite() && (call.awaitsWordOnDuplicates() || !call.allowsDuplicates())) {
@@ -587,7 +587,7 @@ final class Engine implements Cluster.Listener {
                 if (node != null) {
                     node.connection.forget(call);
                     if (node.connection.lastReceivedNanos() - call.attemptStartNanos < 0) {
-                        cluster.suspect(node);
+                        cluster.nodes().suspect(node);
                     }
                     recordAttempt(
                             call,

@@ -2,8 +2,15 @@ package dev.quorate.sdk;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.quorate.sdk.transport.ClientTls;
+import dev.quorate.sdk.transport.Credentials;
 import dev.quorate.sdk.transport.HostLookup;
 import dev.quorate.sdk.transport.NodeAddress;
+import dev.quorate.sdk.transport.PemFiles;
+import dev.quorate.sdk.transport.Token;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.KeyStore.PrivateKeyEntry;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -26,8 +33,10 @@ public final class QuorateClient implements AutoCloseable {
     private static final int MOST_NAME_LENGTH = 1024;
 
     private final Engine engine;
+    private final ClientSettings settings;
 
     private QuorateClient(ClientSettings settings) {
+        this.settings = settings;
         engine = new Engine(settings);
     }
 
@@ -62,6 +71,27 @@ public final class QuorateClient implements AutoCloseable {
         return name;
     }
 
+    /**
+     * Uses this token from now on; calls under way are not disturbed. A node that does not know it yet is served with the earlier token while its connection
+     * lasts, and the log has a warning. Add the new token first ({@code kvctl user token}), then call this, then revoke the old one.
+     *
+     * @throws IllegalArgumentException as {@link Builder#token} and {@link Builder#build} do
+     */
+    public void rotateToken(String token) {
+        Token next = Token.of(requireNonNull(token, "token"));
+        requireProtection(settings.credentials(), settings.seeds());
+        settings.credentials().rotate(next);
+    }
+
+    private static void requireProtection(Credentials credentials, List<String> seeds) {
+        for (String seed : seeds) {
+            if (!credentials.protects(seed)) {
+                throw new IllegalArgumentException("the token would travel to " + seed
+                        + " without encryption: name the cluster's authority with ca(...)");
+            }
+        }
+    }
+
     public ClientCounters counters() {
         return engine.counters();
     }
@@ -94,6 +124,9 @@ public final class QuorateClient implements AutoCloseable {
         private @Nullable String clusterId;
         private @Nullable String datacenter;
         private @Nullable RequestListener listener;
+        private @Nullable Path ca;
+        private @Nullable Token token;
+        private ClientTls.@Nullable Source<PrivateKeyEntry> certificate;
         private boolean systemProxy;
         private HostLookup hostLookup = HostLookup.SYSTEM;
 
@@ -112,6 +145,38 @@ public final class QuorateClient implements AutoCloseable {
                 checked.add(checkAddress(requireNonNull(address, "an address of addresses")));
             }
             seeds = List.copyOf(checked);
+            return this;
+        }
+
+        /**
+         * Connects with TLS, and only to nodes whose certificate names their host and is signed by an authority in this PEM file, as {@code kvctl cert show}
+         * prints it. New connections read the file again.
+         */
+        public Builder ca(Path file) {
+            ca = requireNonNull(file, "file");
+            return this;
+        }
+
+        /**
+         * The user's token, from {@code kvctl user add}. It needs {@link #ca}, except for nodes on loopback addresses. See {@link QuorateClient#rotateToken}.
+         *
+         * @throws IllegalArgumentException if the text cannot be a token
+         */
+        public Builder token(String token) {
+            this.token = Token.of(requireNonNull(token, "token"));
+            return this;
+        }
+
+        /** In place of a token: a PEM file with the user's certificate and its key, as {@code kvctl cert client} prints it. New connections read it again. */
+        public Builder certificate(Path file) {
+            return certificate(requireNonNull(file, "file"), file);
+        }
+
+        /** As {@link #certificate(Path)}, with the key in a file of its own. */
+        public Builder certificate(Path certificate, Path key) {
+            requireNonNull(certificate, "certificate");
+            requireNonNull(key, "key");
+            this.certificate = () -> PemFiles.identity(certificate, key);
             return this;
         }
 
@@ -214,9 +279,14 @@ public final class QuorateClient implements AutoCloseable {
             return this;
         }
 
+        /** @throws IllegalArgumentException if settings are missing, or a file of {@link #ca} or {@link #certificate} cannot be used */
         public QuorateClient build() {
             if (seeds.isEmpty()) {
                 throw new IllegalArgumentException("no seeds: name the client address of at least one node, host:port");
+            }
+            Credentials credentials = new Credentials(tls(), token);
+            if (token != null) {
+                requireProtection(credentials, seeds);
             }
             Duration usual = requestTimeout == null ? REQUEST_TIMEOUT : requestTimeout;
             Duration first = requestTimeout == null ? CONNECT_TIMEOUT : requestTimeout;
@@ -229,7 +299,21 @@ public final class QuorateClient implements AutoCloseable {
                     new ClientSettings.Destination(clusterId, datacenter),
                     listener,
                     systemProxy,
-                    hostLookup));
+                    hostLookup,
+                    credentials));
+        }
+
+        private @Nullable ClientTls tls() {
+            if (ca == null && certificate != null) {
+                throw new IllegalArgumentException(
+                        "a certificate needs TLS: name the cluster's authority with ca(...)");
+            }
+            Path authority = ca;
+            try {
+                return authority == null ? null : new ClientTls(() -> PemFiles.authority(authority), certificate);
+            } catch (IOException unusable) {
+                throw new IllegalArgumentException(unusable.getMessage(), unusable);
+            }
         }
 
         private static int checkPositive(String name, int number) {

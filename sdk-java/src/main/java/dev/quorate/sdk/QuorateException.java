@@ -62,6 +62,10 @@ public final class QuorateException extends RuntimeException {
         NOT_BUILT,
         /** The cluster has no node with this id. Written: no. Retry: no. */
         NODE_NOT_FOUND,
+        /** The node does not know the token or the certificate's user, or the client has neither. Written: no. Retry: no. */
+        TOKEN_UNKNOWN,
+        /** The user lacks the right for this operation, bucket or key. Written: no. Retry: no. */
+        RIGHT_MISSING,
         /** The deadline passed before the answer. Written: maybe. Retry: yes. */
         DEADLINE,
         /** A defect of the node; its log has the details. Written: maybe. Retry: no. */

@@ -61,11 +61,17 @@ final class RetryPolicy {
         return switch (failure.kind()) {
             case NOT_CONNECTED, WRONG_CLUSTER ->
                 // Once a write may have been applied, its coordinator is the only one to ask, and it cannot be asked.
-                pinned ? Decision.FAIL : new Decision(Next.OTHER_NODE, 0, false);
+                pinned || isDenial(failure) ? Decision.FAIL : new Decision(Next.OTHER_NODE, 0, false);
             case LOST -> new Decision(pinned ? Next.SAME_BOOT : Next.OTHER_NODE, 0, true);
             case SILENT -> pinned ? Decision.FAIL : new Decision(Next.OTHER_NODE, 0, true);
             case ANSWERED -> answered(situation, pinned, failure);
         };
+    }
+
+    /** Whether a node has refused the client's credentials. All nodes have the same users, so no other one is asked. */
+    static boolean isDenial(Failure failure) {
+        QuorateException.Reason reason = reason(failure);
+        return reason == QuorateException.Reason.TOKEN_UNKNOWN || reason == QuorateException.Reason.RIGHT_MISSING;
     }
 
     private static Decision answered(Situation situation, boolean pinned, Failure failure) {
@@ -113,6 +119,8 @@ final class RetryPolicy {
                     CONTEXT_REQUIRED,
                     NOT_BUILT,
                     NODE_NOT_FOUND,
+                    TOKEN_UNKNOWN,
+                    RIGHT_MISSING,
                     INTERNAL,
                     CONFLICT,
                     CODEC_FAILED,
@@ -143,7 +151,9 @@ final class RetryPolicy {
                     RECORD_CORRUPT,
                     CONTEXT_REQUIRED,
                     NOT_BUILT,
-                    NODE_NOT_FOUND -> true;
+                    NODE_NOT_FOUND,
+                    TOKEN_UNKNOWN,
+                    RIGHT_MISSING -> true;
             case QUORUM_NOT_MET,
                     DEADLINE,
                     INTERNAL,

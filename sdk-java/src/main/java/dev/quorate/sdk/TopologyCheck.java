@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 final class TopologyCheck {
     private static final int LIFECYCLE_LEVEL = 3;
 
-    private final Cluster cluster;
+    private final RingFetcher fetcher;
     private final Consumer<Call<?>> dispatch;
     private final List<Call<?>> waiting = new ArrayList<>();
 
     /** @param dispatch receives each call again after its wait */
-    TopologyCheck(Cluster cluster, Consumer<Call<?>> dispatch) {
-        this.cluster = cluster;
+    TopologyCheck(RingFetcher fetcher, Consumer<Call<?>> dispatch) {
+        this.fetcher = fetcher;
         this.dispatch = dispatch;
     }
 
@@ -44,7 +44,7 @@ final class TopologyCheck {
         waiting.add(call);
         if (waiting.size() == 1) {
             // Half of the remaining time: if the node is silent, another one gets the rest.
-            cluster.refreshNow(node, (call.deadlineNanos - System.nanoTime()) / 2, failure -> answered(node, failure));
+            fetcher.fetch(node, (call.deadlineNanos - System.nanoTime()) / 2, failure -> answered(node, failure));
         }
     }
 

@@ -3,12 +3,14 @@ package dev.quorate.sdk;
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.sdk.routing.KeySlots;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 
 /** Real gRPC servers on the loopback with the semantics of the store and none of its durability. Every node owns every slot. */
@@ -20,6 +22,7 @@ final class FakeCluster implements AutoCloseable {
     }
 
     final String clusterId;
+    final UnaryOperator<NettyServerBuilder> security;
     final byte[] hashSeed = "0123456789abcdef".getBytes(java.nio.charset.StandardCharsets.US_ASCII);
     /** The members; tests change them, and the epoch after that. */
     final List<FakeNode> nodes = new CopyOnWriteArrayList<>();
@@ -54,6 +57,11 @@ final class FakeCluster implements AutoCloseable {
     }
 
     FakeCluster(int size, String clusterId) {
+        this(size, clusterId, server -> server);
+    }
+
+    FakeCluster(int size, String clusterId, UnaryOperator<NettyServerBuilder> security) {
+        this.security = security;
         this.clusterId = clusterId;
         this.rowWidth = size;
         for (int i = 1; i <= size; i++) {

@@ -132,7 +132,8 @@ final class FakeNode {
     }
 
     private Server build() {
-        return NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
+        return cluster.security
+                .apply(NettyServerBuilder.forAddress(new InetSocketAddress(host, port)))
                 .directExecutor()
                 .permitKeepAliveTime(5, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)

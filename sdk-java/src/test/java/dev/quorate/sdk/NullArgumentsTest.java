@@ -11,6 +11,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Parameter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -69,6 +70,7 @@ class NullArgumentsTest {
                         1L,
                         true)
                 .forEach(sample -> samples.put(sample.getClass(), sample));
+        samples.put(Path.class, Path.of("ca.crt"));
         samples.put(int.class, 1);
         samples.put(long.class, 1L);
         samples.put(boolean.class, true);

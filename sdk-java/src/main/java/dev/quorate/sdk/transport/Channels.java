@@ -5,6 +5,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -32,9 +33,11 @@ public final class Channels {
     @SuppressWarnings("deprecation") // the other way is a registry for the whole JVM, which is not ours
     static ManagedChannel open(
             ClientLoop loop, Executor nameLookups, ConnectionSettings settings, NodeNameResolver.Provider names) {
-        return NettyChannelBuilder.forTarget(NodeNameResolver.Provider.TARGET)
+        NettyChannelBuilder builder = NettyChannelBuilder.forTarget(NodeNameResolver.Provider.TARGET);
+        SslContext tls = settings.credentials().tls();
+        // gRPC compares the certificate with the resolver's authority, which is the host of the address.
+        return (tls == null ? builder.usePlaintext() : builder.sslContext(tls))
                 .nameResolverFactory(names)
-                .usePlaintext()
                 .eventLoopGroup(loop.eventLoop())
                 .channelType(NioSocketChannel.class, InetSocketAddress.class)
                 .executor(loop.inline())

@@ -16,4 +16,5 @@ public record ConnectionSettings(
         Duration keepAlive,
         String userAgent,
         boolean systemProxy,
-        HostLookup hostLookup) {}
+        HostLookup hostLookup,
+        Credentials credentials) {}

@@ -63,7 +63,16 @@ final class Failures {
     static Failure beforeGreeting(Status status, Metadata trailers, String node, String address) {
         com.google.rpc.Status details = StatusProto.fromStatusAndTrailers(status, trailers);
         if (details == null || details.getDetailsCount() == 0) {
-            return Failure.local(Failure.Kind.NOT_CONNECTED, node, address, 0, explain(status), status.getCause());
+            boolean denied = status.getCode() == Status.Code.UNAUTHENTICATED
+                    || status.getCode() == Status.Code.PERMISSION_DENIED;
+            return new Failure(
+                    Failure.Kind.NOT_CONNECTED,
+                    new Failure.Target(node, address, 0),
+                    denied ? reasonOf(status.getCode()) : "",
+                    explain(status),
+                    Map.of(),
+                    0,
+                    status.getCause());
         }
         Failure said = answered(details, node, address, 0);
         return new Failure(
@@ -130,6 +139,8 @@ final class Failures {
     private static String reasonOf(Status.Code code) {
         return switch (code) {
             case DEADLINE_EXCEEDED -> "DEADLINE";
+            case UNAUTHENTICATED -> "TOKEN_UNKNOWN";
+            case PERMISSION_DENIED -> "RIGHT_MISSING";
             case UNIMPLEMENTED -> "NOT_BUILT";
             case INTERNAL, UNKNOWN, DATA_LOSS -> "INTERNAL";
             default -> "";
@@ -146,6 +157,14 @@ final class Failures {
 
     /** One line that names the step and the innermost cause. */
     static String explain(Status status) {
+        TlsFailure tls = TlsFailure.of(status);
+        if (tls != null) {
+            return switch (tls.kind()) {
+                case TLS_REQUIRED -> tls.text() + ": name its authority with ca(...)";
+                case NODE_WITHOUT_TLS -> tls.text() + ": leave out ca(...), or give the node a tls setting";
+                case NODE_CERTIFICATE, REFUSED -> tls.text();
+            };
+        }
         Throwable cause = innermostCause(status);
         if (cause instanceof ConnectException) {
             return "connection refused";

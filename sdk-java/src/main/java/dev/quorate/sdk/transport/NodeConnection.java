@@ -9,10 +9,13 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The way to one address. A pipeline stream is kept open in both modes: its greeting says which node, boot and cluster answer, and nothing
@@ -58,12 +61,14 @@ public final class NodeConnection {
     /** For a connection whose last try failed: gRPC would report that failure again instead of how the new try fares. */
     static final long SECOND_TRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    private static final Logger LOG = LoggerFactory.getLogger("dev.quorate.sdk.QuorateClient");
     private static final long KNOCK_NANOS = SECOND_TRY_NANOS / 5;
 
     private final ClientLoop loop;
     private final ConnectionSettings settings;
     private final String address;
     private final Watcher watcher;
+    private final boolean mayCarryToken;
     private final NodeNameResolver.AnsweringAddress answeringAddress = new NodeNameResolver.AnsweringAddress();
     private final ManagedChannel channel;
     private final TopologyCalls topologyCalls;
@@ -72,6 +77,13 @@ public final class NodeConnection {
     private PipelineResponse.@Nullable Greeting greeting;
     private @Nullable Failure lastFailure;
     private @Nullable PipelineStream stream;
+
+    /** Opened with a new token, and not greeted yet. Operations wait for it. */
+    private @Nullable PipelineStream successor;
+    /** Opened with the token before; it only answers what was sent on it. */
+    private @Nullable PipelineStream predecessor;
+    /** The node did not know it when it was last presented, so {@link #stream} is still in use. */
+    private @Nullable Token refusedToken;
 
     private final Line<Exchange> outbox = new Line<>();
     private final Outstanding outstanding = new Outstanding();
@@ -88,6 +100,7 @@ public final class NodeConnection {
         this.settings = settings;
         this.address = address;
         this.watcher = watcher;
+        mayCarryToken = settings.credentials().protects(address);
         channel = Channels.open(
                 loop, nameLookups, settings, new NodeNameResolver.Provider(address, settings, answeringAddress));
         topologyCalls = new TopologyCalls(this, channel);
@@ -155,16 +168,68 @@ public final class NodeConnection {
         state = State.CONNECTING;
         boolean failedBefore = hasFailed();
         channel.resetConnectBackoff();
-        PipelineStream opened = new PipelineStream(
-                this,
-                channel.newCall(
-                        KvServiceGrpc.getPipelineMethod(),
-                        failedBefore ? CallOptions.DEFAULT.withWaitForReady() : CallOptions.DEFAULT));
+        PipelineStream opened = newStream(failedBefore ? CallOptions.DEFAULT.withWaitForReady() : CallOptions.DEFAULT);
         stream = opened;
         opened.start();
         if (failedBefore) {
             knockAgain(opened, System.nanoTime() + SECOND_TRY_NANOS);
         }
+    }
+
+    private PipelineStream newStream(CallOptions options) {
+        return new PipelineStream(this, channel.newCall(KvServiceGrpc.getPipelineMethod(), options), token());
+    }
+
+    private @Nullable Token token() {
+        return mayCarryToken ? settings.credentials().token() : null;
+    }
+
+    Metadata headers() {
+        return headers(token());
+    }
+
+    static Metadata headers(@Nullable Token token) {
+        Metadata headers = new Metadata();
+        if (token != null) {
+            token.addTo(headers);
+        }
+        return headers;
+    }
+
+    /** Opens a second stream if the present one has an earlier token. It takes over at its greeting, so that no operation fails. */
+    public void presentToken() {
+        if (state == State.READY
+                && stream != null
+                && stream.token != token()
+                && successor == null
+                && predecessor == null) {
+            PipelineStream opened = newStream(CallOptions.DEFAULT);
+            successor = opened;
+            opened.start();
+        }
+    }
+
+    private void successorGreeted(PipelineStream greeted, PipelineResponse.Greeting message) {
+        PipelineStream old = stream;
+        if (old == null || message.getBoot() != boot()) {
+            down(Failure.local(Failure.Kind.LOST, node(), address, boot(), "another process answers there now", null));
+            return;
+        }
+        successor = null;
+        stream = greeted;
+        predecessor = old;
+        old.finish();
+        scheduleFlush();
+    }
+
+    /** A new token takes a moment to reach all nodes: the client presents it again at each upkeep. */
+    private void successorEnded(PipelineStream ended, Failure failure) {
+        successor = null;
+        if (refusedToken != ended.token) {
+            LOG.warn("{} {} keeps the stream of the earlier token for now: {}", node(), address, failure.text());
+            refusedToken = ended.token;
+        }
+        scheduleFlush();
     }
 
     /** Takes the exchange until it calls back. Connects first when needed. */
@@ -249,6 +314,12 @@ public final class NodeConnection {
         if (state != State.READY || stream == null) {
             return;
         }
+        if (stream.token != token() && refusedToken != token()) {
+            presentToken();
+        }
+        if (successor != null || stream == null) {
+            return;
+        }
         long nowNanos = System.nanoTime();
         if (settings.pipelined()) {
             stream.sendBatches(outbox, outstanding, nowNanos);
@@ -270,11 +341,7 @@ public final class NodeConnection {
     private void greeted(PipelineResponse.Greeting message) {
         String objection = watcher.objection(this, message.getClusterId());
         if (objection != null) {
-            PipelineStream refused = stream;
             down(Failure.local(Failure.Kind.WRONG_CLUSTER, message.getNode(), address, 0, objection, null));
-            if (refused != null) {
-                refused.cancel(objection);
-            }
             return;
         }
         greeting = message;
@@ -303,7 +370,15 @@ public final class NodeConnection {
     private void down(Failure failure) {
         state = State.DOWN;
         lastFailure = failure;
+        List<@Nullable PipelineStream> open = Arrays.asList(stream, successor, predecessor);
         stream = null;
+        successor = null;
+        predecessor = null;
+        for (PipelineStream one : open) {
+            if (one != null) {
+                one.cancel(failure.text());
+            }
+        }
         List<Exchange> unsent = takeUnsent();
         List<Exchange> sent = outstanding.takeStreamed();
         watcher.lost(this, failure);
@@ -358,7 +433,10 @@ public final class NodeConnection {
     }
 
     void received(PipelineStream from, PipelineResponse message) {
-        if (stream != from) {
+        if (from == successor && message.hasGreeting()) {
+            successorGreeted(from, message.getGreeting());
+        }
+        if (!isInUse(from)) {
             return;
         }
         if (message.hasGreeting() && state == State.CONNECTING) {
@@ -372,7 +450,7 @@ public final class NodeConnection {
         load = message.getLoad();
         watcher.epochReported(this, message.getEpoch());
         List<PipelineResponse.Outcome> outcomes = message.getOutcomesList();
-        for (int i = 0; i < outcomes.size() && stream == from; i++) {
+        for (int i = 0; i < outcomes.size() && isInUse(from); i++) {
             PipelineResponse.Outcome outcome = outcomes.get(i);
             Exchange exchange = outstanding.tenant(outcome.getId());
             if (exchange != null) {
@@ -381,6 +459,10 @@ public final class NodeConnection {
                 settle(exchange, outcome);
             }
         }
+    }
+
+    private boolean isInUse(PipelineStream one) {
+        return one == stream || one == predecessor;
     }
 
     private void settle(Exchange exchange, PipelineResponse.Outcome outcome) {
@@ -399,10 +481,17 @@ public final class NodeConnection {
     }
 
     void streamEnded(PipelineStream from, Status status, Metadata trailers) {
-        if (stream != from || state == State.CLOSED) {
+        if (state == State.CLOSED || (from != successor && !isInUse(from))) {
             return;
         }
-        if (state == State.CONNECTING) {
+        if (from == successor) {
+            successorEnded(from, notConnected(status, trailers));
+        } else if (from == predecessor && status.isOk()) {
+            predecessor = null;
+        } else if (state == State.CONNECTING && from.token != token()) {
+            state = State.IDLE;
+            connect();
+        } else if (state == State.CONNECTING) {
             down(
                     status.isOk()
                             ? Failure.local(
@@ -443,7 +532,6 @@ public final class NodeConnection {
                     before != null && before.kind() == Failure.Kind.NOT_CONNECTED
                             ? before
                             : Failure.local(Failure.Kind.NOT_CONNECTED, node(), address, 0, text, null));
-            opened.cancel(text);
         }
     }
 }

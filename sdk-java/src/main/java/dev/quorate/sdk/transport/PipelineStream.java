@@ -22,16 +22,21 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
 
     private final NodeConnection connection;
     private final ClientCall<PipelineRequest, PipelineResponse> call;
+    /** The token that the stream was opened with, which holds for all its operations. */
+    final @Nullable Token token;
+
     private long durationMillis = -1;
     private Duration duration = Duration.getDefaultInstance();
 
-    PipelineStream(NodeConnection connection, ClientCall<PipelineRequest, PipelineResponse> call) {
+    PipelineStream(
+            NodeConnection connection, ClientCall<PipelineRequest, PipelineResponse> call, @Nullable Token token) {
         this.connection = connection;
         this.call = call;
+        this.token = token;
     }
 
     void start() {
-        call.start(this, new Metadata());
+        call.start(this, NodeConnection.headers(token));
         call.request(16);
     }
 
@@ -39,6 +44,11 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     @Nullable
     SocketAddress remoteAddress() {
         return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+    }
+
+    /** The node answers the operations that it has, and then ends the stream. */
+    void finish() {
+        call.halfClose();
     }
 
     void cancel(String reason) {

@@ -34,7 +34,7 @@ final class TopologyCalls {
                 : CallOptions.DEFAULT.withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS);
         ClientCall<GetTopologyRequest, GetTopologyResponse> call =
                 channel.newCall(TopologyServiceGrpc.getGetTopologyMethod(), options);
-        call.start(new ResponseListener(failedBefore, receiver), new Metadata());
+        call.start(new ResponseListener(failedBefore, receiver), connection.headers());
         call.sendMessage(
                 GetTopologyRequest.newBuilder().setKnownEpoch(knownEpoch).build());
         call.halfClose();

@@ -63,7 +63,7 @@ final class UnaryCall {
                         }
                     }
                 },
-                new Metadata());
+                connection.headers());
         call.sendMessage(request);
         call.halfClose();
         call.request(2);

@@ -1,0 +1,179 @@
+package dev.quorate.sdk;
+
+import dev.quorate.sdk.routing.Ring;
+import dev.quorate.sdk.transport.ClientLoop;
+import dev.quorate.sdk.transport.ConnectionSettings;
+import dev.quorate.sdk.transport.Failure;
+import dev.quorate.sdk.transport.NodeConnection;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The client's connections, one for each address that a seed or a ring has named. Probes nodes that are silent. Confined to the client's loop. */
+final class Nodes {
+    private static final Logger LOG = LoggerFactory.getLogger(QuorateClient.class);
+
+    /** A write that may have been applied at a node that has left the ring can still be asked about for so long. */
+    private static final long FORMER_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final Duration KEEP_ALIVE = Duration.ofSeconds(20);
+    /** For each address of a host: one that is dead shall not use up the time of the one behind it. */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final int LOOKUP_THREADS = 4;
+
+    private final ClientLoop loop;
+    private final NodeConnection.Watcher watcher;
+    private final Supplier<@Nullable Ring> ring;
+    private final ConnectionSettings connectionSettings;
+    private final ThreadPoolExecutor nameLookups;
+    private final Map<String, Node> nodes = new LinkedHashMap<>();
+    private boolean closed;
+
+    Nodes(ClientSettings settings, ClientLoop loop, NodeConnection.Watcher watcher, Supplier<@Nullable Ring> ring) {
+        this.loop = loop;
+        this.watcher = watcher;
+        this.ring = ring;
+        connectionSettings = new ConnectionSettings(
+                settings.transport() == Transport.PIPELINE,
+                settings.timeouts().request().compareTo(CONNECT_TIMEOUT) < 0
+                        ? settings.timeouts().request()
+                        : CONNECT_TIMEOUT,
+                KEEP_ALIVE,
+                "quorate-sdk-java",
+                settings.systemProxy(),
+                settings.hostLookup(),
+                settings.credentials());
+        // Looking up a host name blocks, for many seconds where a name server is away, so it gets threads, which live
+        // only while there are names to look up.
+        nameLookups = new ThreadPoolExecutor(
+                LOOKUP_THREADS, LOOKUP_THREADS, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> {
+                    Thread thread = new Thread(task, "quorate-client-dns");
+                    thread.setDaemon(true);
+                    return thread;
+                });
+        nameLookups.allowCoreThreadTimeOut(true);
+    }
+
+    /** Null if the connection was closed. */
+    @Nullable
+    Node of(NodeConnection connection) {
+        return nodes.get(connection.address());
+    }
+
+    /** Replaces the streams that were opened with an earlier token. */
+    void presentToken() {
+        nodes.values().forEach(node -> node.connection.presentToken());
+    }
+
+    Node at(String address) {
+        return nodes.computeIfAbsent(
+                address,
+                unknown -> new Node(new NodeConnection(loop, nameLookups, connectionSettings, unknown, watcher)));
+    }
+
+    /** Requests go unanswered and nothing else comes either: others are asked first until the node answers a probe. */
+    void suspect(Node node) {
+        if (!node.suspect) {
+            node.suspect = true;
+            LOG.info("{} does not answer; asking others first", node);
+            probe(node);
+        }
+    }
+
+    private void probe(Node node) {
+        if (node.probing || closed) {
+            return;
+        }
+        node.probing = true;
+        Ring known = ring.get();
+        node.connection.fetchTopology(
+                known == null ? 0 : known.epoch(), Cluster.UPKEEP_NANOS, new NodeConnection.TopologyReceiver() {
+                    @Override
+                    public void received(NodeConnection from, @Nullable Ring newer) {
+                        node.probing = false;
+                        cleared(node);
+                    }
+
+                    @Override
+                    public void failed(NodeConnection from, Failure failure) {
+                        node.probing = false;
+                        if (node.suspect && !closed) {
+                            var unused = loop.schedule(() -> probe(node), Cluster.UPKEEP_NANOS);
+                        }
+                    }
+                });
+    }
+
+    static void cleared(Node node) {
+        if (node.suspect) {
+            node.suspect = false;
+            LOG.info("{} answers again", node);
+        }
+    }
+
+    static void refuse(Node stranger, String objection) {
+        if (!objection.equals(stranger.objection)) {
+            LOG.warn("{} is not used: {}", stranger, objection);
+            stranger.objection = objection;
+        }
+    }
+
+    /** Addresses that the program or the ring named and where another cluster answers now. */
+    List<Failure> strangers() {
+        return nodes.values().stream()
+                .filter(node -> !node.objection.isEmpty())
+                .map(node -> Failure.local(
+                        Failure.Kind.WRONG_CLUSTER,
+                        node.connection.node(),
+                        node.connection.address(),
+                        0,
+                        node.objection,
+                        null))
+                .toList();
+    }
+
+    /** Closes the connections of seeds and former members, once no call can need them. */
+    void closeAllBut(Node[] members) {
+        long nowNanos = System.nanoTime();
+        List<Node> current = List.of(members);
+        nodes.values().removeIf(node -> {
+            if (current.contains(node)) {
+                node.formerSinceNanos = 0;
+                return false;
+            }
+            if (node.formerSinceNanos == 0) {
+                node.formerSinceNanos = nowNanos;
+            }
+            boolean leave = nowNanos - node.formerSinceNanos >= FORMER_NANOS
+                    && node.connection.inFlight() == 0
+                    && node.awaitingReturn.isEmpty();
+            if (leave) {
+                node.connection.close();
+            }
+            return leave;
+        });
+    }
+
+    void close() {
+        closed = true;
+        nodes.values().forEach(node -> node.connection.close());
+    }
+
+    boolean isTerminated() {
+        return nodes.values().stream().allMatch(node -> node.connection.isTerminated());
+    }
+
+    /** After the loop has ended, from any thread. */
+    void endNameLookups() {
+        nameLookups.shutdown();
+    }
+}
