@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import dev.quorate.benchmarks.EchoProcess.EchoTarget;
 import dev.quorate.benchmarks.Target.TransportKind;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.Credentials;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -143,9 +144,9 @@ public final class BenchCommand extends KvctlCommand {
                 ? null
                 : Comparison.read(terminal().workingDirectory().resolve(compare));
         Measurement measurement;
-        List<String> nodes =
-                Endpoint.checked(options()).stream().map(Endpoint::toString).toList();
-        try (Target target = target(nodes)) {
+        List<Endpoint> endpoints = Endpoint.checked(options());
+        List<String> nodes = endpoints.stream().map(Endpoint::toString).toList();
+        try (Target target = target(nodes, endpoints.get(0).credentials())) {
             if (mix.reads() && !noLoad) {
                 say("writing " + keyCount + " keys");
                 Loads.fill(target, keyCount);
@@ -185,7 +186,7 @@ public final class BenchCommand extends KvctlCommand {
         return comparison.worseThan(tolerance) ? ExitCode.FAILURE : ExitCode.OK;
     }
 
-    private Target target(List<String> nodes) {
+    private Target target(List<String> nodes, Credentials credentials) {
         boolean missingIsFailure = !noLoad && mix.deletePercent() == 0;
         byte[] value = load.value();
         if (transport == TransportKind.pipeline) {
@@ -195,7 +196,8 @@ public final class BenchCommand extends KvctlCommand {
                 reads = reads.withConsistency(dev.quorate.sdk.Consistency.LOCAL_QUORUM);
                 writes = writes.withConsistency(dev.quorate.sdk.Consistency.LOCAL_QUORUM);
             }
-            QuorateClient.Builder cluster = QuorateClient.builder().seeds(nodes);
+            QuorateClient.Builder cluster =
+                    credentials.configure(QuorateClient.builder().seeds(nodes));
             return new PipelineTarget(
                     datacenter == null ? cluster : cluster.datacenter(datacenter),
                     options().timeout(),
@@ -218,7 +220,12 @@ public final class BenchCommand extends KvctlCommand {
             writes.setW(w);
         }
         return new UnaryTarget(
-                nodes, options().timeout(), bucket, value, missingIsFailure, reads.build(), writes.build());
+                new UnaryClient(nodes, credentials, options().timeout()),
+                bucket,
+                value,
+                missingIsFailure,
+                reads.build(),
+                writes.build());
     }
 
     /** The processes of the nodes if they run on this machine; else none. */

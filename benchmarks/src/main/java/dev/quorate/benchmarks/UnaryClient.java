@@ -1,5 +1,7 @@
 package dev.quorate.benchmarks;
 
+import dev.quorate.cli.connect.Credentials;
+import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.connect.NodeError;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
@@ -30,14 +32,20 @@ final class UnaryClient implements AutoCloseable {
     private int next;
 
     UnaryClient(List<String> addresses, Duration timeout) {
+        this(addresses, Credentials.NONE, timeout);
+    }
+
+    UnaryClient(List<String> addresses, Credentials credentials, Duration timeout) {
         timeoutNanos = timeout.toNanos();
         channels = addresses.stream()
-                .map(address -> NettyChannelBuilder.forTarget("dns:///" + address)
-                        .eventLoopGroup(loop)
-                        .channelType(NioSocketChannel.class)
-                        .usePlaintext()
-                        .directExecutor()
-                        .build())
+                .map(address -> {
+                    NettyChannelBuilder channel = NettyChannelBuilder.forTarget("dns:///" + address)
+                            .eventLoopGroup(loop)
+                            .channelType(NioSocketChannel.class)
+                            .directExecutor();
+                    credentials.configure(channel, Endpoint.parse(address));
+                    return channel.build();
+                })
                 .toArray(ManagedChannel[]::new);
     }
 

@@ -24,19 +24,19 @@ final class UnaryTarget implements Target {
 
     /** For the default bucket with its W, and keys that were all written. */
     static UnaryTarget plain(List<String> nodes, Duration timeout, byte[] value, ReadOptions reads) {
-        return new UnaryTarget(nodes, timeout, "default", value, true, reads, WriteOptions.getDefaultInstance());
+        return new UnaryTarget(
+                new UnaryClient(nodes, timeout), "default", value, true, reads, WriteOptions.getDefaultInstance());
     }
 
     /** @param missingIsFailure whether every key was written before and never deleted */
     UnaryTarget(
-            List<String> nodes,
-            Duration timeout,
+            UnaryClient client,
             String bucket,
             byte[] value,
             boolean missingIsFailure,
             ReadOptions reads,
             WriteOptions writes) {
-        client = new UnaryClient(nodes, timeout);
+        this.client = client;
         this.bucket = bucket;
         this.value = ByteString.copyFrom(value);
         this.missingIsFailure = missingIsFailure;

@@ -267,7 +267,12 @@ public final class Kvctl {
 
     private static int usage(ParameterException failure, String[] arguments, Terminal terminal) {
         CommandLine command = failure.getCommandLine();
-        terminal.err().println("kvctl: " + failure.getMessage());
+        terminal.err().println("kvctl: " + withoutTokens(String.valueOf(failure.getMessage())));
+        if (Arrays.stream(arguments).anyMatch(argument -> argument.matches("--token(=.*)?"))) {
+            terminal.err()
+                    .println(
+                            "next: put the token into KVCTL_TOKEN, or use --token-file: other users can read arguments");
+        }
         UnmatchedArgumentException.printSuggestions(failure, command.getErr());
         command.getErr().flush();
         CommandSpec spec = command.getCommandSpec();
@@ -316,11 +321,16 @@ public final class Kvctl {
 
     /** @return the exit code */
     private static int report(CommandFailure failure, PrintStream err) {
-        err.println("kvctl: " + failure.text());
+        err.println("kvctl: " + withoutTokens(failure.text()));
         if (failure.nextStep() != null) {
             err.println("next: " + failure.nextStep());
         }
         return failure.exitCode().number();
+    }
+
+    /** Messages quote arguments, and a token may have been given as one by mistake. */
+    private static String withoutTokens(String message) {
+        return message.replaceAll("qt_[\\w-]{32,}", "qt_...");
     }
 
     private static PrintWriter writer(PrintStream stream) {

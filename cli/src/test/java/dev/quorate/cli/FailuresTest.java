@@ -152,7 +152,7 @@ class FailuresTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"TLS, speaks TLS", "HTTP, speaks HTTP/1"})
+    @CsvSource({"TLS, requires TLS", "HTTP, speaks HTTP/1"})
     void serversOfOtherKindsAreNamed(String kind, String message) throws Exception {
         byte[] firstBytes = kind.equals("TLS")
                 ? new byte[] {0x15, 3, 3, 0, 2, 2, 70}

@@ -35,6 +35,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * A server on a real socket that answers what the test says: what is tested is what kvctl makes of answers and of their
@@ -59,8 +60,13 @@ final class FakeNode implements AutoCloseable {
     private final Server server;
 
     FakeNode() {
+        this(plaintext -> plaintext);
+    }
+
+    FakeNode(UnaryOperator<NettyServerBuilder> security) {
         try {
-            server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            server = security.apply(
+                            NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)))
                     .addService(new Keys())
                     .addService(new Limited())
                     .build()

@@ -3,14 +3,17 @@ package dev.quorate.cli.bucket;
 import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
+import dev.quorate.cli.connect.Credentials;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.key.ScanPosition;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.TokenFile;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Topology;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +55,24 @@ final class BucketCopyCommand extends KvctlCommand {
             description = "Client addresses of nodes of the cluster that has TO. Default: the cluster of FROM.")
     private List<String> toEndpoints = List.of();
 
+    @Option(
+            names = "--to-ca",
+            paramLabel = "FILE",
+            description = "As --ca, for the cluster that has TO. Default: --ca.")
+    private @Nullable Path toCa;
+
+    @Option(
+            names = "--to-token-file",
+            paramLabel = "FILE",
+            description = "As --token-file, for the cluster that has TO. Default: the same user.")
+    private @Nullable Path toTokenFile;
+
+    @Option(
+            names = "--to-certificate",
+            paramLabel = "FILE",
+            description = "A certificate with its key, for the cluster that has TO.")
+    private @Nullable Path toCertificate;
+
     @Option(names = "--overwrite", description = "Replace other values that TO holds for a key. Default: keep them.")
     private boolean overwrite;
 
@@ -62,10 +83,15 @@ final class BucketCopyCommand extends KvctlCommand {
     protected ExitCode run() throws InterruptedException {
         BucketChanges.checkName(from);
         BucketChanges.checkName(to);
+        CommandFailure.require(
+                !toEndpoints.isEmpty() || (toCa == null && toTokenFile == null && toCertificate == null),
+                "--to-ca, --to-token-file and --to-certificate need --to-endpoints");
         List<Endpoint> sourceNodes = Endpoint.of(options());
         List<Endpoint> targetNodes = toEndpoints.isEmpty()
                 ? sourceNodes
-                : toEndpoints.stream().map(Endpoint::parse).toList();
+                : Endpoint.with(
+                        targetCredentials(),
+                        toEndpoints.stream().map(Endpoint::parse).toList());
         List<String> arguments = spec().root().commandLine().getParseResult().originalArgs();
         CopyTally tally = new CopyTally(this::say);
         try (ClusterConnection source =
@@ -92,6 +118,17 @@ final class BucketCopyCommand extends KvctlCommand {
             say("to replace the other values in " + to + ", repeat the command with --overwrite");
         }
         return tally.isComplete() ? ExitCode.OK : ExitCode.PARTIAL;
+    }
+
+    private Credentials targetCredentials() {
+        Path tokenFile = resolved(toTokenFile);
+        Credentials.User user = new Credentials.User(
+                tokenFile == null ? null : TokenFile.read(tokenFile), resolved(toCertificate), null);
+        return Credentials.of(options()).changed(resolved(toCa), user);
+    }
+
+    private @Nullable Path resolved(@Nullable Path file) {
+        return file == null ? null : terminal().workingDirectory().resolve(file);
     }
 
     private void check(Topology source, Topology target) {

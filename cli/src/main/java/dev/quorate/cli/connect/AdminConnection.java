@@ -37,7 +37,7 @@ public final class AdminConnection implements AutoCloseable {
         // Reachable nodes first: each node that is down would cost a timeout.
         List<Endpoint> endpoints = topology.getNodesList().stream()
                 .sorted(Comparator.comparing(node -> !node.getReachable()))
-                .map(node -> member(topology, node.getAdminAddress()))
+                .map(node -> member(clientAddresses.get(0), topology, node.getAdminAddress()))
                 .flatMap(Optional::stream)
                 .toList();
         if (endpoints.isEmpty()) {
@@ -48,9 +48,9 @@ public final class AdminConnection implements AutoCloseable {
     }
 
     /** Empty for an invalid address, so that one member with such an address does not prevent calls to the others. */
-    private static Optional<Endpoint> member(Topology topology, String adminAddress) {
+    private static Optional<Endpoint> member(Endpoint known, Topology topology, String adminAddress) {
         try {
-            return Optional.of(Endpoint.parse(adminAddress).expecting(ExpectedNode.of(topology.getClusterId())));
+            return Optional.of(known.at(adminAddress).expecting(ExpectedNode.of(topology.getClusterId())));
         } catch (CommandFailure unusable) {
             return Optional.empty();
         }
@@ -79,7 +79,9 @@ public final class AdminConnection implements AutoCloseable {
     /** As {@link #call}, to the member with this administration address only. */
     public <T> T callAt(String address, Call<T> call) {
         return admin.callAt(
-                Endpoint.parse(address).expecting(ExpectedNode.of(topology.getClusterId())), Effect.READS, call);
+                admin.endpoints().get(0).at(address).expecting(ExpectedNode.of(topology.getClusterId())),
+                Effect.READS,
+                call);
     }
 
     /** A node that did not answer. */

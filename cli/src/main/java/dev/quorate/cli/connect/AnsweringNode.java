@@ -35,16 +35,16 @@ public record AnsweringNode(
                 .filter(node -> node.getClientAddress().endsWith(":" + endpoint.port()))
                 .findFirst()
                 .map(node -> new AnsweringNode(
-                        topology.getClusterId(), node.getId(), data(node.getAdminAddress(), giveUpAtNanos)))
+                        topology.getClusterId(), node.getId(), data(endpoint, node.getAdminAddress(), giveUpAtNanos)))
                 .orElseGet(() -> new AnsweringNode(topology.getClusterId(), "", null));
     }
 
-    private static @Nullable Path data(String adminAddress, long giveUpAtNanos) {
+    private static @Nullable Path data(Endpoint client, String adminAddress, long giveUpAtNanos) {
         // Half of the remaining time: the caller needs the rest for its own request, and this answer is optional.
         Duration patience = Duration.ofNanos(Math.max(0, giveUpAtNanos - System.nanoTime()) / 2);
         try {
             String settings = ClusterConnection.readOnce(
-                            Endpoint.parse(adminAddress),
+                            client.at(adminAddress),
                             patience,
                             stubs -> stubs.node().getConfig(GetConfigRequest.getDefaultInstance()))
                     .getYaml();

@@ -77,6 +77,14 @@ final class Channels implements AutoCloseable {
         return known;
     }
 
+    /** The next call to the endpoint opens new channels. */
+    void forget(Endpoint endpoint) {
+        List<Route> routes = open.remove(endpoint);
+        if (routes != null) {
+            routes.forEach(route -> route.channel().shutdownNow());
+        }
+    }
+
     /** Whether an earlier call waited in vain for this connection. */
     boolean isLate(Route route) {
         return late.contains(route);
@@ -128,9 +136,9 @@ final class Channels implements AutoCloseable {
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                 .eventLoopGroup(NetworkThread.loop())
                 .channelType(NioSocketChannel.class)
-                .usePlaintext()
                 .directExecutor()
                 .maxInboundMessageSize(LARGEST_ANSWER_BYTES);
+        endpoint.credentials().configure(builder, endpoint);
         ExpectedNode expected = endpoint.expected();
         if (expected != null) {
             Metadata headers = new Metadata();

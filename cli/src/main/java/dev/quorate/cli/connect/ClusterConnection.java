@@ -1,6 +1,7 @@
 package dev.quorate.cli.connect;
 
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.kv.v1.Topology;
 import io.grpc.ConnectivityState;
 import io.grpc.Deadline;
@@ -49,6 +50,8 @@ public final class ClusterConnection implements AutoCloseable {
         this.endpoints = List.copyOf(endpoints);
         this.timeout = timeout;
         this.channels = new Channels(names);
+        // Reads the files now, so that this does not use up the time limit of the first call.
+        endpoints.forEach(endpoint -> endpoint.credentials().tls(endpoint));
     }
 
     /** @throws CommandFailure if no node answered with success; it names every endpoint with its error */
@@ -90,6 +93,11 @@ public final class ClusterConnection implements AutoCloseable {
             try {
                 return callOne(route, connecting, effect, call);
             } catch (RpcFailure failure) {
+                Endpoint endpoint = route.endpoint();
+                if (failure.withoutTls() && endpoint.credentials().fallBackToPlaintext(endpoint)) {
+                    channels.forget(endpoint);
+                    return call(asked, effect, call);
+                }
                 failures.add(failure);
                 if (!failure.nothingDone()) {
                     throw RpcFailure.summary(failures, effect);
@@ -129,6 +137,9 @@ public final class ClusterConnection implements AutoCloseable {
         try {
             return AnsweringNode.at(endpoint, patience);
         } catch (CommandFailure silent) {
+            if (silent.exitCode() == ExitCode.DENIED) {
+                throw silent;
+            }
             throw RpcFailure.unidentified(endpoint, silent);
         }
     }

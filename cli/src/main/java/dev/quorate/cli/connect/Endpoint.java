@@ -6,6 +6,7 @@ import dev.quorate.cli.local.LinkedFile;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.GlobalOptions;
+import dev.quorate.sdk.transport.Token;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,16 +16,25 @@ import org.jspecify.annotations.Nullable;
  *
  * @param expected the node that must answer there; null for any node, because the user gave the address
  */
-public record Endpoint(String host, int port, @Nullable ExpectedNode expected) {
+public record Endpoint(String host, int port, @Nullable ExpectedNode expected, Credentials credentials) {
     private static final int DEFAULT_CLIENT_PORT = 7400;
     private static final int LAST_PORT = 65_535;
 
     public Endpoint(String host, int port) {
-        this(host, port, null);
+        this(host, port, null, Credentials.NONE);
     }
 
     public Endpoint expecting(@Nullable ExpectedNode node) {
-        return new Endpoint(host, port, node);
+        return new Endpoint(host, port, node, credentials);
+    }
+
+    public Endpoint with(Credentials other) {
+        return new Endpoint(host, port, expected, other);
+    }
+
+    /** Another address of the same cluster. */
+    public Endpoint at(String address) {
+        return parse(address).with(credentials);
     }
 
     /** Brackets keep the colons of an IPv6 address apart from the port's: {@code [::1]:7400}. */
@@ -57,7 +67,9 @@ public record Endpoint(String host, int port, @Nullable ExpectedNode expected) {
     public static List<Endpoint> of(GlobalOptions options) {
         List<String> given = options.endpoints();
         if (!given.isEmpty()) {
-            return given.stream().map(Endpoint::parse).toList();
+            List<Endpoint> named = given.stream().map(Endpoint::parse).toList();
+            ClusterFolder local = secureLocalCluster(named, options);
+            return with(local == null ? Credentials.of(options) : Credentials.of(options, local), named);
         }
         ClusterFolder folder = LinkedFile.select(ClusterFolder.chosen(null, options.terminal()), options.cluster());
         if (options.cluster().isPresent() && folder.read().isEmpty()) {
@@ -69,8 +81,32 @@ public record Endpoint(String host, int port, @Nullable ExpectedNode expected) {
         boolean own = options.cluster().isPresent() || folder.isOwn(null, options.terminal());
         return folder.read()
                 .filter(cluster -> own || cluster.nodes().stream().anyMatch(ClusterFile.Node::alive))
-                .map(cluster -> of(folder, cluster, cluster.nodes()))
-                .orElseGet(() -> List.of(new Endpoint("localhost", DEFAULT_CLIENT_PORT)));
+                .map(cluster -> with(Credentials.of(options, folder), of(folder, cluster, cluster.nodes())))
+                .orElseGet(() -> List.of(new Endpoint("localhost", DEFAULT_CLIENT_PORT).with(Credentials.of(options))));
+    }
+
+    public static List<Endpoint> with(Credentials credentials, List<Endpoint> endpoints) {
+        return endpoints.stream().map(endpoint -> endpoint.with(credentials)).toList();
+    }
+
+    /** The local cluster with an authority to which these addresses belong, unless the user has named an authority. */
+    private static @Nullable ClusterFolder secureLocalCluster(List<Endpoint> named, GlobalOptions options) {
+        if (options.ca().isPresent() || !named.stream().allMatch(endpoint -> Token.maySendInPlaintext(endpoint.host))) {
+            return null;
+        }
+        ClusterFolder top = ClusterFolder.chosen(null, options.terminal());
+        List<ClusterFolder> folders = LinkedFile.read(top)
+                .map(linked -> linked.names().stream().map(top::linked).toList())
+                .orElse(List.of(top));
+        for (ClusterFolder folder : folders) {
+            if (Credentials.caOf(folder) != null
+                    && folder.read().stream()
+                            .flatMap(cluster -> cluster.nodes().stream())
+                            .anyMatch(node -> node.clientPort() == named.get(0).port)) {
+                return folder;
+            }
+        }
+        return null;
     }
 
     /** As {@link #of}, without addresses at which another cluster answers: for clients that do not check this themselves. */
@@ -81,7 +117,7 @@ public record Endpoint(String host, int port, @Nullable ExpectedNode expected) {
         try (ClusterConnection cluster = new ClusterConnection(all, options.timeout())) {
             for (Endpoint endpoint : all) {
                 try {
-                    if (endpoint.expected() != null) {
+                    if (endpoint.expected() != null || endpoint.credentials.isGuessed()) {
                         cluster.serving(endpoint);
                     }
                     ours.add(endpoint);
@@ -103,8 +139,10 @@ public record Endpoint(String host, int port, @Nullable ExpectedNode expected) {
 
     /** The client addresses of these nodes of a local cluster. */
     public static List<Endpoint> of(ClusterFolder folder, ClusterFile cluster, List<ClusterFile.Node> nodes) {
+        Credentials credentials = Credentials.of(folder);
         return nodes.stream()
-                .map(node -> parse(node.clientAddress()).expecting(ExpectedNode.of(folder, cluster, node)))
+                .map(node ->
+                        parse(node.clientAddress()).with(credentials).expecting(ExpectedNode.of(folder, cluster, node)))
                 .toList();
     }
 

@@ -5,6 +5,7 @@ import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.sdk.transport.TlsFailure;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
@@ -29,6 +30,7 @@ final class RpcFailure extends Exception {
     private boolean refused;
 
     private boolean ofAnotherCluster;
+    private boolean withoutTls;
 
     private RpcFailure(
             Endpoint endpoint,
@@ -60,6 +62,11 @@ final class RpcFailure extends Exception {
 
     boolean ofAnotherCluster() {
         return ofAnotherCluster;
+    }
+
+    /** Whether the node has answered a TLS handshake in plaintext. */
+    boolean withoutTls() {
+        return withoutTls;
     }
 
     private String line() {
@@ -142,6 +149,7 @@ final class RpcFailure extends Exception {
             case INVALID_ARGUMENT,
                     NOT_FOUND,
                     PERMISSION_DENIED,
+                    UNAUTHENTICATED,
                     RESOURCE_EXHAUSTED,
                     FAILED_PRECONDITION,
                     ABORTED,
@@ -173,6 +181,8 @@ final class RpcFailure extends Exception {
                 "reads and writes still work. Find the missing voters with 'kvctl cluster status'. The change may still"
                         + " take effect: 'kvctl cluster plan' shows what is staged. If a majority of the voters is lost"
                         + " for good, see 'kvctl cluster recover --help'";
+            case "TOKEN_UNKNOWN" ->
+                "give a user's token in KVCTL_TOKEN or with --token-file; 'kvctl user token NAME' creates one";
             case "NODE_NOT_FOUND" -> "list the nodes: kvctl cluster status";
             case "CLUSTER_MISMATCH" -> "find the present address of that node: kvctl cluster status";
             default -> null;
@@ -195,6 +205,11 @@ final class RpcFailure extends Exception {
             Endpoint endpoint, StatusRuntimeException e, Duration timeout, boolean connected, Effect effect) {
         Status status = e.getStatus();
         String doubt = doubt(effect);
+        TlsFailure tls = TlsFailure.of(status);
+        // Other errors of TLS can also break a connection on which the request has travelled.
+        if (tls != null && (!connected || tls.kind() != TlsFailure.Kind.REFUSED)) {
+            return handshake(endpoint, tls, e);
+        }
         return switch (status.getCode()) {
             case UNAVAILABLE, INTERNAL -> unavailable(endpoint, e, connected, doubt);
             case DEADLINE_EXCEEDED ->
@@ -224,6 +239,21 @@ final class RpcFailure extends Exception {
         };
     }
 
+    private static RpcFailure handshake(Endpoint endpoint, TlsFailure tls, StatusRuntimeException e) {
+        String nextStep = switch (tls.kind()) {
+            case TLS_REQUIRED ->
+                "name the cluster's authority with --ca FILE or KVCTL_CA; on a node, sudo lets kvctl read "
+                        + Credentials.DEFAULT_CA;
+            case NODE_WITHOUT_TLS -> "leave out --ca, KVCTL_CA, token and certificate; or give the node a tls setting";
+            case NODE_CERTIFICATE ->
+                "check that --ca is this cluster's authority, and use an address that the node advertises";
+            case REFUSED -> "check that --ca and --certificate belong to this cluster; the node's log has the cause";
+        };
+        RpcFailure failure = notConnected(endpoint, "connect: " + tls.text(), nextStep, e);
+        failure.withoutTls = tls.kind() == TlsFailure.Kind.NODE_WITHOUT_TLS;
+        return failure;
+    }
+
     /** Also for INTERNAL, which gRPC reports if the server speaks another protocol. */
     private static RpcFailure unavailable(
             Endpoint endpoint, StatusRuntimeException e, boolean connected, @Nullable String doubt) {
@@ -238,15 +268,7 @@ final class RpcFailure extends Exception {
             if (cause instanceof UnknownHostException) {
                 return notConnected(endpoint, "connect: unknown host " + endpoint.host(), null, e);
             }
-            // The first bytes from a server of another kind, as Netty quotes them: a TLS alert, or the start of
-            // "HTTP/1.1".
-            if (message.contains("Hex dump") && message.contains("1503")) {
-                return notConnected(
-                        endpoint,
-                        "connect: the server speaks TLS, which this release of kvctl does not support",
-                        null,
-                        e);
-            }
+            // The first bytes from a server of another kind, as Netty quotes them: the start of "HTTP/1.1".
             if (message.contains("Hex dump") && message.contains("48545450")) {
                 return notConnected(endpoint, "connect: the server speaks HTTP/1, not gRPC", "check the port", e);
             }

@@ -1,5 +1,6 @@
 package dev.quorate.cli.terminal;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +32,37 @@ public final class GlobalOptions {
     private @Nullable String cluster;
 
     @Option(
+            names = "--ca",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description =
+                    "Connect with TLS to nodes of this certificate authority; as an administrator, if the file has its key and"
+                            + " neither token nor certificate is given. Environment: KVCTL_CA. Default: ca.pem of the local cluster, else"
+                            + " /etc/quorate/ca.pem if it is readable.")
+    private @Nullable Path ca;
+
+    @Option(
+            names = "--token-file",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description = "The file with a user's token. Default: the token in KVCTL_TOKEN.")
+    private @Nullable Path tokenFile;
+
+    @Option(
+            names = "--certificate",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description = "A user's certificate and key, in place of a token. Environment: KVCTL_CERTIFICATE.")
+    private @Nullable Path certificate;
+
+    @Option(
+            names = "--certificate-key",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description = "The key, if it is not in the certificate's file. Environment: KVCTL_CERTIFICATE_KEY.")
+    private @Nullable Path certificateKey;
+
+    @Option(
             names = {"-o", "--output"},
             scope = ScopeType.INHERIT,
             paramLabel = "FORMAT",
@@ -56,6 +88,9 @@ public final class GlobalOptions {
             scope = ScopeType.INHERIT,
             description = "Print the stack trace of an error. Environment: KVCTL_DEBUG.")
     private boolean debug;
+
+    /** Read once: the file may be a pipe. */
+    private @Nullable String tokenOfFile;
 
     public GlobalOptions(Terminal terminal) {
         this.terminal = terminal;
@@ -86,6 +121,40 @@ public final class GlobalOptions {
     /** A command for the same local cluster, for messages. */
     public String inSameCluster(String command) {
         return cluster == null ? command : command + " --cluster " + cluster;
+    }
+
+    /** As given by flag or variable; empty when the default applies. */
+    public Optional<Path> ca() {
+        return file(ca, "KVCTL_CA");
+    }
+
+    /** Whether {@link #ca} was named for this very command, not by a variable that may be meant for another cluster. */
+    public boolean hasCaFlag() {
+        return ca != null;
+    }
+
+    public Optional<Path> certificate() {
+        return file(certificate, "KVCTL_CERTIFICATE");
+    }
+
+    public Optional<Path> certificateKey() {
+        return file(certificateKey, "KVCTL_CERTIFICATE_KEY");
+    }
+
+    /** Unchecked. No flag takes the token itself, because other users of the machine can read arguments. */
+    public Optional<String> token() {
+        if (tokenFile != null && tokenOfFile == null) {
+            tokenOfFile = TokenFile.read(terminal.workingDirectory().resolve(tokenFile));
+        }
+        return Optional.ofNullable(tokenFile == null ? variable("KVCTL_TOKEN") : tokenOfFile);
+    }
+
+    private Optional<Path> file(@Nullable Path flag, String variable) {
+        String named = variable(variable);
+        Path file = flag == null && named != null ? RawText.path(named) : flag;
+        return file == null
+                ? Optional.empty()
+                : Optional.of(terminal.workingDirectory().resolve(file));
     }
 
     private OutputFormat output() {

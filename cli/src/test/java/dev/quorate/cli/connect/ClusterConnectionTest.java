@@ -3,18 +3,25 @@ package dev.quorate.cli.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.quorate.certificates.Authority;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.GlobalOptions;
+import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.proto.kv.v1.PutRequest;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -38,6 +45,31 @@ class ClusterConnectionTest {
 
     private static Endpoint expecting(NamedNode node, String clusterId, boolean known) {
         return node.endpoint().expecting(new ExpectedNode(clusterId, Path.of("/data"), known));
+    }
+
+    /** The authority of the machine says nothing about a cluster that the user names. */
+    @Test
+    void defaultAuthorityLeavesAPlaintextClusterInReach(@TempDir Path folder) throws IOException {
+        Path ca = Files.writeString(
+                folder.resolve("ca.pem"), Authority.create(Instant.now()).pem());
+        Terminal terminal =
+                new Terminal(InputStream.nullInputStream(), System.out, System.err, Map.of(), folder, false);
+        try (NamedNode plain = new NamedNode("shop")) {
+            put(List.of(plain.endpoint().with(Credentials.of(new GlobalOptions(terminal), ca))), PATIENCE);
+            assertThat(plain.puts).hasValue(1);
+        }
+    }
+
+    @Test
+    void tokenDoesNotLeaveTheMachineInPlaintext() {
+        Credentials token = Credentials.NONE.changed(null, new Credentials.User("qt_secret", null, null));
+        List<Endpoint> elsewhere = List.of(new Endpoint("db.invalid", 1).with(token));
+        try (ClusterConnection cluster = new ClusterConnection(
+                elsewhere, PATIENCE, host -> new InetAddress[] {InetAddress.getLoopbackAddress()})) {
+            assertThat(catchThrowableOfType(CommandFailure.class, () -> put(cluster))
+                            .text())
+                    .contains("without encryption");
+        }
     }
 
     @Test

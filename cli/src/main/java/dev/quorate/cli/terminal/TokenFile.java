@@ -1,0 +1,43 @@
+package dev.quorate.cli.terminal;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/** Reads a token from a file in UTF-8, or in UTF-16 as Windows PowerShell writes it. */
+public final class TokenFile {
+    private static final int MOST_BYTES = 4096;
+
+    private TokenFile() {}
+
+    /** @return with the byte order mark and the line end, if the file has them */
+    public static String read(Path file) {
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(file)) {
+            bytes = in.readNBytes(MOST_BYTES + 1);
+        } catch (IOException e) {
+            String why = e instanceof NoSuchFileException
+                    ? "it does not exist"
+                    : e instanceof AccessDeniedException ? "permission denied" : e.getMessage();
+            throw new CommandFailure(ExitCode.USAGE, "cannot read the token file " + file + ": " + why, null, e);
+        }
+        CommandFailure.require(
+                bytes.length <= MOST_BYTES, file + " is no token file: it has more than " + MOST_BYTES + " bytes");
+        return new String(bytes, charset(bytes));
+    }
+
+    private static Charset charset(byte[] bytes) {
+        if (bytes.length < 2) {
+            return StandardCharsets.UTF_8;
+        }
+        if (bytes[0] == (byte) 0xFF || bytes[1] == 0) {
+            return StandardCharsets.UTF_16LE;
+        }
+        return bytes[0] == (byte) 0xFE || bytes[0] == 0 ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
+    }
+}
