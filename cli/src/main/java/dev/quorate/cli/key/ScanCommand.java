@@ -1,6 +1,7 @@
 package dev.quorate.cli.key;
 
 import com.google.gson.JsonObject;
+import com.google.protobuf.ByteString;
 import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
@@ -48,6 +49,9 @@ public final class ScanCommand extends KeyCommand {
             description = "Only keys that begin with these bytes. Nodes still read every record.")
     private @Nullable String prefix;
 
+    @Option(names = "--hash", paramLabel = "HEX", description = "Only the key with this hash, by which logs name it.")
+    private @Nullable String hash;
+
     @Option(names = "--keys-only", description = "Leave out the values.")
     private boolean keysOnly;
 
@@ -73,6 +77,10 @@ public final class ScanCommand extends KeyCommand {
                 .setOptions(quorum.options());
         if (prefix != null) {
             request.setPrefix(key(prefix).bytes());
+        }
+        if (hash != null) {
+            CommandFailure.require(hash.matches("\\p{XDigit}{32}"), "--hash takes 32 hexadecimal digits");
+            request.setFirstHash(ByteString.fromHex(hash)).setLastHash(ByteString.fromHex(hash));
         }
         List<String> arguments = spec().root().commandLine().getParseResult().originalArgs();
         try (ClusterConnection cluster = connect();

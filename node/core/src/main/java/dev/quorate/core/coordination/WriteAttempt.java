@@ -282,7 +282,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         DotMint mint = coordinator.mint;
         if (bootRenewed) {
             throw new IllegalStateException(
-                    "dot " + mint.peek() + " of a new boot number is already in the record of key " + key);
+                    "dot " + mint.peek() + " of a new boot number is already in the record of the key");
         }
         Watched.whenComplete(local.whole().boots().renewAbove(0), node.loop(), (boot, failure) -> {
             if (failure != null) {

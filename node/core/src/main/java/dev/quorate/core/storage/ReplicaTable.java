@@ -223,7 +223,7 @@ public final class ReplicaTable {
             StoredRecord record = codec.decode(bytes);
             if (key != null && !record.key().equals(key)) {
                 damaged.increment();
-                return new Lookup.Damaged("another key, " + record.key() + ", has the same 128-bit hash");
+                return new Lookup.Damaged("another key has the same 128-bit hash");
             }
             return new Lookup.Found(record);
         } catch (CorruptRecordException e) {

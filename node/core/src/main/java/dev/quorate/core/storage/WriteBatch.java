@@ -21,7 +21,7 @@ public final class WriteBatch {
                         + " bytes, not " + key.length());
             }
             if (table.combining() && !LeafDelta.isDelta(key, value)) {
-                throw new IllegalArgumentException("invalid change of table " + table + ": " + key + " to " + value);
+                throw new IllegalArgumentException("invalid change of table " + table);
             }
         }
     }

@@ -100,8 +100,7 @@ public final class ContextToken {
             int hashStart = reader.fixed32();
             if (bucket != key.bucketId() || hashStart != start(hash)) {
                 throw new InvalidContextException(
-                        InvalidContextException.Flaw.OTHER_KEY,
-                        "the context belongs to another key or bucket than " + key);
+                        InvalidContextException.Flaw.OTHER_KEY, "the context belongs to another key or bucket");
             }
             if (!isSigned(hash, array)) {
                 throw new InvalidContextException(

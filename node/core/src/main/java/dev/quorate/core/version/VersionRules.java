@@ -312,7 +312,7 @@ public class VersionRules {
     }
 
     private static void checkKey(StoredRecord local, Key key) {
-        Check.state(local.key().equals(key), "the record of %s cannot take a write of %s", local.key(), key);
+        Check.state(local.key().equals(key), "a record cannot take the write of another key");
     }
 
     /**

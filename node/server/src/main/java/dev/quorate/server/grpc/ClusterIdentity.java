@@ -4,6 +4,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
@@ -27,6 +28,7 @@ import java.util.function.Supplier;
  * @param mayHoldRecords false only while a process with an empty disk waits for the ring
  * @param digest of the settings that must be equal
  * @param proof of the nodes' addresses
+ * @param hasher names keys in the log, which never holds one
  */
 public record ClusterIdentity(
         String clusterId,
@@ -35,7 +37,8 @@ public record ClusterIdentity(
         BooleanSupplier mayHoldRecords,
         CurrentRing ring,
         long digest,
-        PeerProof proof) {
+        PeerProof proof,
+        KeyHasher hasher) {
     /** Raised by changes of the peer protocol that older nodes would misread. */
     static final int PROTOCOL_VERSION = 3;
 
@@ -62,7 +65,15 @@ public record ClusterIdentity(
         }
         long digest = ByteBuffer.wrap(sha256.digest()).getLong();
         PeerProof proof = new PeerProof(cluster.clusterKey(), location);
-        return new ClusterIdentity(cluster.clusterId(), cluster.node(), boot, mayHoldRecords, ring, digest, proof);
+        return new ClusterIdentity(
+                cluster.clusterId(),
+                cluster.node(),
+                boot,
+                mayHoldRecords,
+                ring,
+                digest,
+                proof,
+                new KeyHasher(cluster.hashSeed()));
     }
 
     /** Releases without levels send none. */

@@ -393,12 +393,16 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
 
         private void tellTooLarge(String why) {
             if (service.tooLargeLines.permits(key == null ? "no key" : key)) {
+                String hash = key == null
+                        ? "HASH"
+                        : service.identity.hasher().hash(key).toString();
                 LOG.warn(
-                        "key {} cannot be exchanged with {}: {}. Other keys are not affected. Resolve its"
-                                + " siblings (kvctl key resolve), or delete it",
-                        key,
+                        "a key cannot be exchanged with {}: {}. Other keys are not affected. Find it with 'kvctl scan"
+                                + " --all-buckets --keys-only --hash {}'; resolve its siblings (kvctl key resolve), or"
+                                + " delete it",
                         sender,
-                        why);
+                        why,
+                        hash);
             }
         }
 
