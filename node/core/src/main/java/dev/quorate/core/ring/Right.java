@@ -42,7 +42,7 @@ public record Right(String bucket, Bytes prefix, boolean write) {
         return new Right(bucket, Bytes.utf8(text), write);
     }
 
-    boolean isFor(String name) {
+    public boolean isFor(String name) {
         return bucket.equals(ALL_BUCKETS) || bucket.equals(name);
     }
 

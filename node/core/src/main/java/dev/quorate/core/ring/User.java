@@ -23,11 +23,7 @@ public record User(String name, boolean admin, List<Right> rights, List<TokenHas
 
     public User {
         Check.argument(isName(name), "a user's name must be 1 to 64 of A-Z a-z 0-9 . _ @ -, and not begin with qt_");
-        Check.argument(
-                rights.size() <= MAX_RIGHTS,
-                "a user has at most %d rights, not %d; use a common prefix, or *",
-                MAX_RIGHTS,
-                rights.size());
+        checkNumberOfRights(rights.size());
         Check.argument(
                 tokens.size() <= MAX_TOKENS,
                 "a user has at most %d tokens; revoke one first: kvctl user token %s --revoke NUMBER",
@@ -50,6 +46,14 @@ public record User(String name, boolean admin, List<Right> rights, List<TokenHas
         for (int i = 1; i < tokens.size(); i++) {
             Check.argument(tokens.get(i).number() != tokens.get(i - 1).number(), "two tokens have the same number");
         }
+    }
+
+    public static void checkNumberOfRights(int count) {
+        Check.argument(
+                count <= MAX_RIGHTS,
+                "a user has at most %d rights, not %d; use a common prefix, or *",
+                MAX_RIGHTS,
+                count);
     }
 
     /** Tokens are no names, so that one in the wrong place is neither stored nor logged. */

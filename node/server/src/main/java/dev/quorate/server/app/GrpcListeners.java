@@ -14,6 +14,7 @@ import dev.quorate.server.grpc.UnreadableRequests;
 import dev.quorate.server.tls.Port;
 import io.grpc.BindableService;
 import io.grpc.Server;
+import io.grpc.ServerBuilder;
 import io.grpc.ServerInterceptors;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
@@ -26,6 +27,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The three listeners and their limits: for clients, for operators, and for peers, whose port stays free under client load. */
@@ -54,8 +56,11 @@ final class GrpcListeners {
     private final ServerContext context;
     private final ClientConnections connections;
     private final Admission admission;
+    private final Consumer<ServerBuilder<?>> guard;
 
-    GrpcListeners(NodeSettings settings, ServerContext context) {
+    /** @param guard puts the check of users and rights before a listener */
+    GrpcListeners(NodeSettings settings, ServerContext context, Consumer<ServerBuilder<?>> guard) {
+        this.guard = guard;
         this.settings = settings;
         this.context = context;
         this.connections = new ClientConnections(context.capacity(), context.loop(), context.metrics());
@@ -90,9 +95,9 @@ final class GrpcListeners {
                 .keepAliveTimeout(ConnectionLiveness.LISTENER_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .maxRstFramesPerWindow(RESETS, RESETS_SECONDS);
         UnreadableRequests unreadable = new UnreadableRequests(messageBytes);
-        List<PeerPortGuard> guard = context.security().hasTls() ? List.of(new PeerPortGuard()) : List.of();
+        List<PeerPortGuard> nodesOnly = context.security().hasTls() ? List.of(new PeerPortGuard()) : List.of();
         services.forEach(
-                service -> builder.addService(unreadable.inFrontOf(ServerInterceptors.intercept(service, guard))));
+                service -> builder.addService(unreadable.inFrontOf(ServerInterceptors.intercept(service, nodesOnly))));
         return bind(builder, "listen.peer", settings.listen().peer());
     }
 
@@ -114,6 +119,7 @@ final class GrpcListeners {
      */
     @SuppressWarnings("deprecation")
     private NettyServerBuilder serving(NettyServerBuilder builder, List<BindableService> services) {
+        guard.accept(builder);
         UnreadableRequests unreadable = new UnreadableRequests(KvGrpcService.MESSAGE_BYTES);
         List<BindableService> reflection =
                 List.of(ProtoReflectionServiceV1.newInstance(), ProtoReflectionService.newInstance());

@@ -34,6 +34,7 @@ import dev.quorate.server.grpc.PeerLimits;
 import dev.quorate.server.grpc.RepairGrpcService;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.TopologyGrpcService;
+import dev.quorate.server.grpc.UserGrpcService;
 import dev.quorate.server.lmdb.LmdbStorage;
 import dev.quorate.server.log.FatalErrors;
 import dev.quorate.server.metrics.LoopMetrics;
@@ -87,6 +88,7 @@ public final class NodeProcess implements AutoCloseable {
     private final AtomicBoolean stopped = new AtomicBoolean();
 
     private final TransportSecurity security;
+    private final NodeAccess access;
     private final LmdbStorage storage;
     private final ZstdCompression compression;
     private final NodeCore core;
@@ -141,11 +143,13 @@ public final class NodeProcess implements AutoCloseable {
         this.loop = loop;
         ClusterSettingsLoader loader = new ClusterSettingsLoader(given);
         this.security = TransportSecurity.open(given, loop, metrics);
+        this.access = new NodeAccess(given, security, loop, metrics);
         this.storage = LmdbStorage.open(given.storage(), loop, metrics, fatal);
         Deque<Runnable> undo = new ArrayDeque<>();
         try {
             security.watchFiles();
             undo.push(security::close);
+            undo.push(access::close);
             ClusterSettings cluster = loader.obtain(loop, security);
             this.self = cluster.node();
             named.accept(self);
@@ -179,7 +183,7 @@ public final class NodeProcess implements AutoCloseable {
                     core.whole().topology()::mayHoldRecords,
                     core.whole().ring(),
                     addressBook::location);
-            GrpcListeners listeners = new GrpcListeners(settings, context);
+            GrpcListeners listeners = new GrpcListeners(settings, context, access::guard);
             this.kv = new KvGrpcService(
                     new ClientOperations(context, core, listeners.admission()),
                     context,
@@ -197,6 +201,7 @@ public final class NodeProcess implements AutoCloseable {
 
             await("load its state", core::recall);
             ClusterSettingsLoader.requireMember(cluster, onLoop(core.whole().ring()::state));
+            runOnLoop(() -> access.follow(self, core.whole().ring()));
             runOnLoop(network::followSecurity);
             requireWelcome();
             var joins = new MembershipGrpcService(
@@ -218,6 +223,7 @@ public final class NodeProcess implements AutoCloseable {
                     new InspectGrpcService(core, context.defects()),
                     new RepairGrpcService(self, core),
                     new BucketGrpcService(core),
+                    new UserGrpcService(core.whole().topology(), context.clock(), security::knowsAdminCertificates),
                     new LinkGrpcService(core, linkPort, links),
                     new HintGrpcService(self, core, context.defects()),
                     new NodeGrpcService(
@@ -390,6 +396,7 @@ public final class NodeProcess implements AutoCloseable {
             metricsListener.close();
         }
         security.close();
+        access.close();
         storage.close();
         metricsText.close();
         runOnLoop(compression::close);

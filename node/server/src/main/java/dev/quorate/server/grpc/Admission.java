@@ -5,6 +5,7 @@ import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.LoadShedder;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
+import dev.quorate.server.access.Credential;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
@@ -57,6 +58,7 @@ public final class Admission implements ServerInterceptor {
     private final LoadShedder shedder;
     private final Metrics.Counter refused;
     private @Nullable ClientConnection caller;
+    private @Nullable Credential credential;
     private boolean repeated;
     private int waitingCalls;
 
@@ -72,6 +74,11 @@ public final class Admission implements ServerInterceptor {
     /** The client whose call starts now. Only a method of the service may ask, before it returns. */
     ClientConnection caller() {
         return Objects.requireNonNull(caller, "no call starts now");
+    }
+
+    /** Of {@link #caller}. */
+    Credential credential() {
+        return Objects.requireNonNull(credential, "the listener checks access");
     }
 
     /** Whether gRPC has repeated the call that starts now, so that it may have been served before. */
@@ -160,6 +167,7 @@ public final class Admission implements ServerInterceptor {
         if (served.isStream()) {
             served.mayBeIdle();
             caller = client;
+            credential = served.credential;
             repeated = again;
             try {
                 return new ServedCall.Listener<>(served, next.startCall(served, headers));
@@ -242,6 +250,7 @@ public final class Admission implements ServerInterceptor {
                 return;
             }
             caller = client;
+            credential = call.credential;
             repeated = again;
             try {
                 super.onHalfClose();

@@ -7,18 +7,21 @@ import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Permissions;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.version.Sibling;
+import dev.quorate.server.access.Credential;
+import dev.quorate.server.access.Denial;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Passes clients' operations of all kinds of calls to core: with admission, latency, and a status for each failure. */
+/** Passes clients' operations of all kinds of calls to core: with rights, admission, latency, and a status for each failure. */
 public final class ClientOperations {
     /** Receives the outcome: exactly one call, on the loop, perhaps before the operation's method returns. */
-    interface Caller<A> {
+    interface Recipient<A> {
         void answered(A answer);
 
         void failed(Status status);
@@ -28,6 +31,7 @@ public final class ClientOperations {
     private final ServerContext context;
     private final Admission admission;
     private final @Nullable ClientConnection client;
+    private final @Nullable Credential credential;
     private final boolean repeated;
     private final Metrics.Histogram getNanos;
     private final Metrics.Histogram writeNanos;
@@ -40,6 +44,7 @@ public final class ClientOperations {
         this.context = context;
         this.admission = admission;
         this.client = null;
+        this.credential = null;
         this.repeated = false;
         this.getNanos = metrics.histogram("client_get_nanos", "Duration of clients' reads");
         this.writeNanos = metrics.histogram("client_write_nanos", "Duration of clients' writes");
@@ -47,11 +52,12 @@ public final class ClientOperations {
         this.failures = metrics.counter("client_failures_total", "Failed client operations");
     }
 
-    private ClientOperations(ClientOperations all, ClientConnection client, boolean repeated) {
+    private ClientOperations(ClientOperations all, ClientConnection client, Credential credential, boolean repeated) {
         this.core = all.core;
         this.context = all.context;
         this.admission = all.admission;
         this.client = client;
+        this.credential = credential;
         this.repeated = repeated;
         this.getNanos = all.getNanos;
         this.writeNanos = all.writeNanos;
@@ -61,11 +67,11 @@ public final class ClientOperations {
 
     /** For a call that also starts operations later. Call before the service's method returns. */
     ClientOperations ofCaller() {
-        return new ClientOperations(this, admission.caller(), admission.isRepeated());
+        return new ClientOperations(this, admission.caller(), admission.credential(), admission.isRepeated());
     }
 
-    ClientOperations of(ClientConnection from) {
-        return new ClientOperations(this, from, false);
+    ClientOperations of(ClientConnection from, Credential shown) {
+        return new ClientOperations(this, from, shown, false);
     }
 
     ClientConnection client() {
@@ -73,27 +79,44 @@ public final class ClientOperations {
         return known == null ? admission.caller() : known;
     }
 
+    private Credential credential() {
+        Credential known = credential;
+        return known == null ? admission.credential() : known;
+    }
+
     /** @param timeout null for the default */
-    void get(Result<ClientGet> request, @Nullable Duration timeout, long size, Caller<ClientAnswer> caller) {
+    void get(Result<ClientGet> request, @Nullable Duration timeout, long size, Recipient<ClientAnswer> caller) {
         request.match(
-                get -> run("get", getNanos, () -> core.router().get(get, timeout), timeout, size, caller),
+                get -> passes(credential().objectionTo(get), caller)
+                        && run("get", getNanos, () -> core.router().get(get, timeout), timeout, size, caller),
                 failure -> refuse(failure, caller));
     }
 
     /** @param timeout null for the default */
-    void write(Result<ClientWrite> request, @Nullable Duration timeout, long size, Caller<ClientAnswer> caller) {
+    void write(Result<ClientWrite> request, @Nullable Duration timeout, long size, Recipient<ClientAnswer> caller) {
         boolean again = client == null ? admission.isRepeated() : repeated;
         (again ? request.match(KvCodec::repeated, Result::<ClientWrite>failed) : request)
                 .match(
-                        write -> run(
-                                "write", writeNanos, () -> core.router().write(write, timeout), timeout, size, caller),
+                        write -> passes(credential().objectionTo(write), caller)
+                                && run(
+                                        "write",
+                                        writeNanos,
+                                        () -> core.router().write(write, timeout),
+                                        timeout,
+                                        size,
+                                        caller),
                         failure -> refuse(failure, caller));
     }
 
     /** @param timeout null for the default */
-    void scan(Result<ClientScan> request, @Nullable Duration timeout, long size, Caller<ClientScan.ScanAnswer> caller) {
+    void scan(
+            Result<ClientScan> request,
+            @Nullable Duration timeout,
+            long size,
+            Recipient<ClientScan.ScanAnswer> caller) {
         request.match(
-                scan -> run("scan", scanNanos, () -> core.router().scan(scan, timeout), timeout, size, caller),
+                scan -> passes(credential().objectionTo(scan), caller)
+                        && run("scan", scanNanos, () -> core.router().scan(scan, timeout), timeout, size, caller),
                 failure -> refuse(failure, caller));
     }
 
@@ -123,7 +146,15 @@ public final class ClientOperations {
         return core.shard().load();
     }
 
-    private boolean refuse(Failure failure, Caller<?> caller) {
+    private boolean passes(@Nullable Denial denial, Recipient<?> caller) {
+        if (denial != null) {
+            failures.increment();
+            caller.failed(StatusMapping.of(denial));
+        }
+        return denial == null;
+    }
+
+    private boolean refuse(Failure failure, Recipient<?> caller) {
         failures.increment();
         caller.failed(StatusMapping.of(failure));
         return false;
@@ -135,7 +166,7 @@ public final class ClientOperations {
             Supplier<CompletionStage<Result<A>>> operation,
             @Nullable Duration timeout,
             long size,
-            Caller<A> caller) {
+            Recipient<A> caller) {
         if (timeout != null && (timeout.isNegative() || timeout.isZero())) {
             return refuse(Failure.of(Failure.Kind.DEADLINE).with("cause", "the request arrived too late"), caller);
         }
@@ -144,6 +175,7 @@ public final class ClientOperations {
         if (refused != null) {
             return refuse(refused, caller);
         }
+        Credential shown = credential();
         boolean ofStream = client != null;
         from.began(ofStream);
         context.capacity().hold(size);
@@ -170,7 +202,7 @@ public final class ClientOperations {
                 from.answered(bytesOf(answered.answer()));
             }
             try {
-                tell(name, result, thrown, caller);
+                tell(name, result, thrown, shown, caller);
             } catch (RuntimeException defect) {
                 // The stage would hide it, and the client would wait for its deadline.
                 caller.failed(context.defects().report(name, defect));
@@ -180,11 +212,16 @@ public final class ClientOperations {
         return true;
     }
 
-    private <A> void tell(String name, @Nullable Result<A> result, @Nullable Throwable thrown, Caller<A> caller) {
+    private <A> void tell(
+            String name,
+            @Nullable Result<A> result,
+            @Nullable Throwable thrown,
+            Credential shown,
+            Recipient<A> caller) {
         if (result instanceof Result.Answered<A> answered) {
             caller.answered(answered.answer());
         } else if (result instanceof Result.Failed<A> failed) {
-            refuse(failed.failure(), caller);
+            refuse(Permissions.shownTo(shown.user(), failed.failure()), caller);
         } else {
             failures.increment();
             caller.failed(

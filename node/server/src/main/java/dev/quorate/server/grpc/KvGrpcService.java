@@ -106,7 +106,7 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
             items.add(done -> {
                 Result<ClientGet> get = KvCodec.get(request.getBucket(), key, request.getOptions());
                 MultiGetResponse.Builder outcome = MultiGetResponse.newBuilder().setIndex(index);
-                own.get(get, timeLeft(deadline), key.size(), new ClientOperations.Caller<>() {
+                own.get(get, timeLeft(deadline), key.size(), new ClientOperations.Recipient<>() {
                     @Override
                     public void answered(ClientAnswer answer) {
                         done.accept(
@@ -133,7 +133,7 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
             items.add(done -> {
                 Result<ClientWrite> decoded = decode(write);
                 var outcome = MultiWriteResponse.newBuilder().setIndex(index);
-                own.write(decoded, timeLeft(deadline), write.getSerializedSize(), new ClientOperations.Caller<>() {
+                own.write(decoded, timeLeft(deadline), write.getSerializedSize(), new ClientOperations.Recipient<>() {
                     @Override
                     public void answered(ClientAnswer answer) {
                         if (write.hasDelete()) {
@@ -215,7 +215,7 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
 
     /** Takes the outcome of a call with one answer. */
     private record UnaryCall<A, T>(StreamObserver<T> observer, Function<A, T> encoder)
-            implements ClientOperations.Caller<A> {
+            implements ClientOperations.Recipient<A> {
         @Override
         public void answered(A answer) {
             Answers.send(observer, encoder.apply(answer));

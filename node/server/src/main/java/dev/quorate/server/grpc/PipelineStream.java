@@ -289,7 +289,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /** One operation of the stream. */
-    private final class Call implements ClientOperations.Caller<ClientAnswer> {
+    private final class Call implements ClientOperations.Recipient<ClientAnswer> {
         private final long id;
         private final PipelineRequest.Operation.OpCase kind;
 

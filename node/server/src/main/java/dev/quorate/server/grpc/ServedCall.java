@@ -1,6 +1,7 @@
 package dev.quorate.server.grpc;
 
 import com.google.protobuf.MessageLite;
+import dev.quorate.server.access.Credential;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -8,6 +9,7 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,14 @@ final class ServedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     /** The share of all calls that was admitted when this one was. */
     double admittedOf = 1;
+
+    /** Of a call for keys, whose operations are checked one by one. */
+    @Nullable
+    Credential credential;
+
+    /** Learns the result, also if the caller has gone. */
+    @Nullable
+    BiConsumer<Status, Metadata> whenClosed;
 
     private int stream;
     private @Nullable Admission admission;
@@ -129,6 +139,9 @@ final class ServedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
             return;
         }
         closed = true;
+        if (whenClosed != null) {
+            whenClosed.accept(status, trailers);
+        }
         if (status.getCode() == Status.Code.INTERNAL && !trailers.containsKey(DETAILS)) {
             // gRPC's answer to a call that must have one message, and has none or two.
             StatusRuntimeException why = StatusMapping.exception(

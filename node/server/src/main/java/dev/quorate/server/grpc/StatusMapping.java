@@ -8,6 +8,7 @@ import com.google.rpc.Status;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.topology.ChangeOutcome;
 import dev.quorate.core.topology.Rejection;
+import dev.quorate.server.access.Denial;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.util.Map;
@@ -74,13 +75,13 @@ final class StatusMapping {
         return status(new Form(Code.ALREADY_EXISTS, words), "ALREADY_FOUNDED", Map.of());
     }
 
-    /** The caller has no credentials, or none of a user. */
-    static Status tokenUnknown(String words) {
-        return status(new Form(Code.UNAUTHENTICATED, words), "TOKEN_UNKNOWN", Map.of());
+    static Status of(Denial denial) {
+        Code code = denial.isOfKnownUser() ? Code.PERMISSION_DENIED : Code.UNAUTHENTICATED;
+        return status(new Form(code, denial.words()), reasonOf(denial), denial.details());
     }
 
-    static Status rightMissing(String words, Map<String, String> metadata) {
-        return status(new Form(Code.PERMISSION_DENIED, words), "RIGHT_MISSING", metadata);
+    static String reasonOf(Denial denial) {
+        return denial.isOfKnownUser() ? "RIGHT_MISSING" : "TOKEN_UNKNOWN";
     }
 
     /** A field in the request of an operator, or of a node that joins, is wrong. */
@@ -110,7 +111,7 @@ final class StatusMapping {
     /** The headers of a call are too large. */
     static Status metadataTooLarge(long bytes, int limit) {
         String message = "The metadata of the call has " + bytes + " bytes, more than the limit of " + limit
-                + ". Nothing was done: send less metadata; the node needs none.";
+                + ". Nothing was done: send less metadata; the node needs only a token.";
         return status(
                 invalid("metadata", message),
                 "REQUEST_INVALID",
@@ -355,7 +356,10 @@ final class StatusMapping {
                 new Form(
                         Code.NOT_FOUND,
                         "There is no bucket " + d.or("bucket", "of this name") + ". The cluster has these buckets: "
-                                + d.or("buckets", "none") + ".");
+                                + (d.or("buckets", "").isEmpty()
+                                        ? "none in which the user has a right"
+                                        : d.or("buckets", ""))
+                                + ".");
             case KEY_EMPTY -> invalid("key", "The key is empty; keys have 1 to 2048 bytes.");
             case KEY_TOO_LARGE ->
                 invalid(

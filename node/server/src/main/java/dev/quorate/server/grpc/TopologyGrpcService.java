@@ -6,6 +6,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.SlotTable;
+import dev.quorate.core.ring.User;
 import dev.quorate.proto.kv.v1.GetTopologyRequest;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.Limits;
@@ -57,6 +58,17 @@ public final class TopologyGrpcService extends TopologyServiceGrpc.TopologyServi
         List<NodeEntry> active =
                 members.get().stream().filter(node -> node.status().isActive()).toList();
         Topology.Builder topology = owners(active).toBuilder();
+        User user = AccessInterceptor.user();
+        for (Bucket bucket : core.shard().replica().keyspace().buckets()) {
+            if (user != null && user.maySee(bucket.name())) {
+                topology.addBuckets(Topology.Bucket.newBuilder()
+                        .setName(bucket.name())
+                        .setId(bucket.id())
+                        .setN(bucket.n())
+                        .setR(bucket.r())
+                        .setW(bucket.w()));
+            }
+        }
         for (NodeEntry member : active) {
             topology.addNodes(Topology.Node.newBuilder()
                     .setId(member.id().toString())
@@ -72,7 +84,7 @@ public final class TopologyGrpcService extends TopologyServiceGrpc.TopologyServi
         return topology.build();
     }
 
-    /** Everything but the nodes, created once for each ring: many slots take milliseconds, and after a failure all clients ask at once. */
+    /** Everything but nodes and buckets, created once for each ring: many slots take milliseconds, and after a failure all clients ask at once. */
     private Topology owners(List<NodeEntry> active) {
         if (owners.getEpoch() == epoch()) {
             return owners;
@@ -91,14 +103,6 @@ public final class TopologyGrpcService extends TopologyServiceGrpc.TopologyServi
             for (NodeId owner : table.owners(slot)) {
                 topology.addOwners(Objects.requireNonNull(positions.get(owner), "owners are members"));
             }
-        }
-        for (Bucket bucket : core.shard().replica().keyspace().buckets()) {
-            topology.addBuckets(Topology.Bucket.newBuilder()
-                    .setName(bucket.name())
-                    .setId(bucket.id())
-                    .setN(bucket.n())
-                    .setR(bucket.r())
-                    .setW(bucket.w()));
         }
         owners = topology.build();
         return owners;

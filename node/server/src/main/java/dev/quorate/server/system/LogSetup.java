@@ -48,6 +48,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         root.addAppender(appender);
         context.getLogger("io.grpc").setLevel(Level.WARN);
         context.getLogger("io.netty").setLevel(Level.WARN);
+        // Whatever logging.level says.
+        context.getLogger("audit").setLevel(Level.INFO);
         ForwardedLog.install();
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }

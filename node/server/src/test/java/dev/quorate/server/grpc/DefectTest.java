@@ -39,6 +39,7 @@ import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.transfer.TransferConfig;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
+import dev.quorate.server.access.Access;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.system.SystemClock;
@@ -201,7 +202,8 @@ class DefectTest {
         ClientConnections connections = new ClientConnections(capacity, loop, metrics);
         Admission admission =
                 new Admission(capacity, connections, new LoadShedder(new SystemClock(), loop, metrics), metrics);
-        return new ClientOperations(context, core, admission).of(new ClientConnection(capacity, null, 1024));
+        return new ClientOperations(context, core, admission)
+                .of(new ClientConnection(capacity, null, 1024), new Access(metrics).adminCertificate());
     }
 
     /** The client's end of a stream, which takes the greeting and throws when the second turn has outcomes for it. */
@@ -257,7 +259,7 @@ class DefectTest {
         public void setMessageCompression(boolean enable) {}
     }
 
-    private final class Caller implements ClientOperations.Caller<ClientAnswer> {
+    private final class Caller implements ClientOperations.Recipient<ClientAnswer> {
         @Override
         public void answered(ClientAnswer answer) {
             throw new AssertionError("answered " + answer);

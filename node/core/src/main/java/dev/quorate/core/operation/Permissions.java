@@ -1,0 +1,38 @@
+package dev.quorate.core.operation;
+
+import dev.quorate.core.ring.Right;
+import dev.quorate.core.ring.User;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether a user may start an operation. It is asked before the bucket is looked up, so a refusal does not tell whether that exists. */
+public final class Permissions {
+    private Permissions() {}
+
+    /** A touch changes the stored expiry, so it is a write. */
+    public static boolean allow(User user, ClientGet get) {
+        return get.touch() == null ? user.mayRead(get.bucket(), get.key()) : user.mayWrite(get.bucket(), get.key());
+    }
+
+    public static boolean allow(User user, ClientWrite write) {
+        return user.mayWrite(write.bucket(), write.key());
+    }
+
+    /** A scan that goes beyond the user's rights is refused, not filtered: a backup must not lack keys unnoticed. */
+    public static boolean allow(User user, ClientScan scan) {
+        String bucket = scan.bucket();
+        return user.mayRead(bucket == null ? Right.ALL_BUCKETS : bucket, scan.prefix());
+    }
+
+    /** The failure without the names of buckets in which the user has no right; null stands for one that was removed meanwhile. */
+    public static Failure shownTo(@Nullable User user, Failure failure) {
+        String buckets = failure.details().get("buckets");
+        return buckets == null
+                ? failure
+                : failure.with(
+                        "buckets",
+                        Stream.of(buckets.split(","))
+                                .filter(name -> user != null && user.maySee(name))
+                                .toList());
+    }
+}

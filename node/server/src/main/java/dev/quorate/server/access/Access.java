@@ -1,0 +1,68 @@
+package dev.quorate.server.access;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.ring.CurrentRing;
+import dev.quorate.core.ring.User;
+import dev.quorate.core.runtime.Metrics;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/** The users of this node's ring, as callers meet them. Until {@link #follow}, only admin and node certificates count. Confined to the event loop. */
+public final class Access {
+    /** What an admin or node certificate stands for. It is in no ring, so no change of users can take its rights. */
+    private static final User ADMIN_CERTIFICATE = User.admin("admin-certificate");
+
+    private final Metrics.Counter unknown;
+    private final Metrics.Counter denied;
+    private final Credential none = new Credential(this, UserIndex::anonymous, Denial.NO_CREDENTIALS);
+    private final Credential admin = new Credential(this, any -> ADMIN_CERTIFICATE, Denial.NO_CREDENTIALS);
+    private UserIndex users = UserIndex.WITHOUT_RING;
+
+    public Access(Metrics metrics) {
+        this.unknown = metrics.counter("access_unknown_total", "Calls and operations refused: credentials of no user");
+        this.denied = metrics.counter("access_denied_total", "Calls and operations refused: right missing");
+    }
+
+    /** From now on, the users of the ring count. */
+    public void follow(CurrentRing ring) {
+        users = users.after(ring.state());
+        ring.onChange((before, now) -> users = users.after(now));
+    }
+
+    UserIndex users() {
+        return users;
+    }
+
+    Denial counted(Denial denial) {
+        (denial.isOfKnownUser() ? denied : unknown).increment();
+        return denial;
+    }
+
+    public Credential none() {
+        return none;
+    }
+
+    /** Of an admin or a node, verified by the handshake. */
+    public Credential adminCertificate() {
+        return admin;
+    }
+
+    /** @param name the CN, verified by the handshake */
+    public Credential clientCertificate(String name) {
+        return new Credential(this, index -> index.certified(name), Denial.UNKNOWN_CERTIFICATE);
+    }
+
+    public Credential token(String text) {
+        Bytes hash = sha256(text);
+        return new Credential(this, index -> index.holding(hash), Denial.UNKNOWN_TOKEN);
+    }
+
+    public static Bytes sha256(String token) {
+        try {
+            return Bytes.owning(MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException("every JDK has SHA-256", impossible);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package dev.quorate.server.access;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** What each RPC needs. A method that is missing here is refused to everybody, and fails the build. */
+public final class MethodRights {
+    /** What the caller of a method must be. */
+    public enum Need {
+        /** Nothing: load balancers and probes have no credentials. */
+        NOTHING,
+        /** A user. Each operation of the call then needs the right for its key. */
+        KEYS,
+        /** A user with any right. */
+        ANY_RIGHT,
+        /** An admin. The call changes nothing. */
+        ADMIN,
+        /** An admin. The audit log gets the call and its result. */
+        AUDITED,
+        /** As {@link #AUDITED}; while the node has no ring, a caller on its own machine is enough. */
+        FOUNDING,
+        /** A node. Only the peer port serves the method, and checks that itself. */
+        NODE
+    }
+
+    private static final Map<String, Need> TABLE = new HashMap<>();
+
+    static {
+        put("grpc.health.v1.Health", Need.NOTHING, "Check", "Watch");
+        put("grpc.reflection.v1.ServerReflection", Need.ANY_RIGHT, "ServerReflectionInfo");
+        put("grpc.reflection.v1alpha.ServerReflection", Need.ANY_RIGHT, "ServerReflectionInfo");
+        put("grpc.channelz.v1.Channelz", Need.ADMIN, "GetTopChannels", "GetChannel", "GetSubchannel");
+        put("grpc.channelz.v1.Channelz", Need.ADMIN, "GetServers", "GetServer", "GetServerSockets", "GetSocket");
+
+        put("quorate.kv.v1.KvService", Need.KEYS, "Get", "Put", "Delete", "MultiGet", "MultiWrite", "Pipeline", "Scan");
+        put("quorate.kv.v1.TopologyService", Need.ANY_RIGHT, "GetTopology");
+
+        admin("BucketService", Need.ADMIN, "ListBuckets");
+        admin("BucketService", Need.AUDITED, "CreateBucket", "UpdateBucket", "DropBucket");
+        admin("ClusterService", Need.ADMIN, "GetCluster", "GetRing", "GetPlan", "ListTransfers");
+        admin("ClusterService", Need.AUDITED, "StageChange", "CommitPlan", "ClearPlan", "SplitSlots");
+        admin("ClusterService", Need.AUDITED, "PauseTransfers", "ResumeTransfers", "LimitTransfers", "CancelMoves");
+        admin("ClusterService", Need.AUDITED, "RecoverCluster", "UpgradeCluster");
+        admin("HintService", Need.ADMIN, "ListHints");
+        admin("HintService", Need.AUDITED, "ReplayHints", "PurgeHints");
+        admin("InspectService", Need.ADMIN, "GetPlacement", "InspectKey");
+        admin("LinkService", Need.ADMIN, "ListLinks");
+        admin("LinkService", Need.AUDITED, "AddLink", "RemoveLink");
+        admin("NodeService", Need.ADMIN, "GetNodeStatus", "GetNodeMetrics", "GetConfig");
+        admin("RepairService", Need.ADMIN, "GetRepairStatus");
+        admin("RepairService", Need.AUDITED, "StartRepair");
+        admin("UserService", Need.ADMIN, "ListUsers");
+        admin("UserService", Need.AUDITED, "CreateUser", "PutUser", "UpdateUser", "DeleteUser");
+        admin("UserService", Need.AUDITED, "AddToken", "RevokeToken");
+
+        put("quorate.peer.v1.MembershipService", Need.NODE, "Join");
+        put("quorate.peer.v1.ReplicaService", Need.NODE, "Exchange");
+    }
+
+    private MethodRights() {}
+
+    private static void admin(String service, Need need, String... methods) {
+        put("quorate.admin.v1." + service, need, methods);
+    }
+
+    private static void put(String service, Need need, String... methods) {
+        for (String method : methods) {
+            TABLE.put(service + "/" + method, need);
+        }
+    }
+
+    /** @param method like {@code quorate.kv.v1.KvService/Get} */
+    public static @Nullable Need of(String method) {
+        return TABLE.get(method);
+    }
+
+    public static Set<String> methods() {
+        return Set.copyOf(TABLE.keySet());
+    }
+}

@@ -1,0 +1,56 @@
+package dev.quorate.server.app;
+
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.CurrentRing;
+import dev.quorate.core.runtime.EventLoop;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.server.access.Access;
+import dev.quorate.server.access.AuditFile;
+import dev.quorate.server.access.AuditLog;
+import dev.quorate.server.config.NodeSettings;
+import dev.quorate.server.grpc.AccessInterceptor;
+import dev.quorate.server.system.SystemClock;
+import dev.quorate.server.tls.TransportSecurity;
+import io.grpc.ServerBuilder;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** Connects the users of the ring and the audit log with the listeners. It exists before the node has a ring. */
+final class NodeAccess implements AutoCloseable {
+    private final @Nullable AuditFile file;
+    private final AuditLog audit;
+    private final Access access;
+
+    /** @throws IOException if {@code logging.audit} cannot be written */
+    NodeAccess(NodeSettings settings, TransportSecurity security, EventLoop loop, Metrics metrics) throws IOException {
+        AuditFile opened = settings.auditFile().isEmpty()
+                ? null
+                : new AuditFile(settings.auditFile().get(), AuditLog.IN_THE_LOG);
+        this.file = opened;
+        this.audit = new AuditLog(new SystemClock(), loop, opened == null ? AuditLog.IN_THE_LOG : opened);
+        this.access = new Access(metrics);
+        security.onRefusal(audit::rejectedConnection);
+        metrics.gauge(
+                "audit_lines_diverted",
+                "Audit lines in the log: logging.audit not writable",
+                () -> opened == null ? 0 : opened.divertedLines());
+    }
+
+    /** For each listener of clients or operators. */
+    void guard(ServerBuilder<?> listener) {
+        new AccessInterceptor(access, audit).install(listener);
+    }
+
+    /** Call on the loop, once the ring of the disk is loaded. */
+    void follow(NodeId self, CurrentRing ring) {
+        audit.nodeIs(self.toString());
+        access.follow(ring);
+    }
+
+    @Override
+    public void close() {
+        if (file != null) {
+            file.close();
+        }
+    }
+}

@@ -1,0 +1,199 @@
+package dev.quorate.server.grpc;
+
+import com.google.protobuf.Message;
+import dev.quorate.core.ring.User;
+import dev.quorate.server.access.Access;
+import dev.quorate.server.access.AuditLog;
+import dev.quorate.server.access.ConnectionCredentials;
+import dev.quorate.server.access.Credential;
+import dev.quorate.server.access.Denial;
+import dev.quorate.server.access.MethodRights;
+import dev.quorate.server.access.MethodRights.Need;
+import dev.quorate.server.tls.Caller;
+import dev.quorate.server.tls.Callers;
+import io.grpc.Attributes;
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerBuilder;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerTransportFilter;
+import io.grpc.Status;
+import java.net.InetSocketAddress;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the user of each call on the ports for clients and operators, and refuses the call at its headers if {@link MethodRights} asks for more.
+ * The rights for keys are checked by {@link ClientOperations}. Confined to the event loop.
+ */
+public final class AccessInterceptor implements ServerInterceptor {
+    private static final Metadata.Key<String> AUTHORIZATION =
+            Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Attributes.Key<Origin> ORIGIN = Attributes.Key.create("quorate-origin");
+    private static final Context.Key<Credential> CREDENTIAL = Context.key("quorate-credential");
+
+    private final Access access;
+    private final AuditLog audit;
+
+    public AccessInterceptor(Access access, AuditLog audit) {
+        this.access = access;
+        this.audit = audit;
+    }
+
+    /** Puts this check before all services of the listener, also those that are added later. */
+    public void install(ServerBuilder<?> listener) {
+        listener.intercept(this).addTransportFilter(new ServerTransportFilter() {
+            @Override
+            public Attributes transportReady(Attributes transport) {
+                return transport.toBuilder().set(ORIGIN, new Origin(transport)).build();
+            }
+        });
+    }
+
+    /** The user of the present call, unless that is one for keys; null if it has just been removed. */
+    static @Nullable User user() {
+        return Objects.requireNonNull(CREDENTIAL.get(), "the listener checks access")
+                .user();
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        ServedCall<Q, A> served = ServedCall.of(call);
+        String method = call.getMethodDescriptor().getFullMethodName();
+        Need need = MethodRights.of(method);
+        if (need == null || need == Need.NODE) {
+            served.close(StatusMapping.exception(StatusMapping.unknownMethod(method)));
+            return new ServerCall.Listener<>() {};
+        }
+        Origin origin = Objects.requireNonNull(call.getAttributes().get(ORIGIN));
+        Credential credential = origin.credentials.of(headers.get(AUTHORIZATION));
+        if (!admits(served, need, origin, credential)) {
+            return new ServerCall.Listener<>() {};
+        }
+        if (need != Need.NOTHING && !origin.servedAnonymously && credential.isAnonymous()) {
+            origin.servedAnonymously = true;
+            Callers.servedAnonymously(call.getAttributes());
+        }
+        if (need == Need.KEYS) {
+            served.credential = credential;
+            return next.startCall(served, headers);
+        }
+        Context context = Context.current().withValue(CREDENTIAL, credential);
+        return new CheckedCall<>(
+                served, need, origin, credential, Contexts.interceptCall(context, served, headers, next));
+    }
+
+    private boolean admits(ServedCall<?, ?> call, Need need, Origin origin, Credential credential) {
+        String method = call.getMethodDescriptor().getFullMethodName();
+        Denial denial = credential.objectionTo(method, need, origin.local);
+        if (denial != null) {
+            audit.refusedCall(origin.describe(credential), method, StatusMapping.reasonOf(denial));
+            call.refuse(StatusMapping.exception(StatusMapping.of(denial)));
+        }
+        return denial == null;
+    }
+
+    /** The other end of a connection. */
+    private final class Origin {
+        private final Caller caller;
+        private final ConnectionCredentials credentials;
+        private final String address;
+        private final boolean local;
+        private boolean servedAnonymously;
+
+        Origin(Attributes transport) {
+            this.caller = Caller.of(transport);
+            this.credentials = new ConnectionCredentials(
+                    access,
+                    switch (caller.kind()) {
+                        case ADMIN, NODE -> access.adminCertificate();
+                        case CLIENT -> access.clientCertificate(caller.name());
+                        case NONE, LINKED -> access.none();
+                    });
+            if (transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote) {
+                String host = remote.getAddress().getHostAddress();
+                this.address = (host.contains(":") ? "[" + host + "]" : host) + ":" + remote.getPort();
+                this.local = remote.getAddress().isLoopbackAddress();
+            } else {
+                this.address = "unknown";
+                this.local = false;
+            }
+        }
+
+        Map<String, String> describe(Credential credential) {
+            Map<String, String> fields = new LinkedHashMap<>();
+            User user = credential.user();
+            if (user != null && credential != access.adminCertificate()) {
+                fields.put("user", user.name());
+            }
+            if (caller.kind() != Caller.Kind.NONE) {
+                fields.put("certificate", caller.kind().name().toLowerCase(Locale.ROOT) + " " + caller.name());
+            }
+            fields.put("address", address);
+            return fields;
+        }
+    }
+
+    /** Checks again with each message and at the start of the service, since a caller can hold a call open until its right is revoked. */
+    private final class CheckedCall<Q> extends SimpleForwardingServerCallListener<Q> {
+        private final ServedCall<Q, ?> call;
+        private final Need need;
+        private final Origin origin;
+        private final Credential credential;
+        private @Nullable Q request;
+
+        CheckedCall(
+                ServedCall<Q, ?> call,
+                Need need,
+                Origin origin,
+                Credential credential,
+                ServerCall.Listener<Q> service) {
+            super(service);
+            this.call = call;
+            this.need = need;
+            this.origin = origin;
+            this.credential = credential;
+        }
+
+        @Override
+        public void onMessage(Q message) {
+            if (mayGoOn()) {
+                request = message;
+                super.onMessage(message);
+            }
+        }
+
+        @Override
+        public void onHalfClose() {
+            if (!mayGoOn()) {
+                return;
+            }
+            if ((need == Need.AUDITED || need == Need.FOUNDING) && request instanceof Message message) {
+                // Described now: the call may remove its own user. The service answers also if the caller has gone.
+                Map<String, String> caller = origin.describe(credential);
+                String method = call.getMethodDescriptor().getFullMethodName();
+                call.whenClosed = (status, trailers) ->
+                        audit.call(caller, method, AuditedRequests.fields(message), result(status, trailers));
+            }
+            super.onHalfClose();
+        }
+
+        private boolean mayGoOn() {
+            return !call.isClosed() && admits(call, need, origin, credential);
+        }
+    }
+
+    private static String result(Status status, Metadata trailers) {
+        String reason = status.isOk() ? "" : StatusMapping.reasonOf(status.asRuntimeException(trailers));
+        return reason.isEmpty() ? status.getCode().name() : reason;
+    }
+}
