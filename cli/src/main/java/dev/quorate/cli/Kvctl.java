@@ -24,6 +24,7 @@ import dev.quorate.cli.terminal.ProcessArguments;
 import dev.quorate.cli.terminal.RawText;
 import dev.quorate.cli.terminal.StandardOutput;
 import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.cli.user.UserGroup;
 import io.grpc.netty.shaded.io.netty.util.internal.logging.InternalLoggerFactory;
 import io.grpc.netty.shaded.io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.PrintStream;
@@ -87,7 +88,7 @@ public final class Kvctl {
 
     /** The commands that help lists after those of the annotation: see {@link #lateCommand}. */
     private static final List<String> LATE_COMMANDS =
-            List.of("scan", "bucket", "bench", "sim", "completion", "version");
+            List.of("scan", "bucket", "user", "bench", "sim", "completion", "version");
 
     static {
         // Picocli looks for converters to these by reflection, for each command it builds.
@@ -163,6 +164,7 @@ public final class Kvctl {
         return switch (name) {
             case "scan" -> ScanCommand.class;
             case "bucket" -> BucketGroup.class;
+            case "user" -> UserGroup.class;
             case "bench" -> tool("dev.quorate.benchmarks.BenchCommand");
             case "sim" -> tool("dev.quorate.simulation.SimCommand");
             case "completion" -> CompletionCommand.class;

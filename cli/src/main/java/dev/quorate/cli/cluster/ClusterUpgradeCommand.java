@@ -22,6 +22,7 @@ import picocli.CommandLine.Option;
             "command, each node can go back to the earlier release.",
             "Level 2 brings links between clusters and local quorums. Level 3 brings the",
             "collection of tombstones, expiry, buckets at run time, conditions and scans.",
+            "Level 4 brings users and rights, required TLS, and the replacement of lost disks.",
             "Exits with 6 if a node runs an earlier release or is unreachable.",
             "",
             "Example:",
@@ -66,6 +67,12 @@ public final class ClusterUpgradeCommand extends KvctlCommand {
             say("With level " + Levels.LIFECYCLE + ", nodes collect tombstones, values can expire (put --ttl), buckets"
                     + " change at run time (kvctl bucket), writes can have conditions (put --if-current), and keys can"
                     + " be listed (kvctl scan).");
+        }
+        if (upgrade.getFormerLevel() < Levels.USERS && upgrade.getLevel() >= Levels.USERS) {
+            say("With level " + Levels.USERS
+                    + ", programs can get tokens and rights (kvctl user), the cluster can require"
+                    + " TLS (kvctl cluster secure), and a node with an empty disk takes its place again. Requests without"
+                    + " credentials keep all rights, as the user 'anonymous'.");
         }
         if (yes) {
             return;

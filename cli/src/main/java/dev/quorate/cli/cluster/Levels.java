@@ -18,6 +18,9 @@ public final class Levels {
     /** Collection of tombstones, expiry, buckets at run time, conditional writes and scans. */
     static final int LIFECYCLE = 3;
 
+    /** Users, required TLS, and disks that are known by their uuid. */
+    static final int USERS = 4;
+
     private Levels() {}
 
     static int of(GetClusterResponse cluster) {
@@ -40,11 +43,24 @@ public final class Levels {
      * @param feature the option or command that needs the level
      */
     public static void requireLifecycle(Topology topology, String feature) {
-        if (!allowLifecycle(topology)) {
+        require(LIFECYCLE, topology, feature);
+    }
+
+    public static boolean allowUsers(Topology topology) {
+        return topology.getLevel() >= USERS;
+    }
+
+    /** As {@link #requireLifecycle}. */
+    public static void requireUsers(Topology topology, String feature) {
+        require(USERS, topology, feature);
+    }
+
+    private static void require(int level, Topology topology, String feature) {
+        if (topology.getLevel() < level) {
             boolean earlier = topology.getLevel() == 0;
             throw new CommandFailure(
                     ExitCode.FAILURE,
-                    feature + " needs cluster level " + LIFECYCLE + ", and "
+                    feature + " needs cluster level " + level + ", and "
                             + (earlier
                                     ? "a node runs an earlier release"
                                     : "the cluster has level " + topology.getLevel())

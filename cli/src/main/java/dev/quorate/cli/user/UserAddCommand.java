@@ -1,0 +1,58 @@
+package dev.quorate.cli.user;
+
+import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.admin.v1.CreateUserRequest;
+import dev.quorate.proto.admin.v1.CreateUserResponse;
+import dev.quorate.proto.admin.v1.User;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Prints only the token on standard output, so that it can go straight into a file. */
+@Command(
+        name = "add",
+        description = "Add a user, and print its token once.",
+        footer = {
+            "",
+            RightOptions.KEYS,
+            "",
+            "Examples:",
+            "  kvctl user add shop --write carts --read prices > shop.token",
+            "  kvctl user add alice --admin"
+        })
+final class UserAddCommand extends UserCommand {
+    @Mixin
+    private RightOptions granted;
+
+    @Option(names = "--admin", description = "Allow everything, also on the administration port.")
+    private boolean isAdmin;
+
+    @Option(names = "--no-token", description = "For a user that has a certificate: kvctl cert client NAME.")
+    private boolean noToken;
+
+    @Override
+    protected ExitCode run() throws InterruptedException {
+        User.Builder user = User.newBuilder().setName(name()).setAdmin(isAdmin).addAllRights(granted.rights());
+        NewToken token = noToken || name().equals(ANONYMOUS) ? null : NewToken.draw();
+        if (token != null) {
+            user.addTokensBuilder().setSha256(token.sha256());
+        }
+        CreateUserRequest request = CreateUserRequest.newBuilder().setUser(user).build();
+        try (AdminConnection admin = connect()) {
+            Optional<User> anonymous = list(admin).stream()
+                    .filter(each -> each.getName().equals(ANONYMOUS))
+                    .findFirst();
+            CreateUserResponse created = change(admin, users -> users.createUser(request));
+            finish(admin, created.getRingVersion(), created.getUser(), token);
+            warnOf(user.getRightsList(), admin.topology());
+            if (!isAdmin && user.getRightsCount() == 0) {
+                say("the user has no right yet: kvctl user set " + name() + " --read BUCKET");
+            }
+            anonymous.ifPresent(open -> say("requests without credentials are still served, with the rights: "
+                    + UserText.rights(open) + ". To end that: kvctl user rm anonymous"));
+        }
+        return ExitCode.OK;
+    }
+}
