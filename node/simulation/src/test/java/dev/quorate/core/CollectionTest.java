@@ -138,6 +138,61 @@ class CollectionTest {
         assertThat(wiped.core().whole().ring().state()).isEqualTo(cluster.committedRing());
     }
 
+    /** It may serve before any peer has given it the ring, and what it stores then is no older than its disk. */
+    @Test
+    void aWipedFounderThatStoresBeforeItHasTheRingIsWelcomeAfterARestart() {
+        ManualCluster.Node wiped = cluster.node(world.b);
+        wiped.crash();
+        world.nextRing();
+        world.raiseFloor();
+        wiped.wipe();
+        writeAloneAndRestart(wiped);
+
+        cluster.heal();
+        cluster.pass(Duration.ofSeconds(3));
+
+        assertThat(wiped.core().state()).isEqualTo(NodeState.READY);
+        assertThat(wiped.core().whole().ring().state()).isEqualTo(cluster.committedRing());
+        assertThat(world.values()).containsExactly("v");
+    }
+
+    @Test
+    void aDiskFromTheTimeOfTheFirstRingIsAnOldCopyToo() {
+        ManualCluster old = new ManualCluster(3, 3, Bucket.BlindWrites.OVERWRITE_SEEN);
+        old.pass(Duration.ofSeconds(3));
+        ClientCalls.wrote(old, new NodeId(1), ManualCluster.delete("k"));
+        old.node(1).crash();
+        old.commit(edit -> edit.level(Feature.LATEST_LEVEL));
+        long version = old.committedRing().version().packed();
+        old.commit(edit -> edit.floor(version));
+        old.allAdoptTheRing();
+        old.node(1).start();
+        old.pass(Duration.ofSeconds(3));
+
+        assertThat(old.node(1).core().state()).isEqualTo(NodeState.OLD_COPY);
+    }
+
+    private void writeAloneAndRestart(ManualCluster.Node node) {
+        cluster.isolate(node.id.number());
+        node.start();
+        ClientWrite alone = new ClientWrite(
+                Bucket.DEFAULT_NAME,
+                Bytes.utf8(LifecycleWorld.KEY),
+                Bytes.utf8("v"),
+                Bytes.EMPTY,
+                Consistency.ONE,
+                OptionalInt.empty(),
+                OptionalInt.empty(),
+                false,
+                false,
+                Bytes.EMPTY,
+                1,
+                null);
+        ClientCalls.wrote(cluster, node.id, alone);
+
+        node.start();
+    }
+
     /** As after a virtual machine was reverted to a snapshot with its memory. */
     @Test
     void aProcessThatBeganWithAnEmptyDiskCanBecomeAnOldCopy() {
@@ -168,7 +223,7 @@ class CollectionTest {
         world.nextRing();
         world.raiseFloor();
         if (wiped) {
-            node.storage.clear();
+            node.wipe();
         }
         node.start();
         cluster.pass(Duration.ofSeconds(3));
@@ -188,6 +243,24 @@ class CollectionTest {
         assertThat(sessions.entries(Table.DATA) + sessions.entries(Table.HINTS)).isZero();
         assertThat(ClientCalls.failure(sessions.get(sessions.a, 1, null)).kind())
                 .isEqualTo(Failure.Kind.BUCKET_NOT_FOUND);
+    }
+
+    /** The sweep may have passed its place, and the record would stay. */
+    @Test
+    void aMergeThatWaitedDuringADropStoresNothing() {
+        LifecycleWorld sessions =
+                new LifecycleWorld(LifecycleWorld.SESSIONS, LifecycleWorld.QUICK, new LifecycleRules());
+        sessions.without(sessions.b, () -> sessions.put("v", null));
+        ManualCluster.Node slow = sessions.cluster.node(sessions.b);
+        slow.storage.holdReads();
+        List<PeerReply> replies = sessions.send(sessions.b, sessions.copyFrom(sessions.a));
+        sessions.changeBuckets(catalog -> catalog.without(3));
+        long merges = slow.count("replica_merges_total");
+        slow.storage.releaseReads();
+        sessions.cluster.deliver();
+
+        assertThat(replies).containsExactly(PeerReply.Replicated.INSTANCE);
+        assertThat(slow.count("replica_merges_total")).isEqualTo(merges);
     }
 
     @Test

@@ -37,6 +37,7 @@ public abstract class CoreNode extends TestNode {
     /** The ring that it adopted last, with which its next process starts. */
     RingState ring;
 
+    private final RingState firstRing;
     private final TransferRules transferRules;
     private NodeCore core;
     private CompletableFuture<Void> started;
@@ -44,7 +45,14 @@ public abstract class CoreNode extends TestNode {
     CoreNode(Testbed<?> testbed, NodeId id, RingState ring, TransferRules transferRules) {
         super(testbed, id);
         this.ring = ring;
+        this.firstRing = ring;
         this.transferRules = transferRules;
+    }
+
+    /** Its next process starts with an empty disk and the first ring. */
+    final void wipe() {
+        storage.clear();
+        ring = firstRing;
     }
 
     abstract NodeConfig config();

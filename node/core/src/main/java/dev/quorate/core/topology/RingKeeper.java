@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +75,7 @@ final class RingKeeper {
     private final Metrics.Counter pullsFailed;
     private final Metrics.Counter pullsRefused;
     private final List<Consumer<RingVersion>> oldCopyListeners = new ArrayList<>();
+    private final FreshDisk fresh;
     private Disk disk = Disk.LOADING;
     private boolean storing;
     private @Nullable RingState next;
@@ -86,6 +88,7 @@ final class RingKeeper {
         this.self = context.self();
         this.ring = context.ring();
         this.rules = rules;
+        this.fresh = new FreshDisk(context);
         this.adoptions = metrics.counter("ring_adoptions_total", "Ring states adopted");
         this.pullsFailed = metrics.counter("ring_pulls_failed_total", "Failed requests for a later ring");
         this.pullsRefused = metrics.counter("ring_pulls_refused_total", "Dropped requests for a later ring");
@@ -103,6 +106,7 @@ final class RingKeeper {
                 () -> Feature.LATEST_LEVEL - ring.state().level());
         metrics.gauge("ring_pulls", "Pending requests for a later ring", pulls::size);
         ring.onChange((before, now) -> {
+            fresh.unmark();
             if (disk == Disk.EMPTY && now.table().contains(self)) {
                 disk = Disk.WITH_RECORDS;
             }
@@ -112,19 +116,29 @@ final class RingKeeper {
 
     /** Adopts the state that a former process of this node has stored. */
     CompletionStage<Void> load() {
-        return context.storage().get(Table.META, KEY).thenAccept(bytes -> {
-            if (bytes != null) {
-                RingState stored = RingCodec.decode(bytes);
-                if (ring.adopt(stored)) {
-                    remember(stored);
-                }
+        return context.storage().get(Table.META, KEY).thenCompose(bytes -> {
+            if (bytes == null) {
+                return fresh.load();
             }
+            RingState stored = RingCodec.decode(bytes);
+            if (ring.adopt(stored)) {
+                remember(stored);
+            }
+            return CompletableFuture.completedFuture(null);
         });
     }
 
     void diskLoaded(boolean withRecords) {
-        disk = withRecords ? Disk.WITH_RECORDS : Disk.EMPTY;
+        disk = withRecords && !fresh.isMarked() ? Disk.WITH_RECORDS : Disk.EMPTY;
+        if (disk == Disk.EMPTY && version().isFirst()) {
+            fresh.mark();
+        }
         storeNext();
+    }
+
+    /** The voters, or another member, have no later ring than this node. */
+    void confirmed() {
+        fresh.unmark();
     }
 
     boolean mayHoldRecords() {
@@ -333,6 +347,9 @@ final class RingKeeper {
 
     /** Another node has adopted this version. */
     void heardOf(NodeId peer, RingVersion version) {
+        if (version.equals(version()) && !peer.equals(self)) {
+            confirmed();
+        }
         RingState planned = next;
         boolean coming = planned != null && planned.version().compareTo(version) >= 0;
         if (version.compareTo(version()) <= 0 || coming || peer.equals(self)) {

@@ -77,6 +77,7 @@ final class VoterReading {
             }
             unchanged.add(voter);
             if (Proposer.isQuorum(known, unchanged)) {
+                keeper.confirmed();
                 end(true);
                 return;
             }
