@@ -83,6 +83,51 @@ class ExpiryTest {
     }
 
     @Test
+    void aTouchThatGainsNothingWaitsUntilTheExpiryThatItFoundIsSynced() {
+        world.put("v", LIFE);
+        cluster.nodes().forEach(node -> node.storage.holdSyncs());
+        var first = world.get(world.a, 2, LIFE.multipliedBy(2));
+        var second = world.get(world.a, 2, LIFE.multipliedBy(2));
+        assertThat(second).isNotDone();
+
+        cluster.node(world.a).storage.sync();
+        cluster.deliver();
+        assertThat(second).as("while only the coordinator has synced").isNotDone();
+
+        cluster.nodes().forEach(node -> node.storage.sync());
+        cluster.deliver();
+        assertThat(ClientCalls.values(first)).containsExactly("v");
+        assertThat(ClientCalls.values(second)).containsExactly("v");
+    }
+
+    @Test
+    void aTouchThatReadsFewerThanWOwnersFailsWhileOnlyThoseHaveTheExpiry() {
+        LifecycleWorld sessions = sessions(LifecycleWorld.QUICK, new LifecycleRules());
+        sessions.put("v", Duration.ofSeconds(5));
+        sessions.cluster.isolate(sessions.a.number());
+        ClientCalls.failure(sessions.get(sessions.a, 1, LIFE));
+
+        assertThat(ClientCalls.failure(sessions.get(sessions.a, 1, LIFE)).kind())
+                .isEqualTo(Failure.Kind.QUORUM_NOT_MET);
+        sessions.cluster.heal();
+        assertThat(ClientCalls.values(sessions.get(sessions.a, 1, LIFE))).containsExactly("v");
+    }
+
+    /** The node that answers the client has a slower clock than the coordinator, for which the value has expired. */
+    @Test
+    void aTouchShowsNoValueThatWasTooLateForIt() {
+        world.put("v", LIFE);
+        cluster.pass(LIFE.plusSeconds(1));
+        cluster.hold(message -> !message.isRequest() && message.request() instanceof PeerRequest.ForwardGet);
+        var touch = world.get(world.d, 2, LIFE);
+        assertThat(touch).isNotDone();
+        cluster.setWallMillis(world.replica(world.d).node().clock().wallMillis() - 5_000);
+        cluster.releaseAll();
+
+        assertThat(ClientCalls.values(touch)).isEmpty();
+    }
+
+    @Test
     void aMissedTouchIsRepairedByARead() {
         world.put("v", LIFE);
         world.without(world.b, () -> ClientCalls.answer(world.get(world.a, 2, LIFE.multipliedBy(2))));

@@ -299,7 +299,7 @@ class TransferTest {
         PeerRequest.Replicate write = write(held, PeerRequest.Keyed.ANY_ROW);
         assertThat(ask(to, write.within(new MoveAttempt(move.id(), 0)))).containsExactly(PeerReply.Replicated.INSTANCE);
         assertThat(ask(to, write.within(other))).containsExactly(noMove);
-        assertThat(ask(to, new PeerRequest.Read(key(), null, PeerRequest.Keyed.ANY_ROW, other)))
+        assertThat(ask(to, new PeerRequest.Read(key(), null, PeerRequest.Keyed.ANY_ROW, other, false)))
                 .containsExactly(noMove);
         assertThat(ask(to, new PeerRequest.MoveBegin(slot, other, false))).containsExactly(noMove);
         assertThat(ask(to, new PeerRequest.MoveBegin(1 << 10, other, false))).containsExactly(noMove);

@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The mistakes that chance hardly ever reveals are in {@code CollectionTracesTest}, {@code ExpiryTest} and {@code ConditionalWritesTest}. */
 class LifecycleSimulationTest {
@@ -52,22 +51,6 @@ class LifecycleSimulationTest {
                 "sim_buckets_dropped_total")) {
             assertThat(totals.get(counter)).as(counter).isPositive();
         }
-    }
-
-    /** By the coordinator's clock the value had expired. The node that answered the client showed it, as if it had been touched. */
-    @ParameterizedTest
-    @ValueSource(longs = {2_707_569, 2_712_305})
-    void aTouchShowsNoValueThatWasTooLateForIt(long seed) {
-        assertThat(new LifecycleSimulation(seed, new Subject()).run().violations())
-                .isEmpty();
-    }
-
-    /** The sweep may have passed its place, and the record would stay. */
-    @ParameterizedTest
-    @ValueSource(longs = {2_705_967, 2_706_539})
-    void aMergeThatWaitedDuringADropStoresNothing(long seed) {
-        assertThat(new LifecycleSimulation(seed, new Subject()).run().violations())
-                .isEmpty();
     }
 
     @Test

@@ -251,7 +251,7 @@ final class ReadCoordinator {
             NodeId replica = spare.get(index);
             int position = position(index);
             if (replica.equals(node.self())) {
-                replicaSide.read(key, hash, reply -> answered(replica, position, reply));
+                replicaSide.read(key, hash, command.touchSeconds() > 0, reply -> answered(replica, position, reply));
                 return;
             }
             call(replica, position, standsIn(index) ? owners.get(position) : null);
@@ -259,7 +259,7 @@ final class ReadCoordinator {
 
         private void call(NodeId replica, int position, @Nullable NodeId standingFor) {
             Duration left = node.timeUntil(deadlineNanos);
-            PeerRequest request = new PeerRequest.Read(key, standingFor, rowEpoch);
+            PeerRequest request = new PeerRequest.Read(key, standingFor, rowEpoch, null, command.touchSeconds() > 0);
             node.peers().call(replica, request, left, new PeerCalls.Waiter() {
                 @Override
                 public void answered(PeerReply reply) {

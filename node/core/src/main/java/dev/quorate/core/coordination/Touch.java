@@ -62,19 +62,18 @@ final class Touch implements WriteFanOut.QuorumListener {
         GetAnswer found = read.match(answered -> answered, failure -> null);
         VersionedObject object = found == null ? null : found.object();
         Bucket bucket = local.keyspace().bucketOf(command.key());
-        VersionedObject touched = object == null || bucket == null
-                ? null
-                : local.lifetimes().touched(bucket, object, command.touchSeconds());
         if (found == null || object == null || bucket == null) {
             finish(read);
             return;
         }
+        VersionedObject extended = local.lifetimes().touched(bucket, object, command.touchSeconds());
+        VersionedObject touched = extended == null ? object : extended;
         // The node that answers the client has its own clock, and must not show what was too late to be touched.
-        answer = new GetAnswer(
-                local.lifetimes().withExpiredHidden(touched == null ? object : touched),
-                found.report(),
-                found.partial());
-        if (touched == null) {
+        answer = new GetAnswer(local.lifetimes().withExpiredHidden(touched), found.report(), found.partial());
+        // The read has left its expiries on the disks of R owners. An earlier touch that failed may have reached no
+        // more.
+        boolean onEnoughOwners = command.localQuorum() || command.r() >= bucket.w();
+        if (extended == null && (onEnoughOwners || !local.lifetimes().isTouchable(object))) {
             finish(Result.of(answer));
             return;
         }
@@ -114,7 +113,10 @@ final class Touch implements WriteFanOut.QuorumListener {
             refuse(Failure.Kind.NODE_STARTING, "it cannot store the new expiry now");
         } else {
             fanOut = sending;
-            CompletionStage<Storage.Durable> durable = local.marks().commitMarked(hash, held, sending.plan(merged));
+            StoredRecord planned = sending.plan(merged);
+            CompletionStage<Storage.Durable> durable = planned == held
+                    ? local.records().barrier(hash)
+                    : local.marks().commitMarked(hash, held, planned);
             sending.start(merged.object(), asOf, false);
             coordinator.whenDurable(durable, sending::heldHere);
         }

@@ -104,14 +104,16 @@ public sealed interface PeerRequest {
      *
      * @param standingFor the owner for which the receiver is a fallback; null if the receiver is an owner
      * @param moveAttempt the move for which the old owner of the slot sends this; null for all other requests
+     * @param forTouch the reader relies on the expiries that it gets, so the receiver answers only when they are durable
      */
     record Read(
             Key key,
             @Nullable NodeId standingFor,
             long rowEpoch,
-            @Nullable MoveAttempt moveAttempt) implements Keyed {
+            @Nullable MoveAttempt moveAttempt,
+            boolean forTouch) implements Keyed {
         public Read(Key key, @Nullable NodeId standingFor, long rowEpoch) {
-            this(key, standingFor, rowEpoch, null);
+            this(key, standingFor, rowEpoch, null, false);
         }
 
         public static Read ofOwner(Key key, long rowEpoch) {

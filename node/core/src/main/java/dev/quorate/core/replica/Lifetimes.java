@@ -66,6 +66,11 @@ public final class Lifetimes {
         return object.endSeconds() <= nowSeconds();
     }
 
+    /** Whether it has a value that will expire. */
+    public boolean isTouchable(VersionedObject object) {
+        return object.siblings().stream().anyMatch(Sibling::expires);
+    }
+
     /** The object after a touch; null if no value would gain a tenth of that time, so that a session that is read all the time is seldom written. */
     public @Nullable VersionedObject touched(Bucket bucket, VersionedObject object, int seconds) {
         int nowSeconds = nowSeconds();

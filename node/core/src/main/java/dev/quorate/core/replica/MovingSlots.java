@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class MovingSlots {
     /** Lets the receiver of a slot answer a read. */
     public interface ReadProxy {
-        void read(Key key, Consumer<PeerReply> answer);
+        void read(Key key, boolean forTouch, Consumer<PeerReply> answer);
     }
 
     /** Data of a slot that this node neither owns nor receives, since that version of the ring. */

@@ -212,7 +212,7 @@ public final class ReplicaSide {
         if (moveAttempt != null) {
             if (local.moving().admits(ownership.slot(hash), moveAttempt)) {
                 // The receiver may itself have begun to move the slot on.
-                read(key, hash, answer);
+                read(key, hash, request.forTouch(), answer);
             } else {
                 answer.accept(new PeerReply.Refused(PeerReply.Refusal.NO_MOVE));
             }
@@ -231,20 +231,20 @@ public final class ReplicaSide {
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.NOT_OWNER));
             return;
         }
-        read(key, hash, answer);
+        read(key, hash, request.forTouch(), answer);
     }
 
     /** Answers with the record of this node, or of the receiver if that may own the slot already. */
-    public void read(Key key, KeyHash hash, Consumer<PeerReply> answer) {
+    public void read(Key key, KeyHash hash, boolean forTouch, Consumer<PeerReply> answer) {
         MovingSlots.ReadProxy proxy = local.moving().proxyOf(ownership.slot(hash));
         if (proxy != null) {
-            proxy.read(key, answer);
+            proxy.read(key, forTouch, answer);
         } else {
-            readHere(key, hash, answer);
+            readHere(key, hash, forTouch, answer);
         }
     }
 
-    private void readHere(Key key, KeyHash hash, Consumer<PeerReply> answer) {
+    private void readHere(Key key, KeyHash hash, boolean forTouch, Consumer<PeerReply> answer) {
         boolean recovering = local.recovering().mayLack(hash);
         if (recovering && !local.rules().recoveringAnswersReads()) {
             notReady.increment();
@@ -263,7 +263,9 @@ public final class ReplicaSide {
                     : null;
             PeerReply reply = new PeerReply.ReadReply(object);
             Bucket bucket = local.keyspace().bucketOf(key);
-            if (bucket == null || bucket.readRepair() == Bucket.Repair.ASYNC) {
+            boolean reliedOn = bucket != null && bucket.readRepair() == Bucket.Repair.BLOCKING
+                    || forTouch && object != null && local.lifetimes().isTouchable(object);
+            if (!reliedOn) {
                 answer.accept(reply);
                 return;
             }

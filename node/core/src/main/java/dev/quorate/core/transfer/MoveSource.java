@@ -450,14 +450,14 @@ final class MoveSource {
     }
 
     /** Lets the receiver answer, since this node may no longer be the owner. */
-    void read(Key key, Consumer<PeerReply> answer) {
+    void read(Key key, boolean forTouch, Consumer<PeerReply> answer) {
         if (phase == MovePhase.DOUBTED) {
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.NOT_READY));
             return;
         }
         counters.proxied().increment();
         MoveAttempt asked = moveAttempt();
-        PeerRequest request = new PeerRequest.Read(key, null, PeerRequest.Keyed.ANY_ROW, asked);
+        PeerRequest request = new PeerRequest.Read(key, null, PeerRequest.Keyed.ANY_ROW, asked, forTouch);
         call(request, PROXY_TIMEOUT, (reply, failure) -> {
             if (reply instanceof PeerReply.ReadReply) {
                 heardAtNanos = node.clock().nanos();

@@ -75,7 +75,8 @@ final class PeerCodec {
             Read.Builder message = Read.newBuilder()
                     .setKey(key(read.key()))
                     .setStandingFor(number(read.standingFor()))
-                    .setRowEpoch(read.rowEpoch());
+                    .setRowEpoch(read.rowEpoch())
+                    .setForTouch(read.forTouch());
             MoveAttempt handover = read.moveAttempt();
             if (handover != null) {
                 message.setHandover(handover(handover));
@@ -138,7 +139,8 @@ final class PeerCodec {
                         operation.getRead().getRowEpoch(),
                         operation.getRead().hasHandover()
                                 ? handover(operation.getRead().getHandover())
-                                : null);
+                                : null,
+                        operation.getRead().getForTouch());
             case INSPECT -> new PeerRequest.Inspect(key(operation.getInspect().getKey()));
             case FORWARD_GET -> {
                 ForwardGet get = operation.getForwardGet();

@@ -220,7 +220,8 @@ class PeerCodecLawTest {
                         anyKey(random),
                         anyNodeOrNone(random),
                         random.nextInt(100),
-                        random.nextBoolean() ? null : anyHandover(random));
+                        random.nextBoolean() ? null : anyHandover(random),
+                        random.nextBoolean());
             case 12 -> new PeerRequest.Inspect(anyKey(random));
             case 2 -> anySmallRequest(random);
             case 4 ->

@@ -37,7 +37,7 @@ class PeerTrafficTest {
         assertThat(traffic.counter(replicate(Cause.CLIENT).within(handover))).isSameAs(traffic.transfers());
         assertThat(traffic.counter(replicate(Cause.ANTI_ENTROPY).within(handover)))
                 .isSameAs(traffic.transfers());
-        assertThat(traffic.counter(new PeerRequest.Read(key, null, 1, handover)))
+        assertThat(traffic.counter(new PeerRequest.Read(key, null, 1, handover, false)))
                 .isSameAs(traffic.transfers());
         assertThat(traffic.counter(new PeerRequest.MoveBegin(3, handover, false)))
                 .isSameAs(traffic.transfers());
