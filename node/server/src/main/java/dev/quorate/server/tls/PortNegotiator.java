@@ -88,33 +88,24 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
                 return;
             }
             security.connections().add(connection);
-            if (encrypted) {
-                shakeHands(context, connection);
-            } else {
-                context.pipeline()
-                        .addAfter(
-                                context.name(),
-                                null,
-                                InternalProtocolNegotiators.serverPlaintext().newHandler(grpc));
-            }
+            TlsContexts contexts = tls.contexts();
+            InternalProtocolNegotiator.ProtocolNegotiator chosen = encrypted
+                    ? InternalProtocolNegotiators.serverTls(contexts.listening(port))
+                    : InternalProtocolNegotiators.serverPlaintext();
+            context.pipeline().addAfter(context.name(), null, chosen.newHandler(grpc));
             context.fireUserEventTriggered(InternalProtocolNegotiationEvent.withAttributes(
                     InternalProtocolNegotiationEvent.getDefault(),
                     Attributes.newBuilder()
                             .set(AcceptedConnection.KEY, connection)
                             .build()));
+            if (encrypted) {
+                watchHandshake(context.pipeline().get(SslHandler.class), connection, contexts);
+            }
             context.fireChannelRead(bytes);
             context.pipeline().remove(this);
         }
 
-        private void shakeHands(ChannelHandlerContext context, AcceptedConnection connection) {
-            TlsContexts contexts = tls.contexts();
-            context.pipeline()
-                    .addAfter(
-                            context.name(),
-                            null,
-                            InternalProtocolNegotiators.serverTls(contexts.listening(port))
-                                    .newHandler(grpc));
-            SslHandler handler = context.pipeline().get(SslHandler.class);
+        private void watchHandshake(SslHandler handler, AcceptedConnection connection, TlsContexts contexts) {
             var unused = handler.handshakeFuture().addListener(handshake -> {
                 if (handshake.isSuccess()) {
                     connection.caller = contexts.callerOf(handler.engine().getSession(), port);
