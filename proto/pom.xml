@@ -50,6 +50,7 @@
             <configuration>
               <includes>
                 <include>quorate/admin/**</include>
+                <include>quorate/backup/**</include>
                 <include>quorate/peer/**</include>
               </includes>
               <binaryMavenPlugins>
