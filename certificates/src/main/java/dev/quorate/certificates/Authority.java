@@ -80,6 +80,11 @@ public final class Authority {
                 Stream.concat(issuers.stream(), former.issuers.stream()).toList());
     }
 
+    /** Only the one that issues. */
+    public Authority withoutOthers() {
+        return new Authority(List.of(issuer()), List.of(issuing()));
+    }
+
     public List<X509Certificate> trusted() {
         return trusted;
     }

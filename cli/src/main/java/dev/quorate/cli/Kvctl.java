@@ -1,6 +1,7 @@
 package dev.quorate.cli;
 
 import dev.quorate.cli.bucket.BucketGroup;
+import dev.quorate.cli.cert.CertGroup;
 import dev.quorate.cli.cluster.ClusterGroup;
 import dev.quorate.cli.cluster.PingCommand;
 import dev.quorate.cli.connect.NetworkThread;
@@ -88,7 +89,7 @@ public final class Kvctl {
 
     /** The commands that help lists after those of the annotation: see {@link #lateCommand}. */
     private static final List<String> LATE_COMMANDS =
-            List.of("scan", "bucket", "user", "bench", "sim", "completion", "version");
+            List.of("scan", "bucket", "cert", "user", "bench", "sim", "completion", "version");
 
     static {
         // Picocli looks for converters to these by reflection, for each command it builds.
@@ -164,6 +165,7 @@ public final class Kvctl {
         return switch (name) {
             case "scan" -> ScanCommand.class;
             case "bucket" -> BucketGroup.class;
+            case "cert" -> CertGroup.class;
             case "user" -> UserGroup.class;
             case "bench" -> tool("dev.quorate.benchmarks.BenchCommand");
             case "sim" -> tool("dev.quorate.simulation.SimCommand");

@@ -1,0 +1,95 @@
+package dev.quorate.cli.cert;
+
+import dev.quorate.certificates.Authority;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Creates an authority, or replaces one in two steps. */
+@Command(
+        name = "ca",
+        description = "Print a new certificate authority with its private key, or replace one.",
+        footer = {
+            "",
+            "Everyone who can read the file can run a node and administer the cluster.",
+            "",
+            "Example:",
+            "  kvctl cert ca > ca.pem"
+        })
+final class CertCaCommand extends CertCommand {
+    @Option(
+            names = "--add-to",
+            paramLabel = "FILE",
+            description = "Add a new authority to this file. It issues from now on; the old ones stay trusted.")
+    private @Nullable Path addTo;
+
+    @Option(
+            names = "--remove-old",
+            paramLabel = "FILE",
+            description = "Keep only the authority that issues, once all nodes and clients have it.")
+    private @Nullable Path removeOld;
+
+    @Override
+    protected ExitCode run() {
+        CommandFailure.require(
+                addTo == null || removeOld == null,
+                "--add-to and --remove-old are two steps: copy the file to all nodes between them");
+        if (addTo != null) {
+            Path file = terminal().workingDirectory().resolve(addTo);
+            Authority both = Authority.create(Instant.now()).before(readWithKey(file));
+            replace(file, both);
+            say("added " + describe(both.issuer()));
+            say("next: copy " + addTo + " to all nodes, and give clients the output of kvctl cert show."
+                    + " Then: kvctl cert ca --remove-old " + addTo);
+        } else if (removeOld != null) {
+            Path file = terminal().workingDirectory().resolve(removeOld);
+            Authority all = readWithKey(file);
+            replace(file, all.withoutOthers());
+            all.trusted().stream()
+                    .filter(certificate -> !certificate.equals(all.issuer()))
+                    .forEach(certificate -> say("removed " + describe(certificate)));
+            say("kept " + describe(all.issuer()));
+            say("next: copy " + removeOld + " to all nodes");
+        } else {
+            printSecret(Authority.create(Instant.now()).pem());
+        }
+        return ExitCode.OK;
+    }
+
+    /** In one step, since a node may read the file at any time; with its owner and mode, since the node must still be able to. */
+    private static void replace(Path file, Authority authority) {
+        try {
+            Path real = file.toRealPath();
+            Path fresh = Files.createTempFile(real.getParent(), "ca-", ".tmp");
+            try {
+                Files.writeString(fresh, authority.pem(), StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+                PosixFileAttributeView view = Files.getFileAttributeView(fresh, PosixFileAttributeView.class);
+                if (view != null) {
+                    PosixFileAttributes former = Files.readAttributes(real, PosixFileAttributes.class);
+                    view.setOwner(former.owner());
+                    view.setGroup(former.group());
+                    view.setPermissions(former.permissions());
+                }
+                Files.move(fresh, real, StandardCopyOption.ATOMIC_MOVE);
+            } finally {
+                Files.deleteIfExists(fresh);
+            }
+        } catch (IOException failed) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "cannot replace " + file + " (" + failed + "); it is unchanged",
+                    "run this as its owner, in a folder that you may write to",
+                    failed);
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package dev.quorate.cli.cert;
+
+import dev.quorate.certificates.Credential;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.DurationConverter;
+import dev.quorate.cli.terminal.ExitCode;
+import java.time.Duration;
+import java.time.Instant;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Issues the certificate of a user, for programs that prefer one to a token. */
+@Command(
+        name = "client",
+        description = "Print a certificate and its private key for a user.",
+        footer = {
+            "",
+            "It has the rights of that user, and ends with kvctl user rm.",
+            "",
+            "Example:",
+            "  kvctl cert client shop --ca ca.pem > shop.pem"
+        })
+final class CertClientCommand extends CertCommand {
+    @Parameters(index = "0", paramLabel = "USER", description = "As in kvctl user add.")
+    private String user;
+
+    @Option(
+            names = "--valid",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "How long it is valid. Default: 365d.")
+    private Duration valid = Duration.ofDays(365);
+
+    @Override
+    protected ExitCode run() {
+        CommandFailure.require(
+                user.matches("[A-Za-z0-9._@-]{1,64}") && !user.startsWith("qt_"),
+                "a user's name has 1 to 64 of the characters A-Z a-z 0-9 . _ @ -, and is no token");
+        Credential credential = readWithKey(authorityFile()).issueClient(user, Instant.now(), valid);
+        printSecret(credential.pem());
+        say("issued " + describe(credential.certificate()));
+        return ExitCode.OK;
+    }
+}

@@ -1,0 +1,79 @@
+package dev.quorate.cli.cert;
+
+import com.google.gson.JsonObject;
+import dev.quorate.certificates.Authority;
+import dev.quorate.certificates.PemException;
+import dev.quorate.cli.connect.Credentials;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.KvctlCommand;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+
+/** What the commands of {@code cert} share. */
+abstract class CertCommand extends KvctlCommand {
+    private static final Path STANDARD_OUTPUT = Path.of("/dev/fd/1");
+
+    /** The file of {@code --ca}, else that of an installed node. */
+    final Path authorityFile() {
+        if (options().ca().isEmpty() && !Files.exists(Credentials.DEFAULT_CA)) {
+            throw CommandFailure.usage(
+                    "no authority is named, and " + Credentials.DEFAULT_CA + " does not exist", "add --ca ca.pem");
+        }
+        return options().ca().orElse(Credentials.DEFAULT_CA);
+    }
+
+    static Authority read(Path file) {
+        try {
+            return Authority.read(file);
+        } catch (PemException unusable) {
+            throw CommandFailure.usage(String.valueOf(unusable.getMessage()));
+        }
+    }
+
+    static Authority readWithKey(Path file) {
+        Authority authority = read(file);
+        if (!authority.canIssue()) {
+            throw CommandFailure.usage(file + " holds no private key", "name the file that kvctl cert ca wrote");
+        }
+        return authority;
+    }
+
+    static LocalDate day(Instant time) {
+        return LocalDate.ofInstant(time, ZoneOffset.UTC);
+    }
+
+    static String describe(X509Certificate certificate) {
+        return certificate.getSubjectX500Principal() + ", valid until "
+                + day(certificate.getNotAfter().toInstant());
+    }
+
+    final void printPem(String pem) {
+        if (options().json()) {
+            JsonObject json = new JsonObject();
+            json.addProperty("pem", pem);
+            printJson(json);
+        } else {
+            print(pem);
+        }
+    }
+
+    /** A shell creates the target of {@code >} readable by all, so this restricts it to its owner before the key is in it. */
+    final void printSecret(String pem) {
+        boolean ownProcess = terminal().in() == System.in;
+        if (ownProcess && Files.isRegularFile(STANDARD_OUTPUT)) {
+            try {
+                Files.setPosixFilePermissions(STANDARD_OUTPUT, PosixFilePermissions.fromString("rw-------"));
+            } catch (IOException | UnsupportedOperationException refused) {
+                say(
+                        "warning: other users may be able to read the file, which holds a private key: run chmod 600 on it");
+            }
+        }
+        printPem(pem);
+    }
+}
