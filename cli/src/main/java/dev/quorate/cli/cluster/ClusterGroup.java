@@ -27,6 +27,7 @@ import picocli.CommandLine.Command;
             DirectChangeCommand.CancelMoves.class,
             DirectChangeCommand.SplitSlots.class,
             ClusterUpgradeCommand.class,
+            ClusterSecureCommand.class,
             ClusterRecoverCommand.class
         },
         footer = {

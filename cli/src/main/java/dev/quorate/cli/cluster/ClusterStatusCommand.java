@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
             "",
             "OWNS and LEADS are shares of all slots: those that the node holds, and those of which it is"
                     + " the first owner. If deleted data has waited for an hour or more, a line names the node or link"
-                    + " that holds its collection up. Exits with 5 if a node cannot be reached."
+                    + " that holds its collection up. With TLS, lines name the clients that lack it or credentials, and certificates near their end. Exits with 5 if a node cannot be reached."
         })
 public final class ClusterStatusCommand extends KvctlCommand {
     private static final String VERDICT_PREFIX = "MEMBER_VERDICT_";
@@ -85,13 +85,14 @@ public final class ClusterStatusCommand extends KvctlCommand {
         GetClusterResponse cluster;
         List<MemberReport> members = new ArrayList<>();
         CollectionDelay collection = new CollectionDelay();
+        SecurityReport security = new SecurityReport();
         try (AdminConnection admin = AdminConnection.of(options())) {
             cluster = admin.call(Stubs::getCluster);
             collection.add(cluster);
             for (Member member : cluster.getMembersList()) {
                 members.add(
                         ClusterChanges.takesPart(member)
-                                ? status(admin, member, collection)
+                                ? status(admin, member, collection, security)
                                 : new MemberReport(member, null, List.of(), ""));
             }
         }
@@ -109,6 +110,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
             json.add("members", Json.array(members, ClusterStatusCommand::json));
             json.addProperty("level", Levels.of(cluster));
             collection.addTo(json);
+            json.add("security", security.json());
             printJson(json);
         } else {
             Table table = new Table("NODE", "STATE", "CLIENTS", "HOST", "OWNS", "LEADS", "UPTIME", "DISK", "PROBLEM");
@@ -159,6 +161,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
                                     .toList())
                     .ifPresent(this::say);
             collection.lines(options()).forEach(this::say);
+            security.lines().forEach(this::say);
             long staged =
                     cluster.getMembersList().stream().filter(Member::hasStaged).count();
             if (staged > 0) {
@@ -175,11 +178,13 @@ public final class ClusterStatusCommand extends KvctlCommand {
     }
 
     /** Also asks a member that the answering node cannot reach: perhaps only the link between the two is broken. */
-    private static MemberReport status(AdminConnection admin, Member member, CollectionDelay collection) {
+    private static MemberReport status(
+            AdminConnection admin, Member member, CollectionDelay collection, SecurityReport security) {
         try {
             GetNodeStatusResponse status = admin.callAt(member.getAdminAddress(), Stubs::getNodeStatus);
             GetClusterResponse seen = admin.callAt(member.getAdminAddress(), Stubs::getCluster);
             collection.add(seen);
+            security.add(member.getId(), admin.callAt(member.getAdminAddress(), SecurityReport::ask));
             List<Member> views = seen.getMembersList().stream()
                     .filter(other -> !other.getId().equals(member.getId()) && ClusterChanges.takesPart(other))
                     .toList();

@@ -70,6 +70,16 @@ public final class Levels {
         }
     }
 
+    /** Call it before the request: nodes of earlier releases lack the method, or ignore the field. */
+    public static void requireSecurity(GetClusterResponse cluster, String feature) {
+        if (of(cluster) < USERS) {
+            throw CommandFailure.precondition(
+                    feature + " needs cluster level " + USERS + ", and the cluster has level " + of(cluster)
+                            + "; nothing was changed",
+                    "when all nodes run this release: kvctl cluster upgrade");
+        }
+    }
+
     /** Whether the release of the answering node has levels. */
     public static boolean areKnown(GetClusterResponse cluster) {
         return cluster.getLevel() > 0;

@@ -17,10 +17,17 @@ public final class LinkChanges {
     private LinkChanges() {}
 
     public static AddLinkResponse add(AdminConnection admin, String name, List<String> addresses, boolean merge) {
+        return add(admin, name, addresses, merge, "");
+    }
+
+    /** @param authority certificates in PEM; empty keeps those that the link has */
+    static AddLinkResponse add(
+            AdminConnection admin, String name, List<String> addresses, boolean merge, String authority) {
         AddLinkRequest request = AddLinkRequest.newBuilder()
                 .setName(name)
                 .addAllAddresses(addresses)
                 .setMerge(merge)
+                .setAuthority(authority)
                 .build();
         return change(admin, stubs -> stubs.links().addLink(request));
     }

@@ -51,6 +51,8 @@ public final class MethodRights {
         admin("NodeService", Need.ADMIN, "GetNodeStatus", "GetNodeMetrics", "GetConfig");
         admin("RepairService", Need.ADMIN, "GetRepairStatus");
         admin("RepairService", Need.AUDITED, "StartRepair");
+        admin("SecurityService", Need.ADMIN, "GetSecurity");
+        admin("SecurityService", Need.AUDITED, "SecureCluster");
         admin("UserService", Need.ADMIN, "ListUsers");
         admin("UserService", Need.AUDITED, "CreateUser", "PutUser", "UpdateUser", "DeleteUser");
         admin("UserService", Need.AUDITED, "AddToken", "RevokeToken");

@@ -156,6 +156,7 @@ final class GrpcListeners {
                 .withOption(ChannelOption.ALLOCATOR, context.buffers())
                 .withChildOption(ChannelOption.ALLOCATOR, context.buffers())
                 .directExecutor()
+                .addTransportFilter(context.security().connections().listing(port))
                 .handshakeTimeout(10, TimeUnit.SECONDS)
                 .permitKeepAliveTime(5, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true);

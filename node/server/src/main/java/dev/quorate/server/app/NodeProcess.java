@@ -32,6 +32,7 @@ import dev.quorate.server.grpc.NodeGrpcService;
 import dev.quorate.server.grpc.PeerGrpcTransport;
 import dev.quorate.server.grpc.PeerLimits;
 import dev.quorate.server.grpc.RepairGrpcService;
+import dev.quorate.server.grpc.SecurityGrpcService;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.TopologyGrpcService;
 import dev.quorate.server.grpc.UserGrpcService;
@@ -225,6 +226,7 @@ public final class NodeProcess implements AutoCloseable {
                     new BucketGrpcService(core),
                     new UserGrpcService(core.whole().topology(), context.clock(), security::knowsAdminCertificates),
                     new LinkGrpcService(core, linkPort, links),
+                    SecurityGrpcService.of(self, core, transport, links),
                     new HintGrpcService(self, core, context.defects()),
                     new NodeGrpcService(
                             self.toString(), version(), core, context.clock(), storage::stats, metricsText::page, yaml),

@@ -1,7 +1,9 @@
 package dev.quorate.server.grpc;
 
+import dev.quorate.certificates.Pem;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.link.LinkStatus;
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.peer.ClusterGreeting;
 import dev.quorate.core.peer.LinkTransport.Contact;
@@ -20,6 +22,8 @@ import dev.quorate.proto.admin.v1.RemoveLinkRequest;
 import dev.quorate.proto.admin.v1.RemoveLinkResponse;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -41,8 +45,8 @@ public final class LinkGrpcService extends LinkServiceGrpc.LinkServiceImplBase {
         try {
             Check.argument(request.getAddressesCount() > 0, "it needs a peer address of the other cluster");
             request.getAddressesList().forEach(HostPort::parseForOthers);
-            unknown = new ClusterLink(request.getName(), "", 0, request.getAddressesList());
-        } catch (IllegalArgumentException unusable) {
+            unknown = new ClusterLink(request.getName(), "", 0, request.getAddressesList(), authority(request));
+        } catch (IllegalArgumentException | IOException unusable) {
             Answers.invalid(observer, "link", unusable.getMessage());
             return;
         }
@@ -60,14 +64,32 @@ public final class LinkGrpcService extends LinkServiceGrpc.LinkServiceImplBase {
                         StatusMapping.of(
                                 Rejection.of(Rejection.Reason.LINK_REFUSED).with("because", because)));
             } else if (contact instanceof Contact.Greeted greeted && !call.isCancelled()) {
-                call.run(() -> add(request, greeted.greeting(), observer));
+                call.run(() -> add(request, unknown.authority(), greeted.greeting(), observer));
             }
         });
     }
 
-    private void add(AddLinkRequest request, ClusterGreeting theirs, StreamObserver<AddLinkResponse> observer) {
-        ClusterLink link =
-                new ClusterLink(request.getName(), theirs.clusterId(), theirs.number(), request.getAddressesList());
+    /** Only certificates enter the ring, even if a key was sent with them. */
+    private Bytes authority(AddLinkRequest request) throws IOException {
+        if (request.getAuthority().isEmpty()) {
+            return core.whole().ring().state().links().stream()
+                    .filter(link -> link.name().equals(request.getName()))
+                    .map(ClusterLink::authority)
+                    .findFirst()
+                    .orElse(Bytes.EMPTY);
+        }
+        Check.argument(
+                transport.hasTls(),
+                "its authority is of no use, since " + port.self() + " has no TLS: set tls.ca first");
+        Pem pem = Pem.parse("its authority", request.getAuthorityBytes().toByteArray());
+        Check.argument(!pem.certificates().isEmpty(), "its authority holds no certificate");
+        return Bytes.owning(Pem.text(pem.certificates()).getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private void add(
+            AddLinkRequest request, Bytes authority, ClusterGreeting theirs, StreamObserver<AddLinkResponse> observer) {
+        ClusterLink link = new ClusterLink(
+                request.getName(), theirs.clusterId(), theirs.number(), request.getAddressesList(), authority);
         Consumer<ChangeOutcome> done = Answers.onceCommitted(
                 observer,
                 ring -> AddLinkResponse.newBuilder()

@@ -50,6 +50,10 @@ public final class LinkGrpcTransport implements LinkTransport {
         streams.values().forEach(stream -> stream.close("this node is shutting down"));
     }
 
+    boolean hasTls() {
+        return peers.context.security().hasTls();
+    }
+
     /** Whether the cluster is reachable through TLS. */
     boolean encrypted(int cluster) {
         ClusterStream stream = streams.get(cluster);

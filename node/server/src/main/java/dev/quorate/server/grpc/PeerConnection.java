@@ -300,7 +300,12 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
         }
         Status status = Status.fromThrowable(thrown);
         if (status.getCode() == Status.Code.PERMISSION_DENIED) {
-            onLoop(() -> end(ConnectionEnd.mismatch(address + " refuses this node: " + status.getDescription())));
+            // TLS leaves out a certificate whose authority the other node has not asked for, and the refusal comes only
+            // here.
+            onLoop(() -> {
+                mayLackTls = encrypted && peer.mayLackTls(Handshakes.Mismatch.DISTRUSTS);
+                end(ConnectionEnd.mismatch(address + " refuses this node: " + status.getDescription()));
+            });
             return;
         }
         ConnectionEnd reason = ConnectionEnd.of(address, thrown);

@@ -4,21 +4,24 @@ import io.grpc.Attributes;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
 
-/** A connection to a node with TLS, encrypted or not. Confined to the event loop. */
+/** A connection to this node, encrypted or not. Confined to the event loop. */
 final class AcceptedConnection {
     static final Attributes.Key<AcceptedConnection> KEY = Attributes.Key.create("quorate-caller");
 
-    final Channel channel;
+    /** Null on a node without TLS, which closes no connection for its kind. */
+    private final @Nullable Channel channel;
+
     final Port port;
     final InetSocketAddress remote;
     Caller caller;
     boolean anonymous;
 
-    AcceptedConnection(Channel channel, Port port, Caller caller) {
+    AcceptedConnection(@Nullable Channel channel, InetSocketAddress remote, Port port, Caller caller) {
         this.channel = channel;
         this.port = port;
-        this.remote = (InetSocketAddress) channel.remoteAddress();
+        this.remote = remote;
         this.caller = caller;
     }
 
@@ -28,6 +31,8 @@ final class AcceptedConnection {
 
     /** At once: gRPC's own close would wait for streams that never end. */
     void close() {
-        channel.unsafe().close(channel.voidPromise());
+        if (channel != null) {
+            channel.unsafe().close(channel.voidPromise());
+        }
     }
 }

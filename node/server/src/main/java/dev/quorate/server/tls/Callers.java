@@ -2,7 +2,7 @@ package dev.quorate.server.tls;
 
 import io.grpc.Attributes;
 
-/** Notes what {@code cluster status} lists about the open connections of a node with TLS. Confined to the event loop. */
+/** Notes what {@code cluster status} lists about the open connections . Confined to the event loop. */
 public final class Callers {
     private Callers() {}
 

@@ -1,12 +1,18 @@
 package dev.quorate.server.tls;
 
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.ServerTransportFilter;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/** The accepted connections of a node with TLS; {@code limits.connections} bounds those of clients. Confined to the event loop. */
+/** The accepted connections of a node; {@code limits.connections} bounds those of clients. Confined to the event loop. */
 public final class OpenConnections {
     /** Of one list. */
     private static final int MOST_HOSTS = 100;
@@ -15,18 +21,49 @@ public final class OpenConnections {
 
     OpenConnections() {}
 
-    void add(AcceptedConnection connection) {
+    void add(AcceptedConnection connection, Channel channel) {
         open.add(connection);
-        var unused = connection.channel.closeFuture().addListener(closed -> open.remove(connection));
+        var unused = channel.closeFuture().addListener(closed -> open.remove(connection));
+    }
+
+    /** Lists the connections of a listener without TLS. With TLS, the negotiator has listed them already. */
+    public ServerTransportFilter listing(Port port) {
+        return new ServerTransportFilter() {
+            @Override
+            public Attributes transportReady(Attributes transport) {
+                if (transport.get(AcceptedConnection.KEY) != null
+                        || !(transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote)) {
+                    return transport;
+                }
+                AcceptedConnection connection = new AcceptedConnection(null, remote, port, Caller.PLAINTEXT);
+                open.add(connection);
+                return transport.toBuilder()
+                        .set(AcceptedConnection.KEY, connection)
+                        .build();
+            }
+
+            /** @param transport null if the connection never got ready */
+            @Override
+            public void transportTerminated(@Nullable Attributes transport) {
+                if (transport != null) {
+                    open.remove(transport.get(AcceptedConnection.KEY));
+                }
+            }
+        };
     }
 
     void close(Predicate<AcceptedConnection> which) {
         open.stream().filter(which).toList().forEach(AcceptedConnection::close);
     }
 
-    /** The number of connections by host, as are the other lists. */
-    public SortedMap<String, Integer> plaintextClients() {
-        return hosts(each -> each.port != Port.PEER && !each.caller.encrypted());
+    /**
+     * The number of connections by host, as are the other lists.
+     *
+     * @param asking of the connection to leave out
+     */
+    public SortedMap<String, Integer> plaintextClients(Attributes asking) {
+        return hosts(each ->
+                each != asking.get(AcceptedConnection.KEY) && each.port != Port.PEER && !each.caller.encrypted());
     }
 
     /** Members, and nodes of linked clusters. */
@@ -34,8 +71,8 @@ public final class OpenConnections {
         return hosts(each -> each.port == Port.PEER && !each.caller.encrypted());
     }
 
-    public SortedMap<String, Integer> withoutCredentials() {
-        return hosts(each -> each.anonymous);
+    public SortedMap<String, Integer> withoutCredentials(Attributes asking) {
+        return hosts(each -> each != asking.get(AcceptedConnection.KEY) && each.anonymous);
     }
 
     private SortedMap<String, Integer> hosts(Predicate<AcceptedConnection> which) {

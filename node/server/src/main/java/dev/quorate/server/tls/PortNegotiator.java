@@ -16,6 +16,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.socket.DuplexChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
+import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
@@ -81,13 +82,16 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
             }
             boolean encrypted = bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE;
             AcceptedConnection connection = new AcceptedConnection(
-                    context.channel(), port, encrypted ? Caller.WITHOUT_CERTIFICATE : Caller.PLAINTEXT);
+                    context.channel(),
+                    (InetSocketAddress) context.channel().remoteAddress(),
+                    port,
+                    encrypted ? Caller.WITHOUT_CERTIFICATE : Caller.PLAINTEXT);
             if (!encrypted && !security.takesPlaintext(connection)) {
                 bytes.release();
                 refuse(context, connection);
                 return;
             }
-            security.connections().add(connection);
+            security.connections().add(connection, context.channel());
             TlsContexts contexts = tls.contexts();
             InternalProtocolNegotiator.ProtocolNegotiator chosen = encrypted
                     ? InternalProtocolNegotiators.serverTls(contexts.listening(port))

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -183,9 +184,9 @@ public final class TransportSecurity implements AutoCloseable {
         audit.accept(connection.host().getHostAddress(), reason);
         if (refusalLines.permits(connection.host())) {
             LOG.warn(
-                    "refused a connection from {} to {}: {}",
-                    connection.remote,
-                    connection.channel.localAddress(),
+                    "refused a connection from {} to the {} port: {}",
+                    connection.host().getHostAddress(),
+                    connection.port.name().toLowerCase(Locale.ROOT),
                     reason);
         }
     }

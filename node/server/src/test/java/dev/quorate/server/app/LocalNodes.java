@@ -85,6 +85,11 @@ final class LocalNodes implements AutoCloseable {
 
     /** A node that knows the others by their peer addresses only. It takes the number that the cluster gives it; here it is {@code key}. */
     NodeProcess startJoining(int key, String token) throws Exception {
+        return startWith(key, joiningYaml(key, token));
+    }
+
+    /** @param token empty for none */
+    String joiningYaml(int key, String token) {
         List<String> seeds = new ArrayList<>();
         for (NodeProcess seed : running.values()) {
             seeds.add("'" + seed.peerAddress() + "'");
@@ -96,12 +101,11 @@ final class LocalNodes implements AutoCloseable {
                 throw new UncheckedIOException(e);
             }
         });
-        return startWith(
-                key,
-                "join: {seeds: [" + String.join(", ", seeds) + "], token: " + token + ", host: h" + key
-                        + "}\nlisten: {client: '"
-                        + address(key, 0) + "', peer: '" + address(key, 1) + "', admin: '" + address(key, 2) + "'}\n"
-                        + STORAGE + "transfer: {purgeDelay: 1s}\n");
+        return "join: {seeds: [" + String.join(", ", seeds) + "]" + (token.isEmpty() ? "" : ", token: " + token)
+                + ", host: h" + key
+                + "}\nlisten: {client: '"
+                + address(key, 0) + "', peer: '" + address(key, 1) + "', admin: '" + address(key, 2) + "'}\n"
+                + STORAGE + "transfer: {purgeDelay: 1s}\n";
     }
 
     String yaml(int number, String clusterId, String seed) throws IOException {

@@ -1,0 +1,151 @@
+package dev.quorate.server.app;
+
+import static dev.quorate.server.app.TlsChannels.assertStored;
+import static dev.quorate.server.app.TlsChannels.eventually;
+import static dev.quorate.server.app.TlsChannels.put;
+import static dev.quorate.server.app.TlsChannels.secure;
+import static dev.quorate.server.app.TlsChannels.upgrade;
+import static dev.quorate.server.tls.TestCertificates.write;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.certificates.Authority;
+import dev.quorate.certificates.Credential;
+import dev.quorate.proto.admin.v1.AddLinkRequest;
+import dev.quorate.proto.admin.v1.LinkServiceGrpc;
+import dev.quorate.proto.admin.v1.ListLinksRequest;
+import dev.quorate.proto.peer.v1.ExchangeRequest;
+import dev.quorate.proto.peer.v1.JoinRequest;
+import dev.quorate.proto.peer.v1.LinkGreeting;
+import dev.quorate.proto.peer.v1.MembershipServiceGrpc;
+import dev.quorate.proto.peer.v1.PeerGreeting;
+import dev.quorate.proto.peer.v1.ReplicaServiceGrpc;
+import io.grpc.Channel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Links between clusters of one node, each with an authority of its own. */
+class TlsLinkTest {
+    private final Instant now = Instant.now();
+    private final TlsChannels tls = new TlsChannels();
+    private LocalNodes nodes;
+    private Site east;
+    private Site west;
+
+    private record Site(String name, Authority authority, NodeProcess node, Channel admin, Channel client) {}
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws Exception {
+        nodes = LocalNodes.start(folder, 0, "");
+        east = site(folder, "east", 1);
+        west = site(folder, "west", 2);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        tls.close();
+        nodes.close();
+        assertThat(nodes.fatal).isEmpty();
+    }
+
+    @Test
+    void aLinkInPlaintextChangesToTlsWhenBothSidesHaveTheOthersAuthority() {
+        link(east, west, "");
+        link(west, east, "");
+        assertReplicates(east, west, "before");
+        assertThatThrownBy(() -> secure(east.admin)).hasMessageContaining("link west is not connected through TLS");
+
+        link(east, west, west.authority.publicPem());
+        assertReplicates(east, west, "between");
+        link(west, east, east.authority.publicPem());
+        eventually(() -> secure(east.admin));
+        eventually(() -> secure(west.admin));
+        link(east, west, "");
+
+        assertReplicates(east, west, "after");
+        assertReplicates(west, east, "back");
+    }
+
+    @Test
+    void theAuthorityOfALinkAdmitsThatLinkAndNothingElse() throws Exception {
+        secure(east.admin);
+        secure(west.admin);
+        assertThatThrownBy(() -> link(east, west, "")).hasMessageContaining("add the link with --link-ca");
+        assertThatThrownBy(() -> link(east, west, "no certificate")).hasMessageContaining("is no PEM file");
+        link(east, west, west.authority.publicPem());
+        eventually(() -> assertThat(LinkServiceGrpc.newBlockingStub(east.admin)
+                        .listLinks(ListLinksRequest.getDefaultInstance())
+                        .getLinks(0)
+                        .getReason())
+                .contains("--link-ca"));
+        link(west, east, east.authority.publicPem());
+        assertReplicates(east, west, "a");
+        assertReplicates(west, east, "b");
+
+        Channel asNode = toEastsPeerPort(west.authority.issueNode(List.of("w"), now));
+        Channel asClient = toEastsPeerPort(west.authority.issueClient("shop", now, Duration.ofDays(1)));
+        assertThat(greet(asNode, ofCluster(2)).hasLink()).isTrue();
+        assertThatThrownBy(() -> greet(asNode, ofCluster(3))).hasMessageContaining("PERMISSION_DENIED");
+        assertThatThrownBy(() -> greet(asNode, PeerGreeting.newBuilder().setNode(2)))
+                .hasMessageContaining("PERMISSION_DENIED");
+        assertThatThrownBy(() -> MembershipServiceGrpc.newBlockingStub(asNode).join(JoinRequest.getDefaultInstance()))
+                .hasMessageContaining("PERMISSION_DENIED");
+        assertThatThrownBy(() -> greet(asClient, ofCluster(2))).hasMessageContaining("PERMISSION_DENIED");
+    }
+
+    private Channel toEastsPeerPort(Credential own) {
+        return tls.to(east.node.peerAddress(), east.authority, own);
+    }
+
+    private static PeerGreeting.Builder ofCluster(int number) {
+        return PeerGreeting.newBuilder()
+                .setNode(1)
+                .setLink(LinkGreeting.newBuilder().setClusterNumber(number));
+    }
+
+    private static PeerGreeting greet(Channel channel, PeerGreeting.Builder greeting) throws Exception {
+        var call = ReplicaServiceGrpc.newBlockingV2Stub(channel).exchange();
+        call.write(ExchangeRequest.newBuilder().setGreeting(greeting).build());
+        PeerGreeting answer = call.read().getGreeting();
+        call.cancel("done", null);
+        return answer;
+    }
+
+    private Site site(Path folder, String name, int number) throws Exception {
+        Authority authority = Authority.create(now);
+        write(folder.resolve(name + ".pem"), authority.pem());
+        NodeProcess node = nodes.startWith(number, """
+                cluster: {id: 6c3f8a52-0000-4000-8000-00000000000%d, number: %d}
+                node: n1
+                hashSeed: '000102030405060708090a0b0c0d0e0f'
+                clusterKey: '000102030405060708090a0b0c0d0e0f'
+                slots: 16
+                listen: {client: '127.0.0.1:0', peer: '127.0.0.1:0', admin: '127.0.0.1:0'}
+                storage: {dir: data, logSegment: 8MiB, logQueue: 1MiB, map: 64MiB, reserve: 0B, reservePercent: 0}
+                tls: {ca: ../%s.pem}
+                """.formatted(number, number, name));
+        Channel admin = tls.asAdmin(node.adminAddress(), authority);
+        upgrade(admin);
+        return new Site(name, authority, node, admin, tls.asAdmin(node.clientAddress(), authority));
+    }
+
+    private static void link(Site from, Site to, String authority) {
+        LinkServiceGrpc.newBlockingStub(from.admin)
+                .addLink(AddLinkRequest.newBuilder()
+                        .setName(to.name)
+                        .addAddresses(to.node.peerAddress().toString())
+                        .setAuthority(authority)
+                        .build());
+    }
+
+    private static void assertReplicates(Site from, Site to, String key) {
+        put(from.client, key);
+        eventually(() -> assertStored(to.client, key));
+    }
+}

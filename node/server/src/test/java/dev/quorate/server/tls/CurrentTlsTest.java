@@ -1,0 +1,199 @@
+package dev.quorate.server.tls;
+
+import static dev.quorate.server.tls.TestCertificates.write;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.quorate.certificates.Authority;
+import dev.quorate.certificates.Credential;
+import dev.quorate.certificates.Pem;
+import dev.quorate.certificates.Subject;
+import dev.quorate.server.config.ConfigException;
+import dev.quorate.server.config.ConfigFile;
+import dev.quorate.server.config.ConfigText;
+import dev.quorate.server.config.NodeSettings;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The files of {@code tls}: what stops a start, and what happens when they or the time change. */
+class CurrentTlsTest {
+    private static final String OWN = "{ca: ca.pem}";
+    private static final String GIVEN = "{ca: ca.crt, certificate: tls.crt, key: tls.key, nodes: ['*.db.test']}";
+
+    private Instant now = Instant.now();
+    private final Authority authority = Authority.create(now.minus(Duration.ofDays(100)));
+
+    @TempDir
+    Path folder;
+
+    @BeforeEach
+    void writeFiles() throws Exception {
+        write(folder.resolve("ca.pem"), authority.pem());
+        write(folder.resolve("ca.crt"), authority.publicPem());
+        give(node());
+    }
+
+    @Test
+    void aNodeIssuesItsCertificateForAllItsNamesAndRenewsItAfterTwentyDays() throws Exception {
+        CurrentTls tls = open("{ca: ca.pem, names: [db.example]}");
+        Credential first = presented(tls);
+        assertThat(List.of("127.0.0.2", "db.example", "localhost"))
+                .allMatch(Subject.of(first.certificate())::isValidFor);
+
+        pass(tls, Duration.ofDays(19));
+        assertThat(presented(tls)).isEqualTo(first);
+        write(folder.resolve("ca.pem"), "damaged");
+        pass(tls, Duration.ofDays(2));
+
+        assertThat(presented(tls).end()).isAfter(now.plus(Duration.ofDays(29)));
+        assertThat(tls.warnings()).singleElement().asString().contains("ca.pem is no PEM file");
+    }
+
+    @Test
+    void filesThatDoNotMatchLeaveTheFormerOnesInUseUntilTheyDo() throws Exception {
+        CurrentTls tls = open(GIVEN);
+        Credential first = presented(tls);
+        Credential next = node();
+
+        write(folder.resolve("tls.crt"), Pem.text(next.chain()));
+        tls.look();
+        assertThat(presented(tls)).isEqualTo(first);
+        assertThat(tls.warnings()).singleElement().asString().contains("tls.key does not belong to");
+
+        give(next);
+        tls.look();
+        assertThat(presented(tls).chain()).isEqualTo(next.chain());
+        assertThat(tls.warnings()).isEmpty();
+    }
+
+    @Test
+    void seesAChangeBehindASymbolicLinkAsKubernetesMakesIt() throws Exception {
+        Authority next = Authority.create(now);
+        write(folder.resolve("v1/ca.pem"), authority.pem());
+        write(folder.resolve("v2/ca.pem"), next.pem());
+        Path data = Files.createSymbolicLink(folder.resolve("..data"), Path.of("v1"));
+        Files.createSymbolicLink(folder.resolve("mounted.pem"), Path.of("..data/ca.pem"));
+        CurrentTls tls = open("{ca: mounted.pem}");
+
+        Files.delete(data);
+        Files.createSymbolicLink(data, Path.of("v2"));
+        tls.look();
+
+        assertThat(next.issued(presented(tls))).isTrue();
+    }
+
+    @Test
+    void warnsBeforeTheEndOfWhatTheOperatorMustReplace() throws Exception {
+        CurrentTls own = open(OWN);
+        CurrentTls given = open(GIVEN);
+
+        pass(given, Duration.ofDays(20));
+        assertThat(given.warnings()).as("a third of its life is left").isEmpty();
+        pass(given, Duration.ofDays(5));
+        assertThat(given.warnings()).singleElement().asString().contains("tls.certificate expires at");
+        assertThat(Duration.ofSeconds(given.secondsLeft() + 1).toDays()).isEqualTo(5);
+        assertThat(own.warnings()).isEmpty();
+
+        now = authority.issuer().getNotAfter().toInstant().minus(Duration.ofDays(20));
+        assertThat(own.warnings()).singleElement().asString().contains("kvctl cert ca --add-to");
+        assertThat(given.secondsLeft()).isZero();
+    }
+
+    @Test
+    void aCertificateThatCannotWorkStopsTheStartWithItsCause() throws Exception {
+        give(authority.issueNode(List.of("a.db.test", "127.0.0.2"), now.minus(Duration.ofDays(31))));
+        assertRefused(GIVEN, "expired at");
+        give(authority.issueNode(List.of("a.db.test", "10.0.0.9"), now));
+        assertRefused(GIVEN, "is not valid for 127.0.0.2, where clients reach this node; it names a.db.test, 10.0.0.9");
+        give(authority.issueNode(List.of("a.web.test", "127.0.0.2"), now));
+        assertRefused(GIVEN, "tls.nodes allows only *.db.test");
+        give(Authority.create(now).issueNode(List.of("a.db.test", "127.0.0.2"), now));
+        assertRefused(GIVEN, "it is from another authority");
+        write(folder.resolve("tls.key"), node().pem());
+        assertRefused(GIVEN, "does not belong to");
+        assertRefused("{ca: ca.crt}", "ca.crt holds no private key");
+        assertRefused("{ca: none.pem}", "none.pem does not exist");
+    }
+
+    @Test
+    void aKeyThatOthersCanReadStopsTheStart() throws Exception {
+        for (String file : List.of("ca.crt", "tls.crt")) {
+            Files.setPosixFilePermissions(folder.resolve(file), PosixFilePermissions.fromString("rw-r--r--"));
+        }
+        open(GIVEN);
+        for (String file : List.of("ca.pem", "tls.key")) {
+            Files.setPosixFilePermissions(folder.resolve(file), PosixFilePermissions.fromString("rw-r--r--"));
+        }
+
+        assertRefused(OWN, "run chmod 600 " + folder.resolve("ca.pem"));
+        assertRefused(GIVEN, "run chmod 600 " + folder.resolve("tls.key"));
+    }
+
+    @Test
+    void theUnitOfACertificateCountsOnlyWithTheClustersOwnAuthority() throws Exception {
+        Subject admin = Subject.of(authority.issueAdmin("root", now).certificate());
+        Subject webServer =
+                Subject.of(authority.issueNode(List.of("www.test"), now).certificate());
+
+        assertThat(open(OWN).contexts().own.kindOf(admin)).isEqualTo(Caller.Kind.ADMIN);
+        NodeCertificate given = open(GIVEN).contexts().own;
+        assertThat(given.kindOf(admin)).isEqualTo(Caller.Kind.CLIENT);
+        assertThat(given.kindOf(webServer)).isEqualTo(Caller.Kind.CLIENT);
+        assertThat(given.kindOf(Subject.of(node().certificate()))).isEqualTo(Caller.Kind.NODE);
+    }
+
+    @Test
+    void theSettingsAreCheckedAndShown() throws Exception {
+        for (String tls : List.of(GIVEN, "{ca: ca.pem, names: [db.example, '::1']}")) {
+            Path shown = write(folder.resolve("shown.yaml"), ConfigText.effective(settings(tls)));
+            assertThat(ConfigFile.read(shown, Map.of(), warning -> {}).tls())
+                    .isEqualTo(settings(tls).tls());
+        }
+        Map.of(
+                        "{}", "tls.ca is missing",
+                        "{ca: ca.crt, certificate: tls.crt, key: tls.key}", "belong together",
+                        "{ca: ca.pem, names: ['db:7400']}", "it has no port")
+                .forEach((tls, problem) -> assertThatThrownBy(() -> settings(tls))
+                        .isInstanceOf(ConfigException.class)
+                        .hasMessageContaining(problem));
+    }
+
+    private Credential node() {
+        return authority.issueNode(List.of("a.db.test", "127.0.0.2"), now);
+    }
+
+    private void give(Credential credential) throws Exception {
+        write(folder.resolve("tls.crt"), Pem.text(credential.chain()));
+        write(folder.resolve("tls.key"), credential.pem());
+    }
+
+    private void pass(CurrentTls tls, Duration time) {
+        now = now.plus(time);
+        tls.look();
+    }
+
+    private static Credential presented(CurrentTls tls) {
+        return tls.contexts().own.credential();
+    }
+
+    private void assertRefused(String tls, String cause) {
+        assertThatThrownBy(() -> open(tls)).hasMessageContaining(cause);
+    }
+
+    private CurrentTls open(String tls) throws Exception {
+        return new CurrentTls(settings(tls), () -> now);
+    }
+
+    private NodeSettings settings(String tls) throws Exception {
+        String yaml = "join: {seeds: ['127.0.0.1:7401']}\nlisten: {client: '127.0.0.2:7400'}\ntls: " + tls + "\n";
+        return ConfigFile.read(write(folder.resolve("kvnode.yaml"), yaml), Map.of(), warning -> {});
+    }
+}
