@@ -41,7 +41,8 @@ import picocli.CommandLine.Option;
             BenchCurvesCommand.class,
             BenchScaleCommand.class,
             BenchColdCommand.class,
-            BenchCompressionCommand.class
+            BenchCompressionCommand.class,
+            BenchTlsCommand.class
         },
         footer = {
             "",

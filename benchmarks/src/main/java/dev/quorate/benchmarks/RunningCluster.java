@@ -2,10 +2,13 @@ package dev.quorate.benchmarks;
 
 import static dev.quorate.benchmarks.Text.format;
 
+import dev.quorate.certificates.Authority;
+import dev.quorate.cli.connect.Credentials;
 import dev.quorate.cli.dev.LocalCluster;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.ProcessIdentity;
+import dev.quorate.cli.local.SecretFile;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import java.io.IOException;
@@ -13,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +30,8 @@ final class RunningCluster implements AutoCloseable {
 
     /** {@code default} has the first. */
     private static final int FIRST_BUCKET_ID = 2;
+
+    private static final String AUTHORITY = "ca.pem";
 
     private final ClusterFolder folder;
     private final LocalCluster cluster;
@@ -90,6 +96,18 @@ final class RunningCluster implements AutoCloseable {
         for (ClusterFile.Node node : nodes()) {
             Files.writeString(folder.configuration(node), yaml, StandardOpenOption.APPEND);
         }
+    }
+
+    /** Gives all nodes an authority, and restarts them: they use TLS with each other, and with clients that have the returned credentials. */
+    Credentials restartWithTls() throws IOException, InterruptedException {
+        stop();
+        Path ca = folder.root().resolve(AUTHORITY);
+        SecretFile.write(ca, Authority.create(Instant.now()).pem());
+        for (ClusterFile.Node node : nodes()) {
+            Files.writeString(folder.configuration(node), "tls: {ca: '" + ca + "'}\n", StandardOpenOption.APPEND);
+        }
+        startAgain();
+        return Credentials.of(folder);
     }
 
     Duration startToReady() {
@@ -163,6 +181,7 @@ final class RunningCluster implements AutoCloseable {
             return;
         }
         cluster.stopAll();
+        Files.deleteIfExists(folder.root().resolve(AUTHORITY));
         folder.wipe(cluster.file());
         removed = true;
     }
