@@ -2,6 +2,8 @@ package dev.quorate.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.certificates.Authority;
+import dev.quorate.certificates.PemException;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
 import dev.quorate.proto.admin.v1.GetClusterRequest;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
@@ -9,14 +11,19 @@ import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
 import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -39,6 +46,7 @@ final class ClusterNode {
     private List<String> launcher = List.of();
     private String release = Programs.THIS_RELEASE;
     private @Nullable Process process;
+    private @Nullable Path authority;
 
     ClusterNode(int number, Path folder) {
         this.number = number;
@@ -77,6 +85,10 @@ final class ClusterNode {
         return peerPort;
     }
 
+    int adminPort() {
+        return adminPort;
+    }
+
     String adminAddress() {
         return "127.0.0.1:" + adminPort;
     }
@@ -93,6 +105,11 @@ final class ClusterNode {
     /** Later starts run that release: {@link FormerRelease#classPath} or {@link Programs#THIS_RELEASE}. */
     void install(String classPath) {
         release = classPath;
+    }
+
+    /** Later calls of the test use TLS, as an admin of the authority in this file. */
+    void askedWith(Path ca) {
+        authority = ca;
     }
 
     /** Starts it and does not wait. */
@@ -223,17 +240,32 @@ final class ClusterNode {
     }
 
     <A> A askClientPort(Function<ManagedChannel, A> call) {
-        return ask(clientPort, call);
+        return ask(clientPort, credentials(), call);
     }
 
     <A> A askAdmin(Function<ManagedChannel, A> call) {
-        return ask(adminPort, call);
+        return ask(adminPort, credentials(), call);
+    }
+
+    private ChannelCredentials credentials() {
+        if (authority == null) {
+            return InsecureChannelCredentials.create();
+        }
+        try {
+            Authority ca = Authority.read(authority);
+            return TlsChannelCredentials.newBuilder()
+                    .trustManager(ca.trustManager())
+                    .keyManager(
+                            ca.issueAdmin("test", Instant.now()).keyManagers().getKeyManagers())
+                    .build();
+        } catch (PemException unusable) {
+            throw new UncheckedIOException(unusable);
+        }
     }
 
     /** Uses a new channel for each call, since a channel waits before it connects again after a failure. */
-    static <A> A ask(int port, Function<ManagedChannel, A> call) {
-        ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", port)
-                .usePlaintext()
+    static <A> A ask(int port, ChannelCredentials credentials, Function<ManagedChannel, A> call) {
+        ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", port, credentials)
                 .disableRetry()
                 .build();
         try {

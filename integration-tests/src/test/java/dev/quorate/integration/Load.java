@@ -25,12 +25,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Concurrent clients, each with its own SDK client and thread. Each makes one operation after the other and records requests and answers. There are
@@ -65,7 +68,7 @@ final class Load implements AutoCloseable {
     private record Live(String name, AtomicInteger writes) {}
 
     private final History history = new History(Evidence.BLACK_BOX, REPLICAS);
-    private final List<QuorateClient> clients = new ArrayList<>();
+    private final List<QuorateClient> clients = new CopyOnWriteArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private final AtomicBoolean over = new AtomicBoolean();
     private final Queue<Throwable> defects = new ConcurrentLinkedQueue<>();
@@ -80,6 +83,9 @@ final class Load implements AutoCloseable {
     private final AtomicInteger mostSiblings = new AtomicInteger();
     private final AtomicReference<Latencies> latencies = new AtomicReference<>(new Latencies());
 
+    private final AtomicInteger reconnected = new AtomicInteger();
+    private volatile UnaryOperator<QuorateClient.Builder> credentials = builder -> builder;
+
     private Load() {}
 
     /**
@@ -91,15 +97,19 @@ final class Load implements AutoCloseable {
         Load load = new Load();
         try {
             for (int i = 0; i < clients; i++) {
-                QuorateClient client = QuorateClient.builder()
-                        .seeds(seeds.get(i % seeds.size()))
-                        .requestTimeout(timeout)
-                        .build();
-                load.clients.add(client);
-                Client one = load.new Client("c" + i, client, new Random(seed * 1_000 + i));
+                String first = seeds.get(i % seeds.size());
+                Client one = load
+                .new Client(
+                        "c" + i,
+                        () -> QuorateClient.builder().seeds(first).requestTimeout(timeout),
+                        new Random(seed * 1_000 + i));
                 load.threads.add(new Thread(one, "client-" + i));
             }
-            Client first = load.new Client("seeder", load.clients.get(0), new Random(seed));
+            Client first = load
+            .new Client(
+                    "seeder",
+                    () -> QuorateClient.builder().seeds(seeds.get(0)).requestTimeout(timeout),
+                    new Random(seed));
             for (int slot = 0; slot < load.keys.length(); slot++) {
                 int empty = slot;
                 // Failures of the very first requests do not count, since the nodes have just started.
@@ -108,6 +118,7 @@ final class Load implements AutoCloseable {
                     return load.keys.get(empty) != null;
                 });
             }
+            first.client.close();
             load.forgetFailures();
             load.threads.forEach(Thread::start);
             return load;
@@ -115,6 +126,15 @@ final class Load implements AutoCloseable {
             load.close();
             throw failed;
         }
+    }
+
+    /** Each client closes its connections between two operations, and goes on with these credentials. */
+    void reconnect(UnaryOperator<QuorateClient.Builder> with) {
+        reconnected.set(0);
+        credentials = with::apply;
+        await("all clients have reconnected")
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> reconnected.get() == threads.size() || !defects.isEmpty());
     }
 
     long operations() {
@@ -173,7 +193,8 @@ final class Load implements AutoCloseable {
     List<String> readEverything(String seeds, int r, boolean last) {
         List<String> wrong = new ArrayList<>();
         ReadOptions options = ReadOptions.DEFAULT.withR(r);
-        try (QuorateClient client = QuorateClient.builder().seeds(seeds).build()) {
+        try (QuorateClient client =
+                credentials.apply(QuorateClient.builder().seeds(seeds)).build()) {
             Bucket<String> values = client.bucket("default", Codec.utf8());
             for (String key : new TreeSet<>(historyKeys)) {
                 long invoked = System.nanoTime();
@@ -230,22 +251,38 @@ final class Load implements AutoCloseable {
     /** One of the concurrent clients. */
     private final class Client implements Runnable {
         private final String name;
-        private final Bucket<String> values;
-        private final Bucket<Set<String>> sets;
+        private final Supplier<QuorateClient.Builder> builder;
         private final Random random;
+        private UnaryOperator<QuorateClient.Builder> inUse;
+        private QuorateClient client;
+        private Bucket<String> values;
+        private Bucket<Set<String>> sets;
         private int additions;
 
-        Client(String name, QuorateClient client, Random random) {
+        Client(String name, Supplier<QuorateClient.Builder> builder, Random random) {
             this.name = name;
-            this.values = client.bucket("default", Codec.utf8());
-            this.sets = sets(client);
+            this.builder = builder;
             this.random = random;
+            connect();
+        }
+
+        private void connect() {
+            inUse = credentials;
+            client = inUse.apply(builder.get()).build();
+            clients.add(client);
+            values = client.bucket("default", Codec.utf8());
+            sets = sets(client);
         }
 
         @Override
         public void run() {
             try {
                 while (!over.get()) {
+                    if (inUse != credentials) {
+                        client.close();
+                        connect();
+                        reconnected.incrementAndGet();
+                    }
                     step();
                     Thread.sleep(random.nextLong(LONGEST_PAUSE_MILLIS + 1));
                 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes of the {@link FormerRelease} are replaced one by one under load. As in a rolling restart, no request may fail. */
+/** Nodes of the {@link FormerRelease} are replaced one by one under load. Then the cluster gets TLS, see {@link Securing}. As in a rolling restart, no request may fail. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class RollingUpgradeIT {
@@ -65,6 +65,8 @@ final class RollingUpgradeIT {
 
             trial.phase("the former release is refused", Duration.ZERO);
             isRefused(cluster, back, former);
+
+            new Securing(trial, folder).run(client);
             trial.endLoad();
             trial.awaitEqual(Duration.ofSeconds(90));
             trial.judge();
