@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
             ClusterStatusCommand.class,
             ClusterRingCommand.class,
             ClusterInitCommand.class,
+            ClusterFamilyCommand.class,
             StageCommand.Join.class,
             StageCommand.Leave.class,
             StageCommand.Replace.class,
@@ -32,7 +33,7 @@ import picocli.CommandLine.Command;
         },
         footer = {
             "",
-            "To add nodes, start them with 'join: {seeds: [...], token: ...}' in their configuration, then:",
+            "To add nodes, start them as the first ones ('kvnode run --ca ca.pem --seeds a,b,c'), then:",
             "  kvctl cluster plan",
             "  kvctl cluster commit --wait"
         })

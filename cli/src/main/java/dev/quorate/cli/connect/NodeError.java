@@ -22,6 +22,12 @@ public final class NodeError {
         return Optional.ofNullable(info(status)).map(ErrorInfo::getReason);
     }
 
+    /** One of the details beside the reason; empty if there is none of that name. */
+    public static String detail(Status status, String name) {
+        ErrorInfo info = info(status);
+        return info == null ? "" : info.getMetadataOrDefault(name, "");
+    }
+
     static @Nullable ErrorInfo info(Status status) {
         for (Any detail : status.getDetailsList()) {
             if (detail.is(ErrorInfo.class)) {

@@ -2,6 +2,7 @@ package dev.quorate.cli.connect;
 
 import dev.quorate.proto.admin.v1.BucketServiceGrpc;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
+import dev.quorate.proto.admin.v1.FoundingServiceGrpc;
 import dev.quorate.proto.admin.v1.GetClusterRequest;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
@@ -57,6 +58,10 @@ public record Stubs(ManagedChannel channel, Deadline deadline) {
         return BucketServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
     }
 
+    public FoundingServiceGrpc.FoundingServiceBlockingStub founding() {
+        return FoundingServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
+    }
+
     public ListLinksResponse listLinks() {
         return links().listLinks(ListLinksRequest.getDefaultInstance());
     }
@@ -77,9 +82,17 @@ public record Stubs(ManagedChannel channel, Deadline deadline) {
 
     /** By the standard health service: whether the node takes client operations now. */
     boolean serving() {
-        HealthCheckRequest request = HealthCheckRequest.newBuilder()
-                .setService(KvServiceGrpc.SERVICE_NAME)
-                .build();
+        return isHealthy(KvServiceGrpc.SERVICE_NAME);
+    }
+
+    /** Whether it also answers reads of all its slots. */
+    public boolean ready() {
+        return isHealthy("quorate.ready");
+    }
+
+    private boolean isHealthy(String service) {
+        HealthCheckRequest request =
+                HealthCheckRequest.newBuilder().setService(service).build();
         HealthGrpc.HealthBlockingStub health =
                 HealthGrpc.newBlockingStub(channel).withDeadline(deadline);
         return health.check(request).getStatus() == ServingStatus.SERVING;

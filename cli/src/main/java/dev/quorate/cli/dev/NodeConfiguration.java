@@ -58,6 +58,7 @@ record NodeConfiguration(String name, int number, Family family, String joinToke
                   host: dev-%s
                   rack: %s
                   weight: %s
+                  again: false
                 joinToken: "%s"
                 """.formatted(seeds, how.token(), self.id(), how.rack(), how.weight(), how.token());
         return listen + join + STORAGE + TRANSFER;

@@ -3,6 +3,7 @@ package dev.quorate.cli.dev;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
+import dev.quorate.cli.connect.Credentials;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.connect.ExpectedNode;
 import dev.quorate.cli.connect.Stubs;
@@ -50,12 +51,16 @@ final class NodeProbe {
     private ClusterConnection clients(ClusterFile.Node node) {
         ExpectedNode expected = ExpectedNode.of(folder, cluster, node);
         return new ClusterConnection(
-                List.of(Endpoint.parse(node.clientAddress()).expecting(expected)), patience);
+                List.of(Endpoint.parse(node.clientAddress())
+                        .with(Credentials.of(folder))
+                        .expecting(expected)),
+                patience);
     }
 
     private <T> T admin(ClusterFile.Node node, ClusterConnection.Call<T> call) {
         ExpectedNode expected = ExpectedNode.of(cluster.clusterId());
-        return ClusterConnection.readOnce(Endpoint.parse(node.adminAddress()).expecting(expected), patience, call);
+        return ClusterConnection.readOnce(
+                Endpoint.parse(node.adminAddress()).with(Credentials.of(folder)).expecting(expected), patience, call);
     }
 
     /** Loads the classes for the queries, which takes a while, so that the first query does not wait for them. Contacts no node. */

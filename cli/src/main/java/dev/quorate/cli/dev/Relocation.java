@@ -4,6 +4,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quorate.cli.connect.AnsweringNode;
+import dev.quorate.cli.connect.Credentials;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
@@ -197,13 +198,13 @@ final class Relocation {
      * The cluster whose node has the port, for the message. Refuses a node of the same cluster: it runs in a copy of this folder or in its original, which
      * files of earlier releases do not show.
      */
-    private static String by(ClusterFile cluster, ClusterFile.Node node, int port) {
+    private String by(ClusterFile cluster, ClusterFile.Node node, int port) {
         if (port != node.clientPort()) {
             return "";
         }
         AnsweringNode holder;
         try {
-            holder = AnsweringNode.at(Endpoint.parse(node.clientAddress()), PATIENCE);
+            holder = AnsweringNode.at(Endpoint.parse(node.clientAddress()).with(Credentials.of(folder)), PATIENCE);
         } catch (CommandFailure noNode) {
             return "";
         }

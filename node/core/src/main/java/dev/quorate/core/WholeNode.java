@@ -21,6 +21,8 @@ import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.runtime.BootSource;
 import dev.quorate.core.storage.ShardEntries;
+import dev.quorate.core.topology.ChangeOutcome;
+import dev.quorate.core.topology.Newcomer;
 import dev.quorate.core.topology.RegisterRules;
 import dev.quorate.core.topology.Topology;
 import java.time.Duration;
@@ -96,6 +98,19 @@ public final class WholeNode implements NodeServices {
     /** The interface for changing the ring. */
     public Topology topology() {
         return topology;
+    }
+
+    /** As {@link Topology#admit}, with what gossip says about the members. */
+    public void admit(Newcomer newcomer, Duration timeout, Consumer<ChangeOutcome> done) {
+        topology.admit(newcomer, this::isDown, timeout, done);
+    }
+
+    private boolean isDown(NodeId id) {
+        return membership.members().stream().anyMatch(member -> member.node().equals(id) && !lives(member));
+    }
+
+    private static boolean lives(MemberView member) {
+        return member.verdict() != Verdict.DOWN && member.verdict() != Verdict.SHUTDOWN;
     }
 
     public Membership membership() {
@@ -237,8 +252,7 @@ public final class WholeNode implements NodeServices {
     public long oldestRingInUse() {
         long oldest = Long.MAX_VALUE;
         for (MemberView member : membership.members()) {
-            boolean lives = member.verdict() != Verdict.DOWN && member.verdict() != Verdict.SHUTDOWN;
-            if (lives
+            if (lives(member)
                     && !member.node().equals(node.self())
                     && node.ring().state().isActive(member.node())) {
                 oldest = Math.min(oldest, ringOf(member.node()));

@@ -46,6 +46,7 @@ class ArchitectureTest {
             Map.entry("hints", 6),
             Map.entry("antientropy", 6),
             Map.entry("link", 6),
+            Map.entry("founding", 6),
             Map.entry("transfer", 7),
             Map.entry("lifecycle", 7),
             Map.entry("", 8));

@@ -49,6 +49,7 @@ final class Faults {
     private final MachineRoom room;
     private final FaultyPaths network;
     private final NetworkFaults networkFaults;
+    private final NewDisks newDisks;
     private final AgreedRing ring;
     private final Witness witness;
     private final Situations situations;
@@ -72,6 +73,7 @@ final class Faults {
         this.room = room;
         this.network = network;
         this.networkFaults = new NetworkFaults(setup.nodes(), calendar, network, situations);
+        this.newDisks = new NewDisks(calendar, room, ring, situations);
         this.ring = ring;
         this.witness = witness;
         this.situations = situations;
@@ -286,7 +288,12 @@ final class Faults {
         if (room.replaceDisk(machine, disk, empty ? consultedWhenEmpty : 0)) {
             situations.happened(Situation.OLD_DISK_CAME_BACK);
         }
-        crash(machine, fault, 1, machine.freshBoot());
+        if (fault.kind() == Fault.Kind.WIPED_DISK && newDisks.joins(fault)) {
+            room.end(machine, 1, fault.pick() % 5 == 0);
+            calendar.later(fault, () -> newDisks.join(machine, fault));
+        } else {
+            crash(machine, fault, 1, machine.freshBoot());
+        }
     }
 
     private void slowDisk(@Nullable SimProcess process, Fault fault) {

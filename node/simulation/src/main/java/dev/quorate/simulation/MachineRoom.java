@@ -180,7 +180,8 @@ final class MachineRoom {
                     metrics,
                     witness.listener(process)));
         }
-        NodeCore core = new NodeCore(settings.of(process.identity()), ports, rules, subject.registerRules());
+        NodeCore core = new NodeCore(
+                settings.of(process.identity(), machine.disk().admitted()), ports, rules, subject.registerRules());
         process.run(core, machine.disk(), machine.supportedLevel());
         core.whole().ring().onChange((before, now) -> ring.adopted(process.name(), now));
         loop.execute(() -> core.start().whenComplete((ready, failure) -> {

@@ -17,6 +17,7 @@ import dev.quorate.core.transfer.TransferConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of all nodes in one run, the same at every start. The seed determines what the plan leaves open.
@@ -52,7 +53,7 @@ final class NodeSettings {
         this.mostLoops = Math.min(plan.mostLoops(), 1 << setup.log2Slots());
         this.hashSeed = bytes("hash seed", 16);
         this.clusterKey = bytes("cluster key", 32);
-        this.genesis = genesisRing();
+        this.genesis = genesisRing(plan.faults().stream().anyMatch(fault -> fault.kind() == Fault.Kind.WIPED_DISK));
         this.buckets = List.of(new Bucket(
                 Bucket.DEFAULT_NAME,
                 1,
@@ -83,11 +84,12 @@ final class NodeSettings {
         this.ringPatience = Duration.ofMillis(world.random("ring patience", 0).between(0, 3_000));
     }
 
-    NodeConfig of(NodeId identity) {
+    /** @param admitted the ring with which the node took the place of a lost disk; null for a founder */
+    NodeConfig of(NodeId identity, @Nullable RingState admitted) {
         return new NodeConfig(
                 identity,
                 CLUSTER_NUMBER,
-                genesis,
+                admitted == null ? genesis : admitted,
                 hashSeed,
                 clusterKey,
                 buckets,
@@ -226,11 +228,12 @@ final class NodeSettings {
     }
 
     /** Nodes that may join have been admitted already: the server, not core, is responsible for admission. */
-    private RingState genesisRing() {
+    private RingState genesisRing(boolean disksAreLost) {
         List<Member> joining = new ArrayList<>();
         for (int number = setup.founders() + 1; number <= setup.nodes(); number++) {
             joining.add(member(number));
         }
-        return RingState.of(table(), joining, deployment.level());
+        return RingState.of(
+                table(), joining, deployment.level(), node -> disksAreLost ? NewDisks.peerAddress(node.number()) : "");
     }
 }

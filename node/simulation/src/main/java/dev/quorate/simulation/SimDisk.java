@@ -1,11 +1,13 @@
 package dev.quorate.simulation;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.ring.RingState;
 import dev.quorate.core.storage.LeafDelta;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import java.util.EnumMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The durable data on one machine's disk, which survives processes. */
 final class SimDisk {
@@ -14,6 +16,7 @@ final class SimDisk {
     private int starts;
     private long boot;
     private boolean hadSeveralLoops;
+    private @Nullable RingState admitted;
 
     SimDisk() {
         for (Table table : Table.values()) {
@@ -28,6 +31,7 @@ final class SimDisk {
         copy.lsn = lsn;
         copy.starts = starts;
         copy.boot = boot;
+        copy.admitted = admitted;
         copy.hadSeveralLoops = hadSeveralLoops;
         return copy;
     }
@@ -77,6 +81,16 @@ final class SimDisk {
 
     void boot(long newBoot) {
         boot = newBoot;
+    }
+
+    /** The ring with which this disk took the place of a lost one; null if its node starts as a founder. */
+    @Nullable
+    RingState admitted() {
+        return admitted;
+    }
+
+    void admitted(RingState ring) {
+        admitted = ring;
     }
 
     boolean hadSeveralLoops() {

@@ -58,6 +58,7 @@ public enum Situation {
     STALE_RING_REFUSED("requests refused because the row had changed"),
     RECORD_CLEARED_AWAY("records deleted after their slot was transferred"),
     NODE_REPLACED("nodes removed without their cooperation"),
+    DISK_REPLACED("nodes that took the place of their lost disk by joining"),
     LEVEL_RAISED("clusters of two releases whose level was raised"),
     LOCAL_QUORUM_ANSWERED("reads and writes answered by a local quorum"),
     ADDRESS_CHANGED("nodes started at another address than before"),

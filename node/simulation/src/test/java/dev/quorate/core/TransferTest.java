@@ -18,6 +18,7 @@ import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.TransferRules;
 import dev.quorate.core.ring.Bucket.BlindWrites;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.PreferenceList;
@@ -485,6 +486,25 @@ class TransferTest {
         // They have announced it.
         cluster.pass(SOON);
         assertThat(ask(to, write)).containsExactly(PeerReply.Replicated.INSTANCE);
+    }
+
+    /** The process on the lost disk may be alive too (rules.md F5). */
+    @Test
+    void aLostDisksSuccessorAcknowledgesNothingBeforeEnoughOthersKnowIt() {
+        cluster = new ManualCluster(5, 3, BlindWrites.OVERWRITE_SEEN, AntiEntropyConfig.DEFAULTS);
+        cluster.pass(Duration.ofMinutes(1));
+        put("k", "v");
+        PeerRequest write = write(object(second), PeerRequest.Keyed.ANY_ROW);
+        cluster.hold(message -> message.request() instanceof PeerRequest.FetchRing);
+        cluster.commit(edit -> edit.level(Feature.DISKS.level()).setOwner(slot, 0, from));
+        node(from).learnRing();
+        node(from).storage.clear();
+        node(from).start();
+        cluster.pass(SOON);
+        assertThat(ask(from, write)).containsExactly(new PeerReply.Refused(PeerReply.Refusal.NOT_READY));
+        cluster.allAdoptTheRing();
+        cluster.pass(SOON);
+        assertThat(ask(from, write)).containsExactly(PeerReply.Replicated.INSTANCE);
     }
 
     private void planMove() {

@@ -56,6 +56,8 @@ public final class RecoveringSlots {
     private final ShardRange range;
     private final IntSupplier fenceSize;
     private final boolean enabled;
+    // The epoch by which this node had taken the place of another disk; 0 if it has not.
+    private final long successorSince;
     private BitSet recovering = new BitSet();
     private final SortedMap<Integer, SortedSet<NodeId>> exchangedWith = new TreeMap<>();
     // By slot and peer: ranges with records of the peer that this node cannot store, in slots whose other reads it
@@ -77,6 +79,9 @@ public final class RecoveringSlots {
         this.range = range;
         this.fenceSize = fenceSize;
         this.enabled = enabled;
+        RingState admitted = node.ring().state();
+        this.successorSince =
+                admitted.admitsSuccessor(node.self()) ? admitted.version().epoch() : 0;
         Metrics metrics = node.metrics();
         metrics.gauge("recovering_slots", "Slots not yet readable here", () -> recovering.cardinality());
         this.takenOver = metrics.counter("slots_taken_over_total", "Slots of dead nodes restored here");
@@ -275,20 +280,20 @@ public final class RecoveringSlots {
      * it before the exchange begins.
      */
     public boolean countsFrom(int slot, NodeId peer) {
-        Move takeover = takeover(slot);
-        return takeover == null || knows(peer, takeover);
+        long since = replacesSince(slot);
+        return since == 0 || knows(peer, since);
     }
 
     /**
-     * Whether this node may not acknowledge anything of the slot yet: it replaces a dead owner, and so few other owners
+     * Whether this node may not acknowledge anything of the slot yet: it replaces a dead owner or a lost disk, and so few other owners
      * know this that they could still reach a quorum together with the dead one (rules.md A18).
      */
     public boolean isUnfenced(int slot) {
         if (!contains(slot)) {
             return false;
         }
-        Move takeover = takeover(slot);
-        if (takeover == null) {
+        long since = replacesSince(slot);
+        if (since == 0) {
             return false;
         }
         int survivors = 0;
@@ -296,22 +301,27 @@ public final class RecoveringSlots {
         for (NodeId owner : node.table().owners(slot)) {
             if (!owner.equals(node.self()) && !isTakenOver(slot, owner)) {
                 survivors++;
-                know += knows(owner, takeover) ? 1 : 0;
+                know += knows(owner, since) ? 1 : 0;
             }
         }
         // If fewer are left, an operator has accepted that with {@code unsafe}.
         return know < Math.min(fenceSize.getAsInt(), survivors);
     }
 
-    private boolean knows(NodeId peer, Move takeover) {
+    /** The epoch from which this node owns the slot in the place of another node or disk; 0 if it replaces none. */
+    private long replacesSince(int slot) {
+        Move takeover = takeover(slot);
+        return Math.max(successorSince, takeover == null ? 0 : takeover.sinceEpoch());
+    }
+
+    private boolean knows(NodeId peer, long epoch) {
         long version = whole.ringOf(peer);
         if (version == 0) {
             return false;
         }
         RingVersion theirs = RingVersion.ofPacked(version);
         // A ring of an earlier generation may have been abandoned, whatever its epoch.
-        return theirs.generation() >= node.ring().state().version().generation()
-                && theirs.epoch() >= takeover.sinceEpoch();
+        return theirs.generation() >= node.ring().state().version().generation() && theirs.epoch() >= epoch;
     }
 
     private @Nullable Move takeover(int slot) {

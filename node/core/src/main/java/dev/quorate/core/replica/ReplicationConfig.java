@@ -72,6 +72,22 @@ public record ReplicationConfig(
                 ACCEPTED_EVERYWHERE);
     }
 
+    /** With the other's limits for a record, which linked clusters need in common. */
+    public ReplicationConfig withLimitsOf(ReplicationConfig other) {
+        return new ReplicationConfig(
+                defaultTimeout,
+                maxTimeout,
+                hedgeAfter,
+                hedgeBudget,
+                compareProbability,
+                repairsPerSecond,
+                standInAfter,
+                hintBytesPerOwner,
+                other.maxRecordBytes,
+                other.maxSiblings,
+                maxAnswerBytes);
+    }
+
     public ReplicationConfig {
         Check.argument(
                 !defaultTimeout.isNegative() && !defaultTimeout.isZero(),

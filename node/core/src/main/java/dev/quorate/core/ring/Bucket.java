@@ -115,6 +115,26 @@ public record Bucket(
                 longestLifeSeconds);
     }
 
+    /** With at most so many replicas; if that lowers n, with majorities for r and w. */
+    public Bucket within(int replicas) {
+        int majority = replicas / 2 + 1;
+        return n <= replicas
+                ? this
+                : new Bucket(
+                        name,
+                        id,
+                        replicas,
+                        majority,
+                        majority,
+                        blindWrites,
+                        readMode,
+                        writeMode,
+                        readRepair,
+                        dictionary,
+                        expireAfterSeconds,
+                        longestLifeSeconds);
+    }
+
     public Bucket withId(int other) {
         return new Bucket(
                 name,

@@ -6,8 +6,8 @@ import dev.quorate.core.model.NodeId;
  * A node as the ring knows it. Entries of removed nodes stay, so that their ids and data directories are never taken
  * for new ones.
  *
- * @param uuid of its data directory, so that a repeated join request finds the id that it received; empty for founding
- *     members
+ * @param uuid of its data directory, so that a repeated join request finds the id that it received; empty for members
+ *     with a founding file
  * @param clientAddress host and port where clients reach it
  * @param peerAddress host and port where other nodes reach it
  * @param adminAddress host and port of its administration

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -126,12 +127,19 @@ public final class RingState {
 
     /** The same at any level. */
     public static RingState of(SlotTable table, List<Member> joining, int level) {
+        return of(table, joining, level, node -> "");
+    }
+
+    /** The same with peer addresses. */
+    public static RingState of(SlotTable table, List<Member> joining, int level, Function<NodeId, String> peerAddress) {
         SortedMap<NodeId, NodeEntry> nodes = new TreeMap<>();
         for (Member member : table.members()) {
-            nodes.put(member.id(), new NodeEntry(member, "", "", "", "", NodeStatus.NORMAL));
+            nodes.put(
+                    member.id(), new NodeEntry(member, "", "", peerAddress.apply(member.id()), "", NodeStatus.NORMAL));
         }
         for (Member member : joining) {
-            nodes.put(member.id(), new NodeEntry(member, "", "", "", "", NodeStatus.JOINING));
+            nodes.put(
+                    member.id(), new NodeEntry(member, "", "", peerAddress.apply(member.id()), "", NodeStatus.JOINING));
         }
         return RingEdit.of(table, nodes, table.width(), level).build();
     }
@@ -170,6 +178,37 @@ public final class RingState {
 
     public @Nullable NodeEntry node(NodeId id) {
         return nodes.get(id);
+    }
+
+    /** The entry of the node whose data directory has this uuid. */
+    public @Nullable NodeEntry withDisk(String uuid) {
+        for (NodeEntry entry : nodes.values()) {
+            if (!uuid.isEmpty() && entry.uuid().equals(uuid)) {
+                return entry;
+            }
+        }
+        return null;
+    }
+
+    /** Whether another data directory has taken the place of this one. Founding files give a member no uuid, and then any directory will do. */
+    public boolean hasReplaced(NodeId id, String uuid) {
+        NodeEntry entry = nodes.get(id);
+        return allows(Feature.DISKS)
+                && entry != null
+                && !entry.uuid().isEmpty()
+                && !entry.uuid().equals(uuid);
+    }
+
+    /**
+     * For the ring with which a node was admitted: whether another disk may have voted and acknowledged writes under its id. None has in the first ring, or
+     * before a plan has made the node an owner.
+     */
+    public boolean admitsSuccessor(NodeId id) {
+        NodeEntry entry = nodes.get(id);
+        return allows(Feature.DISKS)
+                && !version.isFirst()
+                && entry != null
+                && entry.status().mayOwn();
     }
 
     /** Whether other nodes gossip with the node and accept its requests. */

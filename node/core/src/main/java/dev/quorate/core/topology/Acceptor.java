@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A founding member without this memory on its disk may be new, or may have lost its disk: a wiped founder comes
  * back with the node id of its configuration. It abstains until {@link VoteRecall} has decided which. A voter that
- * forgot a promise could help to commit two different rings. A node that joined never comes back with its id on an
- * empty disk. Confined to the event loop.
+ * forgot a promise could help to commit two different rings. The same holds for a node that takes
+ * the place of a lost disk. Confined to the event loop.
  */
 final class Acceptor {
     private static final Bytes PROMISED = Bytes.utf8("ring-promised");
@@ -54,11 +54,11 @@ final class Acceptor {
         this.refusals = metrics.counter("ring_ballots_refused_total", "Ballots refused for a later one");
     }
 
-    /** @param founder whether the node could be back without its disk */
-    CompletionStage<Void> load(boolean founder) {
+    /** @param mayHaveVoted whether the node could be back without its disk */
+    CompletionStage<Void> load(boolean mayHaveVoted) {
         return storage.get(Table.META, PROMISED)
                 .thenAccept(bytes -> {
-                    forgetful = founder && rules.forgetfulVotersAbstain();
+                    forgetful = mayHaveVoted && rules.forgetfulVotersAbstain();
                     if (bytes != null) {
                         promised = ballot(bytes);
                         forgetful = bytes.at(BALLOT_BYTES) == FORGETFUL;

@@ -27,54 +27,6 @@ final class Changes {
 
     private Changes() {}
 
-    static @Nullable NodeEntry byUuid(RingState ring, String uuid) {
-        for (NodeEntry entry : ring.nodes().values()) {
-            if (!uuid.isEmpty() && entry.uuid().equals(uuid)) {
-                return entry;
-            }
-        }
-        return null;
-    }
-
-    static Change admit(Newcomer newcomer) {
-        return ring -> {
-            if (newcomer.level() < ring.level()) {
-                return new Step.Not(Rejection.of(Reason.RELEASE_TOO_OLD)
-                        .with("level", ring.level())
-                        .with("supported", newcomer.level()));
-            }
-            NodeEntry known = byUuid(ring, newcomer.uuid());
-            if (known == null) {
-                NodeId id = new NodeId(ring.nextNodeNumber());
-                Member placement =
-                        new Member(id, newcomer.weight(), newcomer.datacenter(), newcomer.rack(), newcomer.host());
-                NodeEntry entry = entry(placement, newcomer, NodeStatus.JOINING);
-                return new Step.To(ring.edit()
-                        .node(entry)
-                        .stage(id, new StagedChange.Join())
-                        .build());
-            }
-            if (!known.status().isActive()) {
-                return new Step.Not(gone(known));
-            }
-            // The operator may have changed its labels and weight by now, but the node itself knows its addresses.
-            NodeEntry renewed = entry(known.placement(), newcomer, known.status());
-            return renewed.equals(known)
-                    ? Step.Done.INSTANCE
-                    : new Step.To(ring.edit().node(renewed).build());
-        };
-    }
-
-    private static NodeEntry entry(Member placement, Newcomer newcomer, NodeStatus status) {
-        return new NodeEntry(
-                placement,
-                newcomer.uuid(),
-                newcomer.clientAddress(),
-                newcomer.peerAddress(),
-                newcomer.adminAddress(),
-                status);
-    }
-
     static Change stage(NodeId node, StagedChange change) {
         return ring -> {
             NodeEntry entry = ring.node(node);
@@ -159,7 +111,7 @@ final class Changes {
         return may ? null : not.with("because", by + " is " + successor.status() + " and cannot replace it");
     }
 
-    private static Rejection gone(NodeEntry entry) {
+    static Rejection gone(NodeEntry entry) {
         return Rejection.of(Reason.NODE_GONE).with("node", entry.id()).with("status", entry.status());
     }
 

@@ -1,8 +1,12 @@
 package dev.quorate.core.topology;
 
 import dev.quorate.core.model.Check;
+import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.NodeAddresses;
+import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.core.ring.NodeStatus;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -11,6 +15,7 @@ import java.nio.charset.StandardCharsets;
  * @param uuid of its data directory
  * @param clientAddress host and port where clients will reach it; the other addresses likewise
  * @param level the highest that its release supports
+ * @param release of its software, for people; empty if it names none
  * @throws IllegalArgumentException for values that the ring must not hold: labels are not empty and have at most {@link #MAX_TEXT_BYTES} bytes, and the
  *     addresses are usable
  */
@@ -23,7 +28,8 @@ public record Newcomer(
         String clientAddress,
         String peerAddress,
         String adminAddress,
-        int level) {
+        int level,
+        String release) {
     /** Limit for a label, an address or a uuid. Every node stores those of all members for ever. */
     public static final int MAX_TEXT_BYTES = 255;
 
@@ -36,6 +42,7 @@ public record Newcomer(
                 datacenter,
                 rack,
                 host);
+        Check.argument(fits(release), "the name of the release is too long");
         String problem = new NodeAddresses(clientAddress, peerAddress, adminAddress).problem();
         Check.argument(problem == null, "%s", problem);
     }
@@ -50,7 +57,16 @@ public record Newcomer(
             String clientAddress,
             String peerAddress,
             String adminAddress) {
-        this(uuid, weight, datacenter, rack, host, clientAddress, peerAddress, adminAddress, Feature.LATEST_LEVEL);
+        this(uuid, weight, datacenter, rack, host, clientAddress, peerAddress, adminAddress, Feature.LATEST_LEVEL, "");
+    }
+
+    /** With the weight and the labels that it asks for. */
+    public Member placement(NodeId id) {
+        return new Member(id, weight, datacenter, rack, host);
+    }
+
+    public NodeEntry entry(Member placement, NodeStatus status) {
+        return new NodeEntry(placement, uuid, clientAddress, peerAddress, adminAddress, status);
     }
 
     static boolean isWeight(double weight) {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class Topology {
 
     private final NodeContext context;
+
     private final RingKeeper keeper;
     private final Acceptor acceptor;
     private final Proposer proposer;
@@ -46,6 +48,7 @@ public final class Topology {
     /** @param buckets of the configuration; they count until the ring has taken them over */
     public Topology(NodeContext context, List<Bucket> buckets, RegisterRules rules) {
         this.context = context;
+
         this.keeper = new RingKeeper(context, rules);
         this.acceptor = new Acceptor(rules, context.ring(), context.storage(), context.loop(), context.metrics());
         this.proposer = new Proposer(context, rules, keeper, acceptor);
@@ -60,7 +63,8 @@ public final class Topology {
      * NOT_READY; from then on they are answered, even if the rest of the node is not ready.
      */
     public CompletionStage<Void> load() {
-        return keeper.load().thenCompose(done -> acceptor.load(isFounder())).thenRun(() -> {
+        boolean mayHaveVoted = mayHaveVotedWithAnotherDisk(keeper.state());
+        return keeper.load().thenCompose(done -> acceptor.load(mayHaveVoted)).thenRun(() -> {
             loaded = true;
             if (acceptor.isForgetful()) {
                 new VoteRecall(context.self(), keeper, acceptor, proposer, context.timers(), context.random()).begin();
@@ -68,9 +72,10 @@ public final class Topology {
         });
     }
 
-    private boolean isFounder() {
-        NodeEntry entry = keeper.state().node(context.self());
-        return entry != null && entry.uuid().isEmpty();
+    /** @param first the ring of the founding file, or the one with which this node was admitted */
+    private boolean mayHaveVotedWithAnotherDisk(RingState first) {
+        NodeEntry entry = first.node(context.self());
+        return entry != null && entry.uuid().isEmpty() || first.admitsSuccessor(context.self());
     }
 
     /**
@@ -197,15 +202,11 @@ public final class Topology {
 
     /**
      * Admits a node that wants to join: it gets the next node id, and its join is staged. A node whose uuid is known
-     * keeps its id. {@link #byUuid} finds its entry in the committed state.
+     * keeps its id, and one with the peer address of a member that is down takes that member's place. {@link RingState#withDisk}
+     * finds its entry in the committed state.
      */
-    public void admit(Newcomer newcomer, Duration timeout, Consumer<ChangeOutcome> done) {
-        proposer.submit(Changes.admit(newcomer), timeout, done);
-    }
-
-    /** The entry of the node whose data directory has this uuid. */
-    public static @Nullable NodeEntry byUuid(RingState ring, String uuid) {
-        return Changes.byUuid(ring, uuid);
+    public void admit(Newcomer newcomer, Predicate<NodeId> isDown, Duration timeout, Consumer<ChangeOutcome> done) {
+        proposer.submit(Admissions.admit(newcomer, isDown), timeout, done);
     }
 
     /** Stages a change of one node and replaces the one staged before. It takes effect when a plan is committed. */

@@ -40,7 +40,8 @@ class LevelAndLinkChangesTest {
 
     @Test
     void anOlderReleaseJoinsOnlyUntilTheUpgrade() {
-        Change join = Changes.admit(new Newcomer("uuid", 1, "dc", "rack", "host", "h:1", "h:2", "h:3", 1));
+        Change join = Admissions.admit(
+                new Newcomer("uuid", 1, "dc", "rack", "host", "h:1", "h:2", "h:3", 1, ""), id -> false);
         assertThat(after(join, FIRST).active()).hasSize(4);
         assertThat(refusal(join, UPGRADED)).startsWith("RELEASE_TOO_OLD");
     }

@@ -61,7 +61,8 @@ final class PlanWorld {
 
     NodeId admit(double weight, String rack) {
         int number = ring.nextNodeNumber();
-        make(Changes.admit(new Newcomer("u" + number, weight, "dc1", rack, "h" + number, "a:1", "a:2", "a:3")));
+        make(Admissions.admit(
+                new Newcomer("u" + number, weight, "dc1", rack, "h" + number, "a:1", "a:2", "a:3"), id -> false));
         return new NodeId(number);
     }
 

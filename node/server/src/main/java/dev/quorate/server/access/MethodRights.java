@@ -43,6 +43,8 @@ public final class MethodRights {
         admin("ClusterService", Need.AUDITED, "StageChange", "CommitPlan", "ClearPlan", "SplitSlots");
         admin("ClusterService", Need.AUDITED, "PauseTransfers", "ResumeTransfers", "LimitTransfers", "CancelMoves");
         admin("ClusterService", Need.AUDITED, "RecoverCluster", "UpgradeCluster");
+        admin("FoundingService", Need.FOUNDING, "InitCluster");
+        admin("FoundingService", Need.AUDITED, "GetFamily");
         admin("HintService", Need.ADMIN, "ListHints");
         admin("HintService", Need.AUDITED, "ReplayHints", "PurgeHints");
         admin("InspectService", Need.ADMIN, "GetPlacement", "InspectKey");
@@ -57,7 +59,7 @@ public final class MethodRights {
         admin("UserService", Need.AUDITED, "CreateUser", "PutUser", "UpdateUser", "DeleteUser");
         admin("UserService", Need.AUDITED, "AddToken", "RevokeToken");
 
-        put("quorate.peer.v1.MembershipService", Need.NODE, "Join");
+        put("quorate.peer.v1.MembershipService", Need.NODE, "Join", "Found");
         put("quorate.peer.v1.ReplicaService", Need.NODE, "Exchange");
     }
 

@@ -60,6 +60,11 @@ final class AddressBook {
         return new NodeAddresses(shown(client, clientPort), shown(peer, peerPort), shown(admin, adminPort));
     }
 
+    /** Of this node's data directory. */
+    String uuid() {
+        return uuid;
+    }
+
     /** What this node reports to its peers; empty while a port is unknown. */
     Optional<PeerProof.Location> location() {
         NodeAddresses own = own();

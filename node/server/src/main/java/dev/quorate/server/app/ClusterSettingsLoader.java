@@ -42,7 +42,7 @@ final class ClusterSettingsLoader {
         this.directory = settings.storage().directory();
         this.known = settings.origin() instanceof NodeSettings.Founding founding
                 ? Optional.of(founded(founding, settings))
-                : joined(directory);
+                : JoinedFile.SETTINGS.read(directory, ClusterSettings::decode);
         if (known.isEmpty() && Files.exists(directory.resolve(IdentityFile.NAME))) {
             throw new IdentityException(
                     directory + " has the data of a founding node, and the configuration has 'join':"
@@ -50,14 +50,6 @@ final class ClusterSettingsLoader {
         }
         if (known.isPresent()) {
             IdentityFile.check(directory, known.get().clusterId(), known.get().node());
-        }
-    }
-
-    private static Optional<ClusterSettings> joined(Path directory) throws IdentityException {
-        try {
-            return JoinedFile.read(directory).map(ClusterSettings::decode);
-        } catch (IllegalArgumentException unreadable) {
-            throw JoinedFile.damaged(directory, unreadable);
         }
     }
 
@@ -96,12 +88,11 @@ final class ClusterSettingsLoader {
      *
      * @throws JoinClient.RefusedException if the node is not admitted
      */
-    ClusterSettings obtain(NettyEventLoop loop, TransportSecurity security) throws IOException, InterruptedException {
+    ClusterSettings obtain(NettyEventLoop loop, TransportSecurity security, NodeAccess access)
+            throws IOException, IdentityException, InterruptedException {
         if (known.isEmpty() && settings.origin() instanceof NodeSettings.Joining joining) {
-            ClusterSettings received =
-                    new JoinClient(joining, JoinedFile.uuidToAskUnder(directory), loop, security).join(JOIN_PATIENCE);
-            JoinedFile.write(directory, received.encode());
-            known = Optional.of(received);
+            known = Optional.of(new JoinClient(settings, joining, NodeProcess.version(), loop, security)
+                    .join(JOIN_PATIENCE, access::guard));
         }
         return known.get();
     }
@@ -156,6 +147,14 @@ final class ClusterSettingsLoader {
             throw new IOException(problem.get());
         }
         return settings.with(cluster.replication());
+    }
+
+    /** The token with which this node admits others. In a cluster that seeds founded, all nodes have the same file, and that has only their own. */
+    Optional<String> joinToken(ClusterSettings cluster) {
+        boolean byFiles = cluster.ring().nodes().values().stream()
+                .anyMatch(node -> node.uuid().isEmpty());
+        String own = settings.origin().match(founding -> "", NodeSettings.Joining::token);
+        return settings.joinToken().or(() -> byFiles || own.isEmpty() ? Optional.empty() : Optional.of(own));
     }
 
     /**

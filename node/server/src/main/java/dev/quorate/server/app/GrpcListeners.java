@@ -8,6 +8,7 @@ import dev.quorate.server.grpc.ClientConnections;
 import dev.quorate.server.grpc.ConnectionLiveness;
 import dev.quorate.server.grpc.GrpcRefusals;
 import dev.quorate.server.grpc.KvGrpcService;
+import dev.quorate.server.grpc.Listening;
 import dev.quorate.server.grpc.PeerPortGuard;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.UnreadableRequests;
@@ -24,7 +25,6 @@ import io.grpc.protobuf.services.ChannelzService;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -83,8 +83,8 @@ final class GrpcListeners {
                 .flowControlWindow(WINDOW_BYTES)
                 .maxConcurrentCallsPerConnection(calls)
                 .maxRstFramesPerWindow(RESETS_OF_A_CALL * calls, RESETS_SECONDS);
-        return bind(
-                serving(builder, services), "listen.client", settings.listen().client());
+        return Listening.start(
+                serving(builder, services), Port.CLIENT, settings.listen().client());
     }
 
     Server peers(int messageBytes, List<BindableService> services) throws IOException {
@@ -98,7 +98,7 @@ final class GrpcListeners {
         List<PeerPortGuard> nodesOnly = context.security().hasTls() ? List.of(new PeerPortGuard()) : List.of();
         services.forEach(
                 service -> builder.addService(unreadable.inFrontOf(ServerInterceptors.intercept(service, nodesOnly))));
-        return bind(builder, "listen.peer", settings.listen().peer());
+        return Listening.start(builder, Port.PEER, settings.listen().peer());
     }
 
     Server admin(List<BindableService> services) throws IOException {
@@ -109,8 +109,8 @@ final class GrpcListeners {
                 .maxRstFramesPerWindow(RESETS, RESETS_SECONDS);
         // It lists the addresses of all clients, so it is on this port only.
         builder.addService(ChannelzService.newInstance(CHANNELZ_PAGE));
-        return bind(
-                serving(builder, services), "listen.admin", settings.listen().admin());
+        return Listening.start(
+                serving(builder, services), Port.ADMIN, settings.listen().admin());
     }
 
     /**
@@ -134,32 +134,11 @@ final class GrpcListeners {
                 context.loop().serverChannel(), settings.limits().connections(), calls);
     }
 
-    private static Server bind(NettyServerBuilder builder, String setting, Address address) throws IOException {
-        try {
-            return builder.build().start();
-        } catch (IOException refused) {
-            Throwable cause = refused.getCause() == null ? refused : refused.getCause();
-            throw new IOException(
-                    "cannot listen on " + address + " (" + setting + "): " + cause.getMessage()
-                            + ": stop what listens there, or choose another address",
-                    refused);
-        }
-    }
-
     private NettyServerBuilder listener(Port port, Address address, int messageBytes) throws IOException {
-        InetSocketAddress bound = address.resolveToListen();
-        NettyServerBuilder builder = NettyServerBuilder.forAddress(
-                        bound, context.security().listening(port))
-                .bossEventLoopGroup(context.loop().group())
-                .workerEventLoopGroup(context.loop().group())
-                .channelType(context.loop().serverChannel())
+        NettyServerBuilder builder = Listening.builder(port, address, context.loop(), context.security())
                 .withOption(ChannelOption.ALLOCATOR, context.buffers())
                 .withChildOption(ChannelOption.ALLOCATOR, context.buffers())
-                .directExecutor()
-                .addTransportFilter(context.security().connections().listing(port))
-                .handshakeTimeout(10, TimeUnit.SECONDS)
-                .permitKeepAliveTime(5, TimeUnit.SECONDS)
-                .permitKeepAliveWithoutCalls(true);
+                .addTransportFilter(context.security().connections().listing(port));
         GrpcRefusals.install(builder, messageBytes);
         return builder;
     }

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -43,9 +44,13 @@ import picocli.CommandLine.Parameters;
             "Exit codes: 0 stopped by a signal, 1 failure, 2 wrong options or configuration.",
             "Environment variables override settings: QUORATE_STORAGE_DIR overrides storage.dir.",
             "",
-            "Example:  kvnode config template --out kvnode.yaml && kvnode run --config kvnode.yaml"
+            "Examples:",
+            "  kvnode run --ca ca.pem --seeds a,b,c      on each machine; then: kvctl cluster init",
+            "  kvnode config template --out kvnode.yaml && kvnode run --config kvnode.yaml"
         })
 public final class Kvnode extends CommandBase {
+    private static final long START_NANOS = System.nanoTime();
+
     @Option(names = "--config", paramLabel = "FILE", description = "The node's configuration.")
     @Nullable
     Path file;
@@ -68,7 +73,7 @@ public final class Kvnode extends CommandBase {
 
     private static int runPlainly(Path file) {
         try {
-            return run(file, new PrintWriter(System.out, true));
+            return run(settings(file, new PrintWriter(System.err, true)), new PrintWriter(System.out, true));
         } catch (Exception thrown) {
             return failed(thrown, new PrintWriter(System.err, true));
         }
@@ -85,7 +90,7 @@ public final class Kvnode extends CommandBase {
         if (file == null) {
             throw usageError("Missing option --config FILE");
         }
-        return run(file, stdout());
+        return run(settings(file, stderr()), stdout());
     }
 
     /** Expected failures are reported in a line or two; a stack trace is for defects only. */
@@ -119,9 +124,7 @@ public final class Kvnode extends CommandBase {
     }
 
     /** Returns when the process is to stop. */
-    private static int run(Path file, PrintWriter out) throws Exception {
-        long startNanos = System.nanoTime();
-        NodeSettings settings = settings(file, new PrintWriter(System.err, true));
+    private static int run(NodeSettings settings, PrintWriter out) throws Exception {
         LogSetup.nodeIs(settings.label(), settings.logLevel().name());
         NodeProcess node = NodeProcess.start(
                 settings,
@@ -140,7 +143,7 @@ public final class Kvnode extends CommandBase {
         out.println("kvnode " + node.node() + " ready client=" + node.clientAddress() + " peer=" + node.peerAddress()
                 + " admin=" + node.adminAddress() + " pid="
                 + ProcessHandle.current().pid() + " in "
-                + (System.nanoTime() - startNanos) / 1_000_000 + " ms");
+                + (System.nanoTime() - START_NANOS) / 1_000_000 + " ms");
         out.flush();
         stopped.await();
         return exitCode.get();
@@ -172,12 +175,15 @@ public final class Kvnode extends CommandBase {
             description = "Runs the node until it gets SIGTERM or SIGINT.",
             mixinStandardHelpOptions = true)
     static final class Run extends CommandBase {
-        @Option(names = "--config", required = true, paramLabel = "FILE", description = "The node's configuration.")
-        Path file;
+        @Mixin
+        RunOptions options;
 
         @Override
         public Integer call() throws Exception {
-            return run(file, stdout());
+            if (options.isEmpty()) {
+                throw usageError("Missing option --config FILE, or --seeds");
+            }
+            return run(options.settings(stderr()), stdout());
         }
     }
 

@@ -9,6 +9,9 @@ import dev.quorate.core.membership.MembershipConfig;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.replica.SafetyRules;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.NodeStatus;
+import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.server.config.Address;
 import dev.quorate.server.config.ConfigText;
@@ -20,6 +23,7 @@ import dev.quorate.server.grpc.ClusterIdentity;
 import dev.quorate.server.grpc.ClusterSettings;
 import dev.quorate.server.grpc.Defects;
 import dev.quorate.server.grpc.ExpectedCluster;
+import dev.quorate.server.grpc.FoundingGrpcService;
 import dev.quorate.server.grpc.HintGrpcService;
 import dev.quorate.server.grpc.InspectGrpcService;
 import dev.quorate.server.grpc.KvGrpcService;
@@ -36,11 +40,13 @@ import dev.quorate.server.grpc.SecurityGrpcService;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.TopologyGrpcService;
 import dev.quorate.server.grpc.UserGrpcService;
+import dev.quorate.server.lmdb.FormerData;
 import dev.quorate.server.lmdb.LmdbStorage;
 import dev.quorate.server.log.FatalErrors;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.metrics.MetricsListener;
 import dev.quorate.server.metrics.PrometheusText;
+import dev.quorate.server.system.Daemons;
 import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.IdentityFile;
 import dev.quorate.server.system.LogSetup;
@@ -56,6 +62,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -127,10 +134,28 @@ public final class NodeProcess implements AutoCloseable {
                 "node-" + settings.label(),
                 thrown -> fatal.stopProcess("a task of the event loop threw an exception", thrown));
         try {
+            FormerData.complete(settings.storage().directory());
             return new NodeProcess(settings, lifecycle, loop, fatal, named);
+        } catch (FormerMember former) {
+            loop.stop();
+            FormerData.moveAside(settings.storage().directory(), former.node, former.status);
+            return start(settings, lifecycle, fatal, named);
         } catch (IOException | IdentityException | RuntimeException | InterruptedException failed) {
             loop.stop();
             throw failed;
+        }
+    }
+
+    /** The data directory belongs to a node that has left or was removed, and the configuration lets it join as a new one. */
+    private static final class FormerMember extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private final transient NodeId node;
+        private final NodeStatus status;
+
+        FormerMember(NodeId node, NodeStatus status) {
+            this.node = node;
+            this.status = status;
         }
     }
 
@@ -151,7 +176,7 @@ public final class NodeProcess implements AutoCloseable {
             security.watchFiles();
             undo.push(security::close);
             undo.push(access::close);
-            ClusterSettings cluster = loader.obtain(loop, security);
+            ClusterSettings cluster = loader.obtain(loop, security, access);
             this.self = cluster.node();
             named.accept(self);
             this.settings = loader.effective(cluster);
@@ -201,12 +226,11 @@ public final class NodeProcess implements AutoCloseable {
                     () -> core.shard().replica().recovering().count() == 0);
 
             await("load its state", core::recall);
-            ClusterSettingsLoader.requireMember(cluster, onLoop(core.whole().ring()::state));
             runOnLoop(() -> access.follow(self, core.whole().ring()));
-            runOnLoop(network::followSecurity);
-            requireWelcome();
+            runOnLoop(network::followOwnRing);
+            requireWelcome(cluster);
             var joins = new MembershipGrpcService(
-                    cluster, settings.joinToken(), core.whole().topology()::admit, context.clock());
+                    cluster, core.whole().ring(), loader.joinToken(cluster), core.whole()::admit, context.clock());
             this.peers =
                     listeners.peers(peerLimits.messageBytes(), List.of(network.service(), joins, health.service()));
             undo.push(peers::shutdownNow);
@@ -215,7 +239,8 @@ public final class NodeProcess implements AutoCloseable {
             ExpectedCluster expected = new ExpectedCluster(cluster.clusterId(), self.toString());
             var topology =
                     new TopologyGrpcService(cluster, settings.replication().maxRecordBytes(), addressBook::nodes, core);
-            this.clients = listeners.clients(expected.before(kv, topology, health.service()));
+            var founding = new FoundingGrpcService(cluster, core.whole().ring());
+            this.clients = listeners.clients(expected.before(kv, topology, founding, health.service()));
             undo.push(clients::shutdownNow);
             long transferBytesPerSecond = settings.transfer().bytesPerSecond();
             String yaml = ConfigText.effective(settings);
@@ -225,6 +250,7 @@ public final class NodeProcess implements AutoCloseable {
                     new RepairGrpcService(self, core),
                     new BucketGrpcService(core),
                     new UserGrpcService(core.whole().topology(), context.clock(), security::knowsAdminCertificates),
+                    founding,
                     new LinkGrpcService(core, linkPort, links),
                     SecurityGrpcService.of(self, core, transport, links),
                     new HintGrpcService(self, core, context.defects()),
@@ -290,21 +316,35 @@ public final class NodeProcess implements AutoCloseable {
                 ringLog.changed(before, now);
                 network.ringChanged(before, now);
                 kv.ringChanged();
+                if (before.table().slotsOf(self) == 0 && now.table().slotsOf(self) > 0) {
+                    Daemons.thread(
+                                    "former-data",
+                                    () -> FormerData.deleteThatOfLeavers(
+                                            settings.storage().directory()))
+                            .start();
+                }
             });
         });
         // Without a connection to its peers the node could neither ask for the changes that it missed, nor reach a
         // quorum.
         awaitZero(network::untriedPeers, PEERS_LIMIT);
-        requireWelcome();
+        requireWelcome(cluster);
         await("start serving", core::serve);
-        requireWelcome();
-        ClusterSettingsLoader.requireMember(cluster, onLoop(core.whole().ring()::state));
+        requireWelcome(cluster);
         runOnLoop(() -> ringLog.started(core.whole().ring().state()));
         runOnLoop(() -> ringLog.compareBuckets(core.whole().ring().state(), cluster.buckets()));
         runOnLoop(health::look);
     }
 
-    private void requireWelcome() throws IdentityException, InterruptedException {
+    private void requireWelcome(ClusterSettings cluster) throws FormerMember, IdentityException, InterruptedException {
+        RingState ring = onLoop(core.whole().ring()::state);
+        Optional<NodeStatus> gone = onLoop(() -> Optional.ofNullable(network.goneAs()));
+        if (gone.isPresent()
+                && ring.allows(Feature.DISKS)
+                && settings.origin().match(founding -> false, NodeSettings.Joining::again)) {
+            throw new FormerMember(self, gone.get());
+        }
+        ClusterSettingsLoader.requireMember(cluster, ring);
         String refused = onLoop(network::goneBecause);
         if (!refused.isEmpty()) {
             throw new IdentityException(refused);

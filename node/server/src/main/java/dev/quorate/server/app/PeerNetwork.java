@@ -4,6 +4,7 @@ import dev.quorate.core.NodeCore;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.server.grpc.ClusterIdentity;
@@ -17,6 +18,7 @@ import dev.quorate.server.grpc.PeerProof;
 import dev.quorate.server.grpc.ServerContext;
 import java.time.Duration;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +37,7 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
     private final AddressBook addressBook;
     private final NodeCore core;
     private String goneBecause = "";
+    private @Nullable NodeStatus goneAs;
 
     PeerNetwork(
             ServerContext context,
@@ -69,17 +72,20 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
     void start() {
         core.whole()
                 .topology()
-                .onOldCopy(floor -> onRefusedAsGone(
-                        identity.self(), ClusterIdentity.oldCopy(identity.self().toString(), floor)));
+                .onOldCopy(floor ->
+                        stopServing(ClusterIdentity.oldCopy(identity.self().toString(), floor)));
         transport.start(identity, this, addressBook.peers(), addressBook.seeds());
         links.follow(linkPort, identity.ring().state().links());
     }
 
-    /** Call before the peer port opens. A node without TLS stops serving when its ring requires it. */
-    void followSecurity() {
+    /** Call before the peer port opens. A node stops serving when its ring names another disk, or requires TLS that the node lacks. */
+    void followOwnRing() {
+        if (identity.ring().state().hasReplaced(identity.self(), addressBook.uuid())) {
+            stopServing(ClusterIdentity.replacedDisk(identity.self().toString()));
+        }
         context.security().follow(identity.ring().state());
         if (!context.security().objection().isEmpty()) {
-            onRefusedAsGone(identity.self(), context.security().objection());
+            stopServing(context.security().objection());
         }
     }
 
@@ -98,9 +104,16 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
         return goneBecause;
     }
 
+    /** LEFT or REMOVED if the ring of this node or of a peer says so; else null. */
+    @Nullable
+    NodeStatus goneAs() {
+        NodeEntry own = identity.ring().state().node(identity.self());
+        return own == null || own.status().isActive() ? goneAs : own.status();
+    }
+
     /** Connects to new nodes, and disconnects from removed ones. */
     void ringChanged(RingState before, RingState now) {
-        followSecurity();
+        followOwnRing();
         transport.meet(addressBook.peers());
         links.follow(linkPort, now.links());
         if (before.level() != now.level()
@@ -113,6 +126,10 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
             if (!now.isActive(entry.id())) {
                 // The node learns it over the connections that are still open; later no peer would tell it.
                 context.loop().after(PARTING, () -> partFrom(entry.id()));
+            } else if (now.hasReplaced(entry.id(), entry.uuid())) {
+                // The process on the former disk may still be connected. Its next greeting is refused.
+                transport.reconnect(entry.id(), "it has a new disk");
+                service.endStreamsOf(entry.id(), "Another disk has taken the place of " + entry.id() + ".");
             } else if (before.level() != now.level()
                     && transport.reachable(entry.id())
                     && transport.levelOf(entry.id()) < now.level()) {
@@ -169,7 +186,14 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
     }
 
     @Override
-    public void onRefusedAsGone(NodeId peer, String words) {
+    public void onRefusedAsGone(NodeId peer, String words, @Nullable NodeStatus status) {
+        if (goneBecause.isEmpty()) {
+            goneAs = status;
+        }
+        stopServing(words);
+    }
+
+    private void stopServing(String words) {
         // Peers do not send this node the ring without it. Its answers would come from outside the cluster.
         if (goneBecause.isEmpty()) {
             goneBecause = words;

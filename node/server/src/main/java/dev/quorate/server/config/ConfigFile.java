@@ -49,9 +49,6 @@ public final class ConfigFile {
     /** Replaces an address that cannot be read. */
     private static final Address ANY = new Address("127.0.0.1", 0);
 
-    private static final NodeSettings.Addresses DEFAULT_LISTEN = new NodeSettings.Addresses(
-            new Address("127.0.0.1", 7400), new Address("127.0.0.1", 7401), new Address("127.0.0.1", 7402));
-
     /** Settings of founding nodes, which a node that joins gets from the cluster. */
     private static final List<String> SENT_BY_THE_CLUSTER =
             List.of("cluster", "node", "members", "replicas", "slots", "hashSeed", "clusterKey", "buckets");
@@ -87,10 +84,21 @@ public final class ConfigFile {
         } catch (IOException unreadable) {
             throw new ConfigException(List.of(file + ": cannot be read: " + unreadable));
         }
-        YamlSection.Reading reading = new YamlSection.Reading(file.toString(), environment);
         Path parent = file.toAbsolutePath().getParent();
-        NodeSettings settings =
-                new ConfigFile(reading, parent == null ? file : parent, readableByOthers).settings(text);
+        YamlSection.Reading reading = new YamlSection.Reading(file.toString(), environment);
+        return new ConfigFile(reading, parent == null ? file : parent, readableByOthers).checked(text, warnings);
+    }
+
+    /** The same without a file. Relative paths begin at the working directory. */
+    public static NodeSettings of(Map<String, String> environment, Consumer<String> warnings) throws ConfigException {
+        return new ConfigFile(
+                        new YamlSection.Reading("", environment), Path.of("").toAbsolutePath(), false)
+                .checked("", warnings);
+    }
+
+    private NodeSettings checked(String text, Consumer<String> warnings) throws ConfigException {
+        NodeSettings settings = settings(text);
+        Map<String, String> environment = reading.environment;
         for (String variable : new TreeSet<>(environment.keySet())) {
             boolean ours = variable.startsWith(YamlSection.ENVIRONMENT_PREFIX);
             if (ours && !reading.variablesKnown.contains(variable)) {
@@ -117,9 +125,13 @@ public final class ConfigFile {
         Optional<String> joinToken = root.has("joinToken") || root.isOverridden("joinToken")
                 ? Optional.of(secret(root, "joinToken", NO_TOKEN, ConfigFile::token))
                 : Optional.empty();
-        if (root.has("join")) {
-            listen = listen(root, DEFAULT_LISTEN, beyondLoopback);
-            origin = joining(root, listen, tls.isPresent());
+        YamlSection join = root.section("join");
+        if (root.has("join") || join.isOverridden("seeds") && !root.has("node")) {
+            List<Address> seeds = seeds(join);
+            Optional<String> advertise =
+                    root.value("advertise", Optional.empty(), host -> Optional.of(JoinAddresses.host(host)));
+            listen = listen(root, JoinAddresses.listen(seeds, advertise, tls.isPresent()), beyondLoopback);
+            origin = joining(root, join, seeds, advertised(root, join, listen, advertise, seeds), tls.isPresent());
         } else {
             origin = founding(root);
             listen = listen(root, origin.addresses(), beyondLoopback);
@@ -177,19 +189,50 @@ public final class ConfigFile {
         return new NodeSettings.Founding(cluster, node, members, replicas, log2Slots, hashSeed, clusterKey, buckets);
     }
 
-    private NodeSettings.Joining joining(YamlSection root, NodeSettings.Addresses listen, boolean tls) {
+    private static List<Address> seeds(YamlSection join) {
+        List<Address> seeds = join.values("seeds", JoinAddresses::seed);
+        if (seeds.isEmpty()) {
+            join.problem(
+                    "seeds",
+                    "join.seeds is empty: list peer addresses of members, such as [10.0.0.1:7401, 10.0.0.2:7401]");
+        }
+        return seeds;
+    }
+
+    /** The addresses that the node tells others, unless {@code join} has them. */
+    private static NodeSettings.Addresses advertised(
+            YamlSection root,
+            YamlSection join,
+            NodeSettings.Addresses listen,
+            Optional<String> advertise,
+            List<Address> seeds) {
+        if (advertise.isPresent()) {
+            if (new Address(advertise.get(), 1).hostPort().isLiteral()
+                    && new Address(advertise.get(), 1).isLoopback()
+                    && !listen.peer().isLoopback()) {
+                root.problem(
+                        "advertise",
+                        "other machines cannot reach this node at " + advertise.get() + ", and it listens for them on "
+                                + listen.peer());
+            }
+            return listen.with(address -> new Address(advertise.get(), address.port()));
+        }
+        boolean needsName =
+                listen.client().hostPort().isEverywhere() && !join.has("client") && !join.isOverridden("client")
+                        || listen.peer().hostPort().isEverywhere() && !join.has("peer") && !join.isOverridden("peer");
+        Optional<String> name = needsName ? JoinAddresses.ownName(seeds) : Optional.empty();
+        return listen.with(address -> name.isPresent() && address.hostPort().isEverywhere()
+                ? new Address(name.get(), address.port())
+                : address);
+    }
+
+    private NodeSettings.Joining joining(
+            YamlSection root, YamlSection section, List<Address> seeds, NodeSettings.Addresses listen, boolean tls) {
         for (String sent : SENT_BY_THE_CLUSTER) {
             if (root.has(sent)) {
                 root.problem(
                         sent, sent + " comes from the cluster that the node joins: remove it here, or remove 'join'");
             }
-        }
-        YamlSection section = root.section("join");
-        List<Address> seeds = section.values("seeds", Address::parse);
-        if (seeds.isEmpty()) {
-            section.problem(
-                    "seeds",
-                    "join.seeds is empty: list peer addresses of members, such as [10.0.0.1:7401, 10.0.0.2:7401]");
         }
         String token = tls && !section.has("token") ? NO_TOKEN : secret(section, "token", NO_TOKEN, ConfigFile::token);
         double weight = section.decimal("weight", 1, 0.001, 1_000_000);
@@ -199,6 +242,7 @@ public final class ConfigFile {
         Address peer = section.value("peer", listen.peer(), Address::parse);
         Address admin = section.value("admin", listen.admin(), Address::parse);
         String host = section.value("host", client.hostLabel(), ConfigFile::label);
+        boolean again = section.flag("again", true);
         section.end();
         if (client.port() == 0 || peer.port() == 0 || admin.port() == 0) {
             section.problem(
@@ -208,18 +252,25 @@ public final class ConfigFile {
         requireReachable(section, "client", client, seeds);
         requireReachable(section, "peer", peer, seeds);
         NodeSettings.Addresses own = new NodeSettings.Addresses(client, peer, admin);
-        return new NodeSettings.Joining(seeds, token, weight, datacenter, rack, host, own, root.has("replication"));
+        return new NodeSettings.Joining(
+                seeds,
+                token,
+                new NodeSettings.Placement(weight, datacenter, rack, host),
+                own,
+                root.has("replication"),
+                again);
     }
 
     /** The address at which a node listens is of no use to others if it is a wildcard, or one that only this machine can reach. */
     private static void requireReachable(YamlSection section, String key, Address own, List<Address> seeds) {
         boolean everywhere = own.hostPort().isEverywhere();
         boolean elsewhere = seeds.stream().noneMatch(Address::isLoopback) && !seeds.isEmpty();
+
         if (everywhere || elsewhere && own.isLoopback()) {
             section.problem(
                     key,
                     "other nodes cannot reach this one at " + own + ": set join." + key
-                            + " to an address that they can reach");
+                            + " to an address that they can reach, or 'advertise' for all three ports");
         }
     }
 

@@ -208,9 +208,11 @@ public final class ConfigText {
         if (!joining.token().isEmpty()) {
             line("  token: \"" + SECRET + "\"");
         }
-        line("  weight: " + decimal(joining.weight()));
-        line("  datacenter: " + quoted(joining.datacenter()) + "\n  rack: " + quoted(joining.rack()) + "\n  host: "
-                + quoted(joining.host()));
+        line("  weight: " + decimal(joining.placement().weight()));
+        line("  datacenter: " + quoted(joining.placement().datacenter()) + "\n  rack: "
+                + quoted(joining.placement().rack()) + "\n  host: "
+                + quoted(joining.placement().host()));
+        line("  again: " + joining.again());
         line("  client: " + quoted(joining.addresses().client()) + "\n  peer: "
                 + quoted(joining.addresses().peer()) + "\n  admin: "
                 + quoted(joining.addresses().admin()));

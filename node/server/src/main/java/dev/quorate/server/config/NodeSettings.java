@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * All settings of a node, checked against each other.
@@ -100,16 +101,15 @@ public record NodeSettings(
      * @param seeds peer addresses of members
      * @param token proves that it may join; empty if its certificate does
      * @param ownReplication whether the file says how to replicate; else the cluster does
+     * @param again whether a node that has left or was removed joins as a new one at its next start
      */
     public record Joining(
             List<Address> seeds,
             String token,
-            double weight,
-            String datacenter,
-            String rack,
-            String host,
+            Placement placement,
             Addresses addresses,
-            boolean ownReplication)
+            boolean ownReplication,
+            boolean again)
             implements Origin {
         public Joining {
             seeds = List.copyOf(seeds);
@@ -122,6 +122,9 @@ public record NodeSettings(
         }
     }
 
+    /** The weight and the labels with which a node asks to join. */
+    public record Placement(double weight, String datacenter, String rack, String host) {}
+
     /**
      * Which cluster this is.
      *
@@ -131,7 +134,11 @@ public record NodeSettings(
     public record Cluster(String id, int number, String name) {}
 
     /** The three addresses of a node. */
-    public record Addresses(Address client, Address peer, Address admin) {}
+    public record Addresses(Address client, Address peer, Address admin) {
+        Addresses with(UnaryOperator<Address> change) {
+            return new Addresses(change.apply(client), change.apply(peer), change.apply(admin));
+        }
+    }
 
     /**
      * A founding node of the cluster.

@@ -46,7 +46,7 @@ final class YamlSection {
         }
 
         void problem(int line, String text) {
-            problems.add(file + ":" + line + ": " + text);
+            problems.add(file.isEmpty() ? text : file + ":" + line + ": " + text);
         }
     }
 

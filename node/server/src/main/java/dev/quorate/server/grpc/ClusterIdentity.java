@@ -162,7 +162,16 @@ public record ClusterIdentity(
                     ConnectionEnd.Reason.NODE_REMOVED,
                     other + (entry.status() == NodeStatus.LEFT ? " has left" : " was removed from")
                             + " this cluster (ring " + state.version() + " of node " + self
-                            + "): stop it; to use it again, start it with 'join' and an empty storage.dir"));
+                            + "): stop it; to use it again, start it with 'join' and an empty storage.dir",
+                    entry.status()));
+        }
+        // Under a later ring it may be the successor, of which this node has not heard yet.
+        if (Long.compareUnsigned(theirs, own) <= 0
+                && state.hasReplaced(
+                        new NodeId(greeting.getNode()),
+                        greeting.getWhereabouts().getUuid())
+                && greeting.hasWhereabouts()) {
+            return Optional.of(new ConnectionEnd(ConnectionEnd.Reason.NODE_REMOVED, replacedDisk(other)));
         }
         if (levelOf(greeting.getLevel()) < state.level()) {
             return mismatch(other + " runs a release that supports only level " + levelOf(greeting.getLevel())
@@ -185,11 +194,17 @@ public record ClusterIdentity(
         return Optional.empty();
     }
 
+    /** Why a node must not serve whose place another data directory has taken, and the next step (rules.md F5). */
+    public static String replacedDisk(String node) {
+        return "another data directory has taken the place of " + node
+                + ", so this one is out of date. If that one runs, stop this node; else start it with an empty storage.dir, and the other owners fill it";
+    }
+
     /** Why a node whose disk is below the floor must not serve, and the next step (rules.md G10). */
     public static String oldCopy(String node, RingVersion floor) {
         return "the data directory of " + node + " is a copy from before ring " + floor
                 + ": what was deleted since would return."
-                + " Start it with an empty storage.dir, and the other owners fill it; if it joined with 'join', then run 'kvctl cluster replace "
+                + " Start it with an empty storage.dir, and the other owners fill it; if it then joins under a new id, run 'kvctl cluster replace "
                 + node + " --by NEW'";
     }
 

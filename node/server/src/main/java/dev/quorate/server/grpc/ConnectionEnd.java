@@ -1,10 +1,20 @@
 package dev.quorate.server.grpc;
 
+import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.server.tls.Handshakes;
 import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
 
-/** Why a connection between two nodes ended, or was refused. The text is for the operators of both. */
-record ConnectionEnd(Reason reason, String text) {
+/**
+ * Why a connection between two nodes ended, or was refused. The text is for the operators of both.
+ *
+ * @param status of a node that has left or was removed; null for other causes, and from earlier releases
+ */
+record ConnectionEnd(Reason reason, String text, @Nullable NodeStatus status) {
+    ConnectionEnd(Reason reason, String text) {
+        this(reason, text, null);
+    }
+
     /** Refusals have the names of their published reasons. */
     enum Reason {
         /** The connection failed, or one of the nodes closed it. */
@@ -21,7 +31,12 @@ record ConnectionEnd(Reason reason, String text) {
         String description = String.valueOf(status.getDescription());
         if (status.getCode() == Status.Code.FAILED_PRECONDITION) {
             boolean removed = StatusMapping.reasonOf(thrown).equals(Reason.NODE_REMOVED.name());
-            return new ConnectionEnd(removed ? Reason.NODE_REMOVED : Reason.CLUSTER_MISMATCH, description);
+            NodeStatus gone = switch (StatusMapping.detailOf(thrown, "status")) {
+                case "LEFT" -> NodeStatus.LEFT;
+                case "REMOVED" -> NodeStatus.REMOVED;
+                default -> null;
+            };
+            return removed ? new ConnectionEnd(Reason.NODE_REMOVED, description, gone) : mismatch(description);
         }
         if (status.getCode() != Status.Code.UNAVAILABLE) {
             return closed(address + " ended the stream with " + status.getCode() + ": " + description);

@@ -1,38 +1,34 @@
 package dev.quorate.server.grpc;
 
-import dev.quorate.core.ring.Feature;
 import dev.quorate.proto.peer.v1.JoinRequest;
-import dev.quorate.proto.peer.v1.JoinResponse;
-import dev.quorate.proto.peer.v1.MembershipServiceGrpc;
-import dev.quorate.server.config.Address;
 import dev.quorate.server.config.NodeSettings;
-import dev.quorate.server.system.HostLookup;
+import dev.quorate.server.system.IdentityException;
+import dev.quorate.server.system.JoinedFile;
 import dev.quorate.server.system.NettyEventLoop;
-import dev.quorate.server.tls.Handshakes;
 import dev.quorate.server.tls.TransportSecurity;
-import io.grpc.ManagedChannel;
-import io.grpc.Status;
+import io.grpc.ServerBuilder;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
-import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks members to admit this node, one after the other, until one does. Blocks, because the node has nothing else to do before. */
+/**
+ * Gets a node without a ring into a cluster. It asks its seeds, one after the other, until one admits it; meanwhile it takes part in founding one. Blocks,
+ * because the node has nothing else to do before.
+ */
 public final class JoinClient {
     private static final Logger LOG = LoggerFactory.getLogger(JoinClient.class);
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
+
     private static final Duration BETWEEN_ROUNDS = Duration.ofSeconds(1);
-    private static final int ROUNDS_PER_LINE = 10;
-    /** A ring of 65536 slots and a thousand nodes has well below a mebibyte. */
-    private static final int MAX_ANSWER_BYTES = 16 << 20;
+    private static final Duration BETWEEN_LINES = Duration.ofSeconds(10);
 
     /** Waiting does not help: an operator has to act. */
     public static final class RefusedException extends IOException {
@@ -43,112 +39,126 @@ public final class JoinClient {
         }
     }
 
-    private final NodeSettings.Joining settings;
-    private final String uuid;
+    private final NodeSettings settings;
     private final NettyEventLoop loop;
     private final TransportSecurity security;
-    private final Map<Address, String> said = new LinkedHashMap<>();
+    private final Path directory;
+    private final JoinRequest self;
+    private final List<String> seeds;
+    private final SeedCalls calls;
+    private final NewMembership membership;
+    private final Map<String, String> said = new LinkedHashMap<>();
 
-    /** @param uuid of the data directory */
-    public JoinClient(NodeSettings.Joining settings, String uuid, NettyEventLoop loop, TransportSecurity security) {
-        this.security = security;
+    /** Whether a seed has answered in the last round that it has no cluster either. */
+    private boolean awaitsFounding;
+
+    /** Call with the data directory locked. */
+    public JoinClient(
+            NodeSettings settings,
+            NodeSettings.Joining joining,
+            String release,
+            NettyEventLoop loop,
+            TransportSecurity security)
+            throws IOException {
         this.settings = settings;
-        this.uuid = uuid;
         this.loop = loop;
+        this.security = security;
+        this.directory = settings.storage().directory();
+        this.self = JoinCodec.request(joining, JoinedFile.uuidToAskUnder(directory), release);
+        this.seeds = joining.seeds().stream().map(Object::toString).distinct().toList();
+        this.calls = new SeedCalls(self, loop, security);
+        this.membership = new NewMembership(directory);
     }
 
     /**
-     * Returns the settings that the cluster sends to its new member.
+     * Returns the settings of the cluster, which are on disk by then.
      *
+     * @param patience does not run while a seed waits for {@code cluster init}
+     * @param guard puts the check of users before a listener
      * @throws RefusedException if a seed refuses this node for a reason that all members share, or all seeds refuse it
      * @throws IOException if no seed has admitted it in time; the message has the last answer of each
      */
-    public ClusterSettings join(Duration patience) throws IOException, InterruptedException {
-        long deadlineNanos = System.nanoTime() + patience.toNanos();
-        for (int round = 0; ; round++) {
-            int refusals = 0;
-            for (Address seed : settings.seeds()) {
-                try {
-                    Optional<ClusterSettings> found = ask(seed);
-                    if (found.isEmpty()) {
-                        continue;
-                    }
-                    ClusterSettings cluster = found.get();
-                    LOG.info(
-                            "{} admitted this node as {}, in ring {}",
-                            seed,
-                            cluster.node(),
-                            cluster.ring().version());
-                    return cluster;
-                } catch (StatusRuntimeException failure) {
-                    said.put(seed, words(failure));
-                    switch (failure.getStatus().getCode()) {
-                        // All members would give this answer.
-                        case FAILED_PRECONDITION, INVALID_ARGUMENT -> throw refused(failure);
-                        // This depends on the configuration of the member.
-                        case PERMISSION_DENIED, UNIMPLEMENTED -> refusals++;
-                        default -> {
-                            // It may answer later.
-                        }
-                    }
-                    if (refusals == settings.seeds().size()) {
-                        throw refused(failure);
-                    }
-                } catch (IllegalArgumentException malformed) {
-                    said.put(seed, "its answer cannot be read: " + malformed.getMessage());
+    public ClusterSettings join(Duration patience, Consumer<ServerBuilder<?>> guard)
+            throws IOException, IdentityException, InterruptedException {
+        Optional<ClusterSettings> admitted = askSeeds();
+        ClusterSettings cluster = admitted.isPresent() ? admitted.get() : await(patience, guard);
+        JoinedFile.VOTES.delete(directory);
+        LOG.info(
+                "this node is {} of cluster {}, in ring {}",
+                cluster.node(),
+                cluster.clusterId(),
+                cluster.ring().version());
+        return cluster;
+    }
+
+    private ClusterSettings await(Duration patience, Consumer<ServerBuilder<?>> guard)
+            throws IOException, IdentityException, InterruptedException {
+        var votes = new SeedGrpcService(self, directory, membership);
+        var init = new InitGrpcService(settings, seeds, calls, loop, security);
+        WaitingListeners listeners = new WaitingListeners(settings.listen(), loop, security, guard, votes, init);
+        try {
+            long giveUpAtNanos = System.nanoTime() + patience.toNanos();
+            long nextLineAtNanos = System.nanoTime();
+            String lastLine = "";
+            while (true) {
+                Optional<ClusterSettings> cluster = askSeeds();
+                if (cluster.isPresent()) {
+                    return cluster.get();
+                }
+                long now = System.nanoTime();
+                if (awaitsFounding) {
+                    giveUpAtNanos = now + patience.toNanos();
+                } else if (now - giveUpAtNanos > 0) {
+                    throw new IOException(
+                            "no seed has admitted this node in " + patience.toSeconds() + " s" + lastWords());
+                }
+                String line = awaitsFounding
+                        ? "this node waits for a cluster: run 'kvctl cluster init' when all nodes have started"
+                                + lastWords()
+                        : "no seed has admitted this node yet; asking again" + lastWords();
+                if (now - nextLineAtNanos >= 0 && !line.equals(lastLine)) {
+                    LOG.warn("{}", line);
+                    lastLine = line;
+                    nextLineAtNanos = now + BETWEEN_LINES.toNanos();
+                }
+                cluster = membership.await(BETWEEN_ROUNDS);
+                if (cluster.isPresent()) {
+                    return cluster.get();
                 }
             }
-            if (System.nanoTime() - deadlineNanos > 0) {
-                throw new IOException("no seed has admitted this node in " + patience.toSeconds() + " s" + lastWords());
-            }
-            if (round % ROUNDS_PER_LINE == 0) {
-                LOG.warn("no seed has admitted this node yet; asking again{}", lastWords());
-            }
-            Thread.sleep(BETWEEN_ROUNDS.toMillis());
+        } finally {
+            listeners.close();
         }
     }
 
-    /** Empty if the seed's name has no address now. */
-    private Optional<ClusterSettings> ask(Address seed) {
-        HostLookup.Answer answer = HostLookup.findNow(seed.hostPort());
-        said.put(seed, answer.problem());
-        for (Iterator<InetSocketAddress> left = answer.addresses().iterator(); left.hasNext(); ) {
+    private Optional<ClusterSettings> askSeeds() throws IOException {
+        awaitsFounding = false;
+        int refusals = 0;
+        for (String seed : seeds) {
             try {
-                return Optional.of(ask(left.next()));
+                return Optional.of(membership.begin(calls.join(seed)));
             } catch (StatusRuntimeException failure) {
-                if (!left.hasNext() || failure.getStatus().getCode() != Status.Code.UNAVAILABLE) {
-                    throw failure;
+                said.put(seed, SeedCalls.words(failure));
+                switch (failure.getStatus().getCode()) {
+                    // All members would give this answer.
+                    case FAILED_PRECONDITION, INVALID_ARGUMENT -> throw refused(failure);
+                    // This depends on the configuration of the member.
+                    case PERMISSION_DENIED, UNIMPLEMENTED -> refusals++;
+                    default -> awaitsFounding |= StatusMapping.isNotFounded(failure);
                 }
+                if (StatusMapping.notFounded()
+                        .getMessage()
+                        .equals(failure.getStatus().getDescription())) {
+                    said.put(seed, "waits");
+                }
+                if (refusals == seeds.size()) {
+                    throw refused(failure);
+                }
+            } catch (IllegalArgumentException malformed) {
+                said.put(seed, "its answer cannot be read: " + malformed.getMessage());
             }
         }
         return Optional.empty();
-    }
-
-    private ClusterSettings ask(InetSocketAddress seed) {
-        NodeSettings.Addresses own = settings.addresses();
-        ManagedChannel channel = DirectChannel.to(seed, security.toMember(), loop)
-                .maxInboundMessageSize(MAX_ANSWER_BYTES)
-                .build();
-        try {
-            JoinResponse response = MembershipServiceGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-                    .join(JoinRequest.newBuilder()
-                            .setUuid(uuid)
-                            .setToken(settings.token())
-                            .setClientAddress(own.client().toString())
-                            .setPeerAddress(own.peer().toString())
-                            .setAdminAddress(own.admin().advertised().toString())
-                            .setDatacenter(settings.datacenter())
-                            .setRack(settings.rack())
-                            .setHost(settings.host())
-                            .setWeight(settings.weight())
-                            .setProtocolVersion(ClusterIdentity.PROTOCOL_VERSION)
-                            .setLevel(Feature.LATEST_LEVEL)
-                            .build());
-            return ClusterSettings.of(response);
-        } finally {
-            channel.shutdownNow();
-        }
     }
 
     private RefusedException refused(StatusRuntimeException failure) {
@@ -159,24 +169,5 @@ public final class JoinClient {
         StringJoiner words = new StringJoiner("; ", ": ", "").setEmptyValue("");
         said.forEach((seed, text) -> words.add(seed + ": " + text));
         return words.toString();
-    }
-
-    private static String words(StatusRuntimeException failure) {
-        Status status = failure.getStatus();
-        String reason = StatusMapping.reasonOf(failure);
-        String description = String.valueOf(status.getDescription());
-        if (!reason.isEmpty()) {
-            return reason + ", " + description;
-        }
-        Optional<String> mismatch = Handshakes.mismatch(failure).map(found -> ConnectionEnd.withMember(found, failure));
-        if (mismatch.isPresent()) {
-            return "it " + mismatch.get();
-        }
-        String innermost = ConnectionEnd.rootCause(status);
-        return innermost.contains("Connection refused")
-                ? "connection refused: no node listens there"
-                : status.getCode() == Status.Code.UNIMPLEMENTED
-                        ? "this is no peer address of a node: join.seeds needs peer addresses (port 7401 by default)"
-                        : status.getCode() + ", " + innermost;
     }
 }

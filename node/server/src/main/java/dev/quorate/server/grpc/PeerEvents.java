@@ -2,6 +2,8 @@ package dev.quorate.server.grpc;
 
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.ring.NodeStatus;
+import org.jspecify.annotations.Nullable;
 
 /** Receives the events of the transport, on the event loop. */
 public interface PeerEvents {
@@ -15,6 +17,6 @@ public interface PeerEvents {
     /** The peer proved its identity over a new connection, and reported its addresses. */
     void onFound(NodeId peer, PeerProof.Location there);
 
-    /** The peer has a ring in which this node is no longer a member. */
-    void onRefusedAsGone(NodeId peer, String words);
+    /** The peer has a ring in which this node is no longer a member: it has that status there, or with null its disk is not welcome. */
+    void onRefusedAsGone(NodeId peer, String words, @Nullable NodeStatus status);
 }

@@ -12,6 +12,7 @@ import dev.quorate.server.access.Denial;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -32,6 +33,8 @@ final class StatusMapping {
             this(code, 0, "", message);
         }
     }
+
+    private static final Map<String, String> NOT_FOUNDED = Map.of("cause", "no cluster");
 
     private StatusMapping() {}
 
@@ -61,7 +64,13 @@ final class StatusMapping {
         return switch (end.reason()) {
             case CLOSED -> streamEnded(end.text());
             case CLUSTER_MISMATCH -> clusterMismatch(end.text());
-            case NODE_REMOVED -> status(refused(end.text()), "NODE_REMOVED", Map.of());
+            case NODE_REMOVED ->
+                status(
+                        refused(end.text()),
+                        "NODE_REMOVED",
+                        end.status() == null
+                                ? Map.of()
+                                : Map.of("status", end.status().name()));
         };
     }
 
@@ -70,9 +79,43 @@ final class StatusMapping {
         return status(new Form(Code.PERMISSION_DENIED, words), "JOIN_REFUSED", Map.of());
     }
 
-    /** @param words name the cluster that exists */
-    static Status alreadyFounded(String words) {
-        return status(new Form(Code.ALREADY_EXISTS, words), "ALREADY_FOUNDED", Map.of());
+    /**
+     * @param words name the cluster that exists
+     * @param byFiles whether founding files made it
+     */
+    static Status alreadyFounded(String words, boolean byFiles) {
+        return status(
+                new Form(Code.ALREADY_EXISTS, words), "ALREADY_FOUNDED", Map.of("founded", byFiles ? "files" : "init"));
+    }
+
+    /** The answer of a node without a ring to all that needs one. */
+    static Status notFounded() {
+        return notFounded(
+                "This node belongs to no cluster yet. Nothing was done: found one with 'kvctl cluster init', or see in the node's log why no seed admits it.");
+    }
+
+    static Status notFounded(String words) {
+        return status(unavailable(1000, words), "NODE_STARTING", NOT_FOUNDED);
+    }
+
+    static boolean isNotFounded(Throwable thrown) {
+        return info(thrown)
+                .filter(info -> info.getMetadataMap().equals(NOT_FOUNDED))
+                .isPresent();
+    }
+
+    static Status seedsUnavailable(String problems) {
+        return status(
+                unavailable(
+                        1000,
+                        "All seeds have to agree to a new cluster, and these did not: " + problems
+                                + ". Start or correct them, and try again."),
+                "VOTERS_UNAVAILABLE",
+                Map.of());
+    }
+
+    static Status foundingRefused(String because) {
+        return status(refused("No cluster was founded: " + because + "."), "CHANGE_REFUSED", Map.of());
     }
 
     static Status of(Denial denial) {
@@ -205,6 +248,11 @@ final class StatusMapping {
                 refused("Not all members are known to run this release." + d.in(" Install it on ", "older", ".")
                         + d.in(" Start or remove ", "unreachable", ", which cannot be reached.")
                         + " Nothing was changed.");
+            case ADDRESS_IN_USE ->
+                unavailable(
+                        1000,
+                        "A member has this peer address" + why
+                                + ". A node with a new disk takes its place as soon as it is DOWN; another machine needs another address.");
             case RELEASE_TOO_OLD ->
                 refused("The cluster was upgraded to a level that the release of this node does not support" + why
                         + ": install the release of the other nodes.");
@@ -257,6 +305,7 @@ final class StatusMapping {
             case LEVEL_TOO_LOW -> "NOT_BUILT";
             case BUCKET_UNKNOWN -> "BUCKET_NOT_FOUND";
             case RELEASE_TOO_OLD -> "CLUSTER_MISMATCH";
+            case ADDRESS_IN_USE -> "JOIN_REFUSED";
         };
     }
 
@@ -286,20 +335,29 @@ final class StatusMapping {
 
     /** The published reason in the status of another node; empty if it has none. */
     static String reasonOf(Throwable thrown) {
+        return info(thrown).map(ErrorInfo::getReason).orElse("");
+    }
+
+    /** One of the details beside that reason; empty if it has none of this name. */
+    static String detailOf(Throwable thrown, String name) {
+        return info(thrown).map(info -> info.getMetadataOrDefault(name, "")).orElse("");
+    }
+
+    private static Optional<ErrorInfo> info(Throwable thrown) {
         Status status = StatusProto.fromThrowable(thrown);
         if (status == null) {
-            return "";
+            return Optional.empty();
         }
         for (Any detail : status.getDetailsList()) {
             if (detail.is(ErrorInfo.class)) {
                 try {
-                    return detail.unpack(ErrorInfo.class).getReason();
+                    return Optional.of(detail.unpack(ErrorInfo.class));
                 } catch (InvalidProtocolBufferException malformed) {
-                    return "";
+                    return Optional.empty();
                 }
             }
         }
-        return "";
+        return Optional.empty();
     }
 
     /** The first message of a peer stream is not the greeting. */

@@ -44,7 +44,7 @@ final class DataDirectory {
         }
         requireAccess(directory, directory);
         // Only the node's own files: the root of a disk also has lost+found and files of quotas.
-        for (String file : List.of(DirectoryLock.FILE, IdentityFile.NAME, JoinedFile.NAME)) {
+        for (String file : List.of(DirectoryLock.FILE, IdentityFile.NAME, JoinedFile.SETTINGS.fileName())) {
             requireAccess(directory, directory.resolve(file));
         }
         for (String part : List.of("log", "lmdb")) {

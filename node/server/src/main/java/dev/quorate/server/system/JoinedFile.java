@@ -8,27 +8,46 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings that a node received when it joined its cluster, so that it asks only once. It contains secrets. Until the node has joined, another
- * file has the uuid of its request: if it asks again after a crash, the cluster gives it the same id.
+ * The files of a node that gets into its cluster through seeds. They have a checksum, and contain secrets. Another file has the uuid of the node's request:
+ * if it asks again after a crash, the cluster gives it the same id.
  */
-public final class JoinedFile {
-    public static final String NAME = "joined";
+public enum JoinedFile {
+    /** The settings that the node received, so that it asks only once. */
+    SETTINGS("joined", "the settings that this node received from the cluster"),
+    /** What it has promised to founders, until there is a cluster. */
+    VOTES("founding", "this node's votes on the first ring");
+
     public static final String UUID_NAME = "joining";
 
     private static final Pattern HEAD = Pattern.compile("quorate-joined 1 ([0-9a-f]{8})\n");
     private static final int HEAD_BYTES = "quorate-joined 1 00000000\n".length();
 
-    private JoinedFile() {}
+    private final String fileName;
+    private final String content;
 
-    /** Empty if this directory's node has not joined yet. */
-    public static Optional<byte[]> read(Path dir) throws IdentityException {
-        Path file = dir.resolve(NAME);
+    JoinedFile(String fileName, String content) {
+        this.fileName = fileName;
+        this.content = content;
+    }
+
+    public String fileName() {
+        return fileName;
+    }
+
+    /**
+     * Empty if there is no such file.
+     *
+     * @param decoder throws {@link IllegalArgumentException} for bytes that it cannot read
+     */
+    public <T> Optional<T> read(Path dir, Function<byte[], T> decoder) throws IdentityException {
+        Path file = dir.resolve(fileName);
         if (!Files.exists(file)) {
             return Optional.empty();
         }
@@ -40,28 +59,34 @@ public final class JoinedFile {
         }
         int head = Math.min(HEAD_BYTES, bytes.length);
         Matcher parts = HEAD.matcher(new String(bytes, 0, head, StandardCharsets.ISO_8859_1));
-        byte[] content = Arrays.copyOfRange(bytes, head, bytes.length);
-        if (!parts.matches() || !parts.group(1).equals(checksum(content))) {
-            throw damaged(dir, null);
+        byte[] body = Arrays.copyOfRange(bytes, head, bytes.length);
+        if (!parts.matches() || !parts.group(1).equals(checksum(body))) {
+            throw damaged(file, null);
         }
-        return Optional.of(content);
+        try {
+            return Optional.of(decoder.apply(body));
+        } catch (IllegalArgumentException unreadable) {
+            throw damaged(file, unreadable);
+        }
     }
 
-    /** The exception for a file that cannot be decoded. */
-    public static IdentityException damaged(Path dir, @Nullable Throwable cause) {
+    private IdentityException damaged(Path file, @Nullable Throwable cause) {
         return new IdentityException(
-                dir.resolve(NAME)
-                        + " is damaged. It has the settings that this node received from the cluster: restore the file,"
-                        + " or start the node with an empty storage.dir: it then joins as a new node",
+                file + " is damaged. It has " + content
+                        + ": restore the file, or start the node with an empty storage.dir: it then joins again",
                 cause);
     }
 
     /** On disk when it returns. */
-    public static void write(Path dir, byte[] content) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(HEAD_BYTES + content.length);
-        bytes.writeBytes(("quorate-joined 1 " + checksum(content) + "\n").getBytes(StandardCharsets.ISO_8859_1));
-        bytes.writeBytes(content);
-        DurableFile.write(dir.resolve(NAME), bytes.toByteArray());
+    public void write(Path dir, byte[] body) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(HEAD_BYTES + body.length);
+        bytes.writeBytes(("quorate-joined 1 " + checksum(body) + "\n").getBytes(StandardCharsets.ISO_8859_1));
+        bytes.writeBytes(body);
+        DurableFile.write(dir.resolve(fileName), bytes.toByteArray());
+    }
+
+    public void delete(Path dir) throws IOException {
+        Files.deleteIfExists(dir.resolve(fileName));
     }
 
     /** The uuid for the request to join, on disk when it returns. Call with the directory locked. */

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Decides which connections of a node are encrypted. A node without {@code tls} speaks plaintext. One with it speaks TLS, and also plaintext
  *
  * <ul>
- *   <li>before it has a ring: only on the administration port, from loopback, for {@code cluster init};
+ *   <li>before it has a ring: only from loopback, and not on the peer port, for {@code cluster init};
  *   <li>while its ring allows plaintext: with loopback, and with other machines if it has {@code insecure: true};
  *   <li>once its ring requires TLS: never.
  * </ul>
@@ -163,7 +163,7 @@ public final class TransportSecurity implements AutoCloseable {
 
     boolean takesPlaintext(AcceptedConnection connection) {
         return rule == null
-                ? connection.port == Port.ADMIN && connection.host().isLoopbackAddress()
+                ? connection.port != Port.PEER && connection.host().isLoopbackAddress()
                 : allowsPlaintextWith(connection.host());
     }
 

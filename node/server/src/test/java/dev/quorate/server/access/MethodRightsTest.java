@@ -58,7 +58,8 @@ class MethodRightsTest {
     @Test
     void administrationNeedsAnAdminAndIsAuditedUnlessItOnlyReads() {
         for (String method : MethodRights.methods()) {
-            if (method.matches("quorate\\.admin\\..*/(Get|List|Inspect).*")) {
+            // GetFamily reads secrets.
+            if (method.matches("quorate\\.admin\\..*/(Get(?!Family)|List|Inspect).*")) {
                 assertThat(MethodRights.of(method)).as(method).isIn(Need.ADMIN, Need.FOUNDING);
             } else if (method.startsWith("quorate.admin.")) {
                 assertThat(MethodRights.of(method)).as(method).isIn(Need.AUDITED, Need.FOUNDING);

@@ -64,7 +64,7 @@ class AddressesTest {
         try (LocalNodes nodes = LocalNodes.start(folder, 0, "")) {
             for (int node = 1; node <= 2; node++) {
                 Path data = Files.createDirectories(folder.resolve("n" + node + "/data"));
-                JoinedFile.write(data, clusterSettings(node, ring).encode());
+                JoinedFile.SETTINGS.write(data, clusterSettings(node, ring).encode());
                 nodes.startWith(node, joining(entries.get(node - 1), entries.get(2 - node)));
             }
             await().atMost(SOON).until(() -> cluster(nodes, 1, 2).getReachable());

@@ -403,18 +403,51 @@ class ConfigFileTest {
         assertThat(joining.addresses().client())
                 .isEqualTo(settings.listen().client())
                 .hasToString("127.0.0.1:7400");
-        assertThat(joining.host()).isEqualTo("127.0.0.1");
+        assertThat(joining.placement().host()).isEqualTo("127.0.0.1");
         assertThat(joining.ownReplication()).isFalse();
         assertThat(settings.joinToken()).isEmpty();
         assertThat(settings.label()).isEqualTo("joining");
 
         NodeSettings more = read(JOIN + "  weight: 2\n  rack: r7\n  host: h7\n  peer: example.org:7401\n"
                 + "joinToken: sixteen-or-more-characters\nreplication: {maxRecord: 64KiB}\n");
-        assertThat(joining(more).weight()).isEqualTo(2);
-        assertThat(joining(more).rack()).isEqualTo("r7");
+        assertThat(joining(more).placement().weight()).isEqualTo(2);
+        assertThat(joining(more).placement().rack()).isEqualTo("r7");
         assertThat(joining(more).addresses().peer()).hasToString("example.org:7401");
         assertThat(joining(more).ownReplication()).isTrue();
         assertThat(more.joinToken()).contains("sixteen-or-more-characters");
+    }
+
+    @Test
+    void oneFileWithAnAuthorityAndSeedsServesEveryMachine() throws Exception {
+        NodeSettings settings = read(
+                "tls: {ca: ca.pem}\njoin: {seeds: [192.0.2.1, '192.0.2.2:8401', '[2001:db8::1]']}\nadvertise: 192.0.2.7\n");
+
+        assertThat(joining(settings).seeds())
+                .map(Address::toString)
+                .containsExactly("192.0.2.1:7401", "192.0.2.2:8401", "[2001:db8::1]:7401");
+        assertThat(settings.listen().peer()).hasToString("0.0.0.0:7401");
+        assertThat(joining(settings).addresses().client()).hasToString("192.0.2.7:7400");
+        assertThat(joining(settings).addresses().admin()).hasToString("192.0.2.7:7402");
+        assertThat(joining(settings).placement().host()).isEqualTo("192.0.2.7");
+    }
+
+    @Test
+    void seedsOnLoopbackOpenNoPortToOtherMachines() throws Exception {
+        NodeSettings settings =
+                ConfigFile.of(Map.of("QUORATE_TLS_CA", "ca.pem", "QUORATE_JOIN_SEEDS", "localhost"), warnings::add);
+
+        assertThat(settings.listen().client()).hasToString("127.0.0.1:7400");
+        assertThat(settings.storage().directory()).isEqualTo(Path.of("data").toAbsolutePath());
+    }
+
+    @Test
+    void anAdvertisedHostHasNoPortAndIsNotLoopbackForOtherMachines() {
+        String seeded = "tls: {ca: ca.pem}\njoin: {seeds: [192.0.2.1]}\n";
+
+        assertThat(problems(seeded + "advertise: a:7400\n"))
+                .anyMatch(problem -> problem.contains("a host without a port"));
+        assertThat(problems(seeded + "advertise: 127.0.0.2\n"))
+                .anyMatch(problem -> problem.contains("cannot reach this one at 127.0.0.2"));
     }
 
     private static NodeSettings.Joining joining(NodeSettings settings) {
@@ -441,9 +474,9 @@ class ConfigFileTest {
                                 + ":4: node comes from the cluster that the node joins: remove it here, or remove 'join'",
                         file() + ":5: replicas comes from the cluster that the node joins: remove it here, or remove"
                                 + " 'join'");
-        assertThat(problems("join: {seeds: [nonsense], token: short}\n"))
+        assertThat(problems("join: {seeds: ['non:sense'], token: short}\n"))
                 .containsExactly(
-                        file() + ":1: join.seeds: 'nonsense' is not host:port such as 127.0.0.1:7400",
+                        file() + ":1: join.seeds: 'non:sense' is not host:port such as 127.0.0.1:7400",
                         file() + ":1: join.seeds is empty: list peer addresses of members, such as [10.0.0.1:7401,"
                                 + " 10.0.0.2:7401]",
                         file() + ":1: join.token: must be 16 to 256 printable characters without spaces");

@@ -7,6 +7,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.NodeEntry;
@@ -91,6 +92,7 @@ class MembershipGrpcServiceTest {
     private Heard ask(Optional<String> token, JoinRequest.Builder request) {
         MembershipGrpcService service = new MembershipGrpcService(
                 SETTINGS,
+                new CurrentRing(SETTINGS.ring()),
                 token,
                 (newcomer, timeout, done) -> {
                     admitted.add(newcomer);

@@ -100,7 +100,7 @@ final class PeerFixture {
         }
 
         @Override
-        public void onRefusedAsGone(NodeId peer, String words) {
+        public void onRefusedAsGone(NodeId peer, String words, NodeStatus status) {
             events.add(words);
         }
     }

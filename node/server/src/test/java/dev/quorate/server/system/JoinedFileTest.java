@@ -15,33 +15,35 @@ class JoinedFileTest {
 
     @Test
     void theReceivedSettingsAreReadBackAndOnlyTheOwnerCanReadThem() throws Exception {
-        assertThat(JoinedFile.read(folder)).isEmpty();
+        assertThat(JoinedFile.SETTINGS.read(folder, bytes -> bytes)).isEmpty();
         byte[] told = {1, 0, -1, 10};
-        JoinedFile.write(folder, told);
-        assertThat(JoinedFile.read(folder))
+        JoinedFile.SETTINGS.write(folder, told);
+        assertThat(JoinedFile.SETTINGS.read(folder, bytes -> bytes))
                 .hasValueSatisfying(read -> assertThat(read).isEqualTo(told));
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve(JoinedFile.NAME))))
+        assertThat(PosixFilePermissions.toString(
+                        Files.getPosixFilePermissions(folder.resolve(JoinedFile.SETTINGS.fileName()))))
                 .isEqualTo("rw-------");
-        JoinedFile.write(folder, new byte[0]);
-        assertThat(JoinedFile.read(folder))
+        JoinedFile.SETTINGS.write(folder, new byte[0]);
+        assertThat(JoinedFile.SETTINGS.read(folder, bytes -> bytes))
                 .hasValueSatisfying(read -> assertThat(read).isEmpty());
     }
 
     @Test
     void aDamagedFileIsAnErrorAndNoNewStart() throws Exception {
-        JoinedFile.write(folder, new byte[] {1, 2, 3});
-        Path file = folder.resolve(JoinedFile.NAME);
+        JoinedFile.SETTINGS.write(folder, new byte[] {1, 2, 3});
+        Path file = folder.resolve(JoinedFile.SETTINGS.fileName());
         byte[] good = Files.readAllBytes(file);
         for (int at = 0; at < good.length; at++) {
             byte[] bad = good.clone();
             bad[at] ^= 4;
             Files.write(file, bad);
-            assertThatThrownBy(() -> JoinedFile.read(folder))
+            assertThatThrownBy(() -> JoinedFile.SETTINGS.read(folder, bytes -> bytes))
                     .isInstanceOf(IdentityException.class)
                     .hasMessageContaining("is damaged");
         }
         Files.write(file, new byte[0]);
-        assertThatThrownBy(() -> JoinedFile.read(folder)).isInstanceOf(IdentityException.class);
+        assertThatThrownBy(() -> JoinedFile.SETTINGS.read(folder, bytes -> bytes))
+                .isInstanceOf(IdentityException.class);
     }
 
     @Test

@@ -42,8 +42,8 @@ class TopologyTest {
     /** Admits a node and gives it its share by a committed plan. */
     private static TopologyWorld.Node grow(TopologyWorld world) {
         Topology any = world.node(2).topology();
-        RingState admitted = committed(world.await(done -> any.admit(newcomer("new"), TIMEOUT, done)));
-        NodeEntry entry = Topology.byUuid(admitted, "new");
+        RingState admitted = committed(world.await(done -> any.admit(newcomer("new"), id -> false, TIMEOUT, done)));
+        NodeEntry entry = admitted.withDisk("new");
         assertThat(entry).isNotNull();
         TopologyWorld.Node node = world.add(entry.id(), admitted);
         RingPlan plan = any.plan(slot -> 1, 1).match(planned -> planned, rejection -> {
@@ -57,10 +57,11 @@ class TopologyTest {
     void aNodeIsAdmittedOnceAndAllNodesLearnOfIt() {
         TopologyWorld world = new TopologyWorld(3);
         Topology asked = world.node(3).topology();
-        RingState first = committed(world.await(done -> asked.admit(newcomer("a"), TIMEOUT, done)));
-        RingState again = committed(world.await(done -> world.node(1).topology().admit(newcomer("a"), TIMEOUT, done)));
+        RingState first = committed(world.await(done -> asked.admit(newcomer("a"), id -> false, TIMEOUT, done)));
+        RingState again = committed(
+                world.await(done -> world.node(1).topology().admit(newcomer("a"), id -> false, TIMEOUT, done)));
         assertThat(again).isEqualTo(first);
-        NodeEntry entry = Topology.byUuid(first, "a");
+        NodeEntry entry = first.withDisk("a");
         assertThat(entry).isNotNull();
         assertThat(entry.id()).isEqualTo(new NodeId(4));
         assertThat(entry.status()).isEqualTo(NodeStatus.JOINING);
@@ -201,14 +202,14 @@ class TopologyTest {
         List<ChangeOutcome> outcomes = new ArrayList<>();
         for (int number = 1; number <= 5; number++) {
             String name = "n" + number;
-            world.node(number).topology().admit(newcomer(name), TIMEOUT, outcomes::add);
+            world.node(number).topology().admit(newcomer(name), id -> false, TIMEOUT, outcomes::add);
         }
         world.pass(TIMEOUT);
         assertThat(outcomes).hasSize(5).allMatch(outcome -> outcome instanceof ChangeOutcome.Committed);
         RingState ring = world.node(1).ring();
         assertThat(ring.nextNodeNumber()).isEqualTo(11);
         for (int number = 1; number <= 5; number++) {
-            assertThat(Topology.byUuid(ring, "n" + number)).isNotNull();
+            assertThat(ring.withDisk("n" + number)).isNotNull();
         }
     }
 

@@ -21,7 +21,7 @@ final class TopologyWorld extends Testbed<TopologyWorld.Node> {
 
     final class Node extends TestNode {
         final List<PeerRequest> sent = new ArrayList<>();
-        private final RingState given;
+        private RingState given;
         private Topology topology;
 
         Node(NodeId id, RingState given) {
@@ -48,6 +48,12 @@ final class TopologyWorld extends Testbed<TopologyWorld.Node> {
         void wipe() {
             storage.clear();
             start();
+        }
+
+        /** The same after it was admitted with this ring. */
+        void joinAnew(RingState admitted) {
+            given = admitted;
+            wipe();
         }
 
         Topology topology() {

@@ -1,0 +1,132 @@
+package dev.quorate.cli.cluster;
+
+import com.google.rpc.Status;
+import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.connect.ClusterConnection.Effect;
+import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.connect.NodeError;
+import dev.quorate.cli.connect.Stubs;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.admin.v1.InitClusterRequest;
+import dev.quorate.proto.admin.v1.InitClusterResponse;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Asks a node without a ring to found a cluster with the others that wait. The request is safe to repeat, so it is repeated while nodes are missing. */
+final class WaitingNodes {
+    private static final long PAUSE_MILLIS = 250;
+
+    /** A node waits ten seconds for a silent seed, and then names it. */
+    private static final Duration LEAST_TIMEOUT = Duration.ofSeconds(15);
+
+    private static final Duration START_PATIENCE = Duration.ofSeconds(30);
+
+    private final List<Endpoint> endpoints;
+    private final Duration timeout;
+    private final Consumer<String> progress;
+
+    /** The last attempt's error from a node that has understood the request. */
+    private Optional<Status> refusal = Optional.empty();
+
+    WaitingNodes(List<Endpoint> endpoints, Duration timeout, Consumer<String> progress) {
+        this.endpoints = endpoints;
+        this.timeout = timeout.compareTo(LEAST_TIMEOUT) < 0 ? LEAST_TIMEOUT : timeout;
+        this.progress = progress;
+    }
+
+    /**
+     * @param expected whether the user counts on waiting nodes
+     * @return empty if none was expected, and there is none
+     */
+    Optional<InitClusterResponse> found(InitClusterRequest request, Duration patience, boolean expected)
+            throws InterruptedException {
+        long giveUpAtNanos = System.nanoTime() + patience.toNanos();
+        boolean known = expected;
+        String lastSaid = "";
+        while (true) {
+            CommandFailure failure;
+            try (ClusterConnection connection = new ClusterConnection(endpoints, timeout)) {
+                refusal = Optional.empty();
+                return Optional.of(connection.call(Effect.READS, stubs -> ask(stubs, request)));
+            } catch (CommandFailure failed) {
+                failure = failed;
+            }
+            String reason = refusal.flatMap(NodeError::reason).orElse("");
+            boolean nodesMissing = reason.equals("VOTERS_UNAVAILABLE") || reason.equals("CHANGE_REFUSED");
+            known |= nodesMissing
+                    || reason.equals("REQUEST_INVALID")
+                    || refusal.filter(status ->
+                                    NodeError.detail(status, "founded").equals("init"))
+                            .isPresent();
+            if (!known) {
+                return Optional.empty();
+            }
+            boolean passes = nodesMissing
+                    || failure.exitCode() == ExitCode.CANNOT_CONNECT
+                    || failure.exitCode() == ExitCode.UNAVAILABLE;
+            if (!passes || System.nanoTime() - giveUpAtNanos > 0) {
+                throw inOwnWords(failure);
+            }
+            String why = refusal.map(Status::getMessage).orElse(failure.text());
+            if (!why.equals(lastSaid)) {
+                progress.accept("waiting: " + why);
+                lastSaid = why;
+            }
+            Thread.sleep(PAUSE_MILLIS);
+        }
+    }
+
+    private InitClusterResponse ask(Stubs stubs, InitClusterRequest request) {
+        try {
+            return stubs.founding().initCluster(request);
+        } catch (StatusRuntimeException failed) {
+            refusal = Optional.ofNullable(StatusProto.fromThrowable(failed))
+                    .filter(status -> NodeError.reason(status).isPresent());
+            throw failed;
+        }
+    }
+
+    /** The usual next steps are for clusters that exist. */
+    private CommandFailure inOwnWords(CommandFailure failure) {
+        if (needsTls(failure) || failure.exitCode() == ExitCode.DENIED) {
+            return failure;
+        }
+        String nextStep = failure.exitCode() == ExitCode.CANNOT_CONNECT
+                ? "start the nodes with 'kvnode run --ca ca.pem --seeds a,b,c', and run this on one of them, or name one with -e"
+                : null;
+        return new CommandFailure(failure.exitCode(), failure.text(), nextStep, failure);
+    }
+
+    private static boolean needsTls(CommandFailure failure) {
+        return failure.text().contains("requires TLS");
+    }
+
+    /**
+     * Waits until the node that was asked answers reads. Without the authority, only until it refuses plaintext, as it does once it has the ring.
+     *
+     * @return whether further commands need the authority
+     */
+    boolean awaitService() throws InterruptedException {
+        long giveUpAtNanos = System.nanoTime() + START_PATIENCE.toNanos();
+        while (System.nanoTime() - giveUpAtNanos < 0) {
+            try (ClusterConnection connection = new ClusterConnection(endpoints, timeout)) {
+                if (connection.call(Effect.READS, Stubs::ready)) {
+                    return false;
+                }
+            } catch (CommandFailure notYet) {
+                if (needsTls(notYet)) {
+                    return true;
+                }
+            }
+            Thread.sleep(PAUSE_MILLIS);
+        }
+        progress.accept("warning: the cluster is founded, and not ready after " + START_PATIENCE.toSeconds()
+                + " s: see 'kvctl cluster status', and the nodes' logs");
+        return false;
+    }
+}

@@ -1,0 +1,98 @@
+package dev.quorate.integration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** A node that is started with seeds and no file. It has a loopback address of its own, so it can use the default ports as on a machine of its own. */
+final class SeededNode {
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Pattern READY = Pattern.compile("kvnode (n[0-9]+) ready");
+
+    final String host;
+    private final Path folder;
+    private @Nullable Process process;
+
+    SeededNode(Path parent) throws IOException {
+        ThreadLocalRandom random = ThreadLocalRandom.current();
+        this.host =
+                "127.%d.%d.%d".formatted(random.nextInt(100, 200), random.nextInt(100, 200), random.nextInt(100, 200));
+        this.folder = Files.createDirectory(parent.resolve(host));
+    }
+
+    Path data() {
+        return folder.resolve("data");
+    }
+
+    /** With a new log. */
+    void start(Map<String, String> environment, String... options) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(Programs.kvnode("run", "--advertise", host))
+                .directory(folder.toFile())
+                .redirectInput(Path.of("/dev/null").toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("log").toFile());
+        builder.command().addAll(List.of(options));
+        builder.environment()
+                .putAll(Map.of(
+                        "QUORATE_STORAGE_LOG_SEGMENT", "8MiB",
+                        "QUORATE_STORAGE_LOG_QUEUE", "1MiB",
+                        "QUORATE_STORAGE_RESERVE", "0B",
+                        "QUORATE_STORAGE_RESERVE_PERCENT", "0",
+                        "QUORATE_TRANSFER_PURGE_DELAY", "1s"));
+        builder.environment().putAll(environment);
+        process = builder.start();
+        Orphans.started(process);
+    }
+
+    String log() {
+        try {
+            return Files.readString(folder.resolve("log"));
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+    }
+
+    void awaitLine(String part) {
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(log()).contains(part));
+    }
+
+    /** Returns its id. */
+    String awaitReady() {
+        awaitLine(" ready client=");
+        return READY.matcher(log())
+                .results()
+                .map(MatchResult::group)
+                .findFirst()
+                .orElseThrow()
+                .split(" ", -1)[1];
+    }
+
+    String clusterId() throws IOException {
+        return Files.readAllLines(data().resolve("identity")).get(1);
+    }
+
+    int awaitEnd() throws InterruptedException {
+        assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                .as(this::log)
+                .isTrue();
+        return process.exitValue();
+    }
+
+    void kill() {
+        if (process != null) {
+            process.destroyForcibly().onExit().join();
+        }
+    }
+}

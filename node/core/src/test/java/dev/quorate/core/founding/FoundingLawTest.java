@@ -1,0 +1,124 @@
+package dev.quorate.core.founding;
+
+import static dev.quorate.core.Seeds.forEachSeed;
+import static dev.quorate.core.founding.FoundingWorld.newcomer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** However often and wherever {@code cluster init} is run, there is one cluster (rules.md F1 to F4). */
+class FoundingLawTest {
+    private final FoundingWorld calm = new FoundingWorld(1, new FoundingRules());
+
+    @Test
+    void thereIsNeverASecondClusterAndOneMoreAttemptGivesOne() {
+        forEachSeed(
+                10_000,
+                seed -> assertThat(afterFaults(seed, new FoundingRules()).everServed)
+                        .hasSize(1));
+    }
+
+    private static FoundingWorld afterFaults(long seed, FoundingRules rules) {
+        FoundingWorld world = new FoundingWorld(seed, rules);
+        world.misbehave();
+        world.settle();
+        world.nodes.get(0).init();
+        world.settle();
+        return world;
+    }
+
+    @Test
+    void ofTwoAttemptsAtOnceExactlyOneFoundsTheCluster() {
+        forEachSeed(2_000, seed -> {
+            FoundingWorld world = new FoundingWorld(seed, new FoundingRules());
+            world.nodes.get(0).init();
+            world.nodes.get(1).init();
+            world.settle();
+
+            assertThat(world.everServed).hasSize(1);
+            assertThat(world.outcomes)
+                    .hasSize(2)
+                    .filteredOn(outcome -> outcome instanceof FoundingOutcome.Enacted enacted && enacted.own())
+                    .hasSize(1);
+        });
+    }
+
+    @Test
+    void aSeedThatDoesNotAnswerIsNamedAndNothingIsFounded() {
+        calm.nodes.get(1).init();
+        calm.loseNext();
+        calm.settle();
+
+        assertThat(calm.everServed).isEmpty();
+        assertThat(calm.outcomes)
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        FoundingOutcome.SeedsFailed.class,
+                        failed -> assertThat(failed.problems()).isEqualTo(Map.of("a:1", "no answer")));
+    }
+
+    @Test
+    void theFoundersAreTheSeedsAndTheNodesThatStillAskThem() {
+        Seed seed = calm.nodes.get(0).seed();
+        seed.asked(newcomer("ended", "x:1"));
+        calm.nanos += Seed.FORGET_AFTER.toNanos() + 1;
+        seed.asked(newcomer("tenth", "d10:1"));
+        seed.asked(newcomer("wiped since", "d9:1"));
+        seed.asked(newcomer("ninth", "d9:1"));
+        seed.asked(newcomer("former disk of a seed", "b:1"));
+
+        calm.nodes.get(2).init();
+        calm.settle();
+
+        assertThat(calm.nodes.get(1).serves()).isEqualTo("cluster 1: a:1-0 b:1-0 c:1-0 ninth tenth");
+    }
+
+    @Test
+    void seedsThatBreakPromisesFoundTwoClusters() {
+        isCaught(new FoundingRules() {
+            @Override
+            public boolean keepsPromises() {
+                return false;
+            }
+        });
+    }
+
+    @Test
+    void foundersThatIgnoreAcceptedChartersFoundTwoClusters() {
+        isCaught(new FoundingRules() {
+            @Override
+            public boolean completesWhatItFinds() {
+                return false;
+            }
+        });
+    }
+
+    @Test
+    void aMajorityOfSeedsFoundsTwoClusters() {
+        isCaught(new FoundingRules() {
+            @Override
+            public int needed(int seeds) {
+                return seeds / 2 + 1;
+            }
+        });
+    }
+
+    @Test
+    void promisesThatAreNotOnDiskFoundTwoClusters() {
+        isCaught(new FoundingRules() {
+            @Override
+            public boolean storesPromises() {
+                return false;
+            }
+        });
+    }
+
+    private static void isCaught(FoundingRules mistake) {
+        assertThat(LongStream.rangeClosed(1, 200_000)
+                        .anyMatch(seed -> afterFaults(seed, mistake).everServed.size() > 1))
+                .as("a seed finds the mistake")
+                .isTrue();
+    }
+}
