@@ -12,6 +12,7 @@ import dev.quorate.core.ring.UserCatalog;
 import dev.quorate.core.topology.Change.Step;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,14 +27,24 @@ public final class UserChange {
 
     private final Edit edit;
     private final boolean requiresTls;
+    private final Predicate<RingState> allowed;
 
-    private UserChange(Edit edit, boolean requiresTls) {
+    private UserChange(Edit edit, boolean requiresTls, Predicate<RingState> allowed) {
+        this.allowed = allowed;
         this.edit = edit;
         this.requiresTls = requiresTls;
     }
 
     private UserChange(Edit edit) {
-        this(edit, false);
+        this(edit, false, ring -> true);
+    }
+
+    /**
+     * The same change, unless its caller is no admin in the ring that it would change. A node that is cut off still accepts a removed admin, whose
+     * waiting request could otherwise add it again.
+     */
+    public UserChange askedBy(Predicate<RingState> isAdmin) {
+        return new UserChange(edit, requiresTls, isAdmin);
     }
 
     /** Succeeds also if the user exists with these rights and tokens, so that a request can be repeated. */
@@ -130,7 +141,8 @@ public final class UserChange {
                             ? users.with(User.of(User.ANONYMOUS, Right.write(Right.ALL_BUCKETS)))
                             : users;
                 },
-                true);
+                true,
+                ring -> true);
     }
 
     private static List<Bytes> hashes(User user) {
@@ -179,9 +191,12 @@ public final class UserChange {
                     + " certificates; first run 'kvctl user add NAME --admin'");
         }
         Security security = requiresTls ? Security.TLS : ring.security();
-        return users.equals(ring.users()) && security == ring.security()
-                ? Step.Done.INSTANCE
-                : new Step.To(ring.edit().users(users).security(security).build());
+        if (users.equals(ring.users()) && security == ring.security()) {
+            return Step.Done.INSTANCE;
+        }
+        return allowed.test(ring)
+                ? new Step.To(ring.edit().users(users).security(security).build())
+                : refused("the caller is no longer an admin");
     }
 
     private static Step refused(String because) {

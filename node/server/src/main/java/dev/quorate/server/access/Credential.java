@@ -5,6 +5,7 @@ import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Permissions;
 import dev.quorate.core.ring.Right;
+import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.User;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,12 @@ public final class Credential {
             lookedUpIn = users;
         }
         return user;
+    }
+
+    /** For a ring that this node may not have adopted yet. */
+    public boolean isAdminIn(RingState ring) {
+        User there = lookUp.apply(access.users().after(ring));
+        return there != null && there.admin();
     }
 
     public boolean isAnonymous() {

@@ -23,7 +23,9 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -40,8 +42,14 @@ public final class AccessInterceptor implements ServerInterceptor {
     private static final Attributes.Key<Origin> ORIGIN = Attributes.Key.create("quorate-origin");
     private static final Context.Key<Credential> CREDENTIAL = Context.key("quorate-credential");
 
+    /** Of a call that needs no credentials. Anybody can make it, so it must not hold much memory. */
+    private static final int OPEN_REQUEST_BYTES = 1 << 10;
+
     private final Access access;
     private final AuditLog audit;
+
+    /** For the few denials of unknown callers: a refusal must be cheap. */
+    private final Map<Denial, StatusRuntimeException> refusals = new HashMap<>();
 
     public AccessInterceptor(Access access, AuditLog audit) {
         this.access = access;
@@ -58,10 +66,9 @@ public final class AccessInterceptor implements ServerInterceptor {
         });
     }
 
-    /** The user of the present call, unless that is one for keys; null if it has just been removed. */
-    static @Nullable User user() {
-        return Objects.requireNonNull(CREDENTIAL.get(), "the listener checks access")
-                .user();
+    /** Of the present call, unless that is one for keys. */
+    static Credential credential() {
+        return Objects.requireNonNull(CREDENTIAL.get(), "the listener checks access");
     }
 
     @Override
@@ -87,6 +94,9 @@ public final class AccessInterceptor implements ServerInterceptor {
             served.credential = credential;
             return next.startCall(served, headers);
         }
+        if (need == Need.NOTHING) {
+            served.allowedBytes = OPEN_REQUEST_BYTES;
+        }
         Context context = Context.current().withValue(CREDENTIAL, credential);
         return new CheckedCall<>(
                 served, need, origin, credential, Contexts.interceptCall(context, served, headers, next));
@@ -97,9 +107,16 @@ public final class AccessInterceptor implements ServerInterceptor {
         Denial denial = credential.objectionTo(method, need, origin.local);
         if (denial != null) {
             audit.refusedCall(origin.describe(credential), method, StatusMapping.reasonOf(denial));
-            call.refuse(StatusMapping.exception(StatusMapping.of(denial)));
+            call.refuse(
+                    denial.isOfKnownUser()
+                            ? refusal(denial)
+                            : refusals.computeIfAbsent(denial, AccessInterceptor::refusal));
         }
         return denial == null;
+    }
+
+    private static StatusRuntimeException refusal(Denial denial) {
+        return StatusMapping.exception(StatusMapping.of(denial));
     }
 
     /** The other end of a connection. */
@@ -166,6 +183,9 @@ public final class AccessInterceptor implements ServerInterceptor {
 
         @Override
         public void onMessage(Q message) {
+            if (need == Need.NOTHING && message instanceof Message decompressed) {
+                call.limit(decompressed.getSerializedSize());
+            }
             if (mayGoOn()) {
                 request = message;
                 super.onMessage(message);

@@ -43,6 +43,10 @@ final class ServedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     @Nullable
     BiConsumer<Status, Metadata> whenClosed;
 
+    /** Of all its requests together; 0 leaves the limit to gRPC. */
+    int allowedBytes;
+
+    private long receivedBytes;
     private int stream;
     private @Nullable Admission admission;
     private @Nullable ClientConnection client;
@@ -187,10 +191,19 @@ final class ServedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
 
     /** A part of a message has arrived, perhaps the last one. */
     void arrived(long bytes) {
+        receivedBytes += bytes;
+        limit(receivedBytes);
         if (client != null && admission != null && !closed && !over) {
             arrivedBytes += bytes;
             client.arrived(bytes);
             admission.admits(Admission.Stage.PART, this, client);
+        }
+    }
+
+    /** Refuses the call if this exceeds {@link #allowedBytes}. */
+    void limit(long bytes) {
+        if (allowedBytes > 0 && bytes > allowedBytes && !closed) {
+            refuse(StatusMapping.exception(StatusMapping.messageTooLarge(allowedBytes, false)));
         }
     }
 

@@ -58,7 +58,7 @@ public final class TopologyGrpcService extends TopologyServiceGrpc.TopologyServi
         List<NodeEntry> active =
                 members.get().stream().filter(node -> node.status().isActive()).toList();
         Topology.Builder topology = owners(active).toBuilder();
-        User user = AccessInterceptor.user();
+        User user = AccessInterceptor.credential().user();
         for (Bucket bucket : core.shard().replica().keyspace().buckets()) {
             if (user != null && user.maySee(bucket.name())) {
                 topology.addBuckets(Topology.Bucket.newBuilder()
