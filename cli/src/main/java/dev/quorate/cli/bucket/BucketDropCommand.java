@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Shows how much the bucket holds, and asks you to type its name. Nodes free the space in the"
-                    + " background. The name can be used again, the id cannot. Linked clusters keep their bucket.",
+                    + " background. The name can be used again, the id cannot. Linked clusters keep their bucket. Users"
+                    + " keep their rights for the name.",
             "",
             "Example:",
             "  kvctl bucket drop carts"
