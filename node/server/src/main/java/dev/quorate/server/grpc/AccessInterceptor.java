@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class AccessInterceptor implements ServerInterceptor {
     private static final Metadata.Key<String> AUTHORIZATION =
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-    private static final Attributes.Key<Origin> ORIGIN = Attributes.Key.create("quorate-origin");
+    private static final Attributes.Key<Remote> REMOTE = Attributes.Key.create("quorate-remote");
     private static final Context.Key<Credential> CREDENTIAL = Context.key("quorate-credential");
 
     /** Of a call that needs no credentials. Anybody can make it, so it must not hold much memory. */
@@ -61,7 +61,7 @@ public final class AccessInterceptor implements ServerInterceptor {
         listener.intercept(this).addTransportFilter(new ServerTransportFilter() {
             @Override
             public Attributes transportReady(Attributes transport) {
-                return transport.toBuilder().set(ORIGIN, new Origin(transport)).build();
+                return transport.toBuilder().set(REMOTE, new Remote(transport)).build();
             }
         });
     }
@@ -81,13 +81,13 @@ public final class AccessInterceptor implements ServerInterceptor {
             served.close(StatusMapping.exception(StatusMapping.unknownMethod(method)));
             return new ServerCall.Listener<>() {};
         }
-        Origin origin = Objects.requireNonNull(call.getAttributes().get(ORIGIN));
-        Credential credential = origin.credentials.of(headers.get(AUTHORIZATION));
-        if (!admits(served, need, origin, credential)) {
+        Remote remote = Objects.requireNonNull(call.getAttributes().get(REMOTE));
+        Credential credential = remote.credentials.of(headers.get(AUTHORIZATION));
+        if (!admits(served, need, remote, credential)) {
             return new ServerCall.Listener<>() {};
         }
-        if (need != Need.NOTHING && !origin.servedAnonymously && credential.isAnonymous()) {
-            origin.servedAnonymously = true;
+        if (need != Need.NOTHING && !remote.servedAnonymously && credential.isAnonymous()) {
+            remote.servedAnonymously = true;
             Callers.servedAnonymously(call.getAttributes());
         }
         if (need == Need.KEYS) {
@@ -99,14 +99,14 @@ public final class AccessInterceptor implements ServerInterceptor {
         }
         Context context = Context.current().withValue(CREDENTIAL, credential);
         return new CheckedCall<>(
-                served, need, origin, credential, Contexts.interceptCall(context, served, headers, next));
+                served, need, remote, credential, Contexts.interceptCall(context, served, headers, next));
     }
 
-    private boolean admits(ServedCall<?, ?> call, Need need, Origin origin, Credential credential) {
+    private boolean admits(ServedCall<?, ?> call, Need need, Remote remote, Credential credential) {
         String method = call.getMethodDescriptor().getFullMethodName();
-        Denial denial = credential.objectionTo(method, need, origin.local);
+        Denial denial = credential.objectionTo(method, need, remote.local);
         if (denial != null) {
-            audit.refusedCall(origin.describe(credential), method, StatusMapping.reasonOf(denial));
+            audit.refusedCall(remote.describe(credential), method, StatusMapping.reasonOf(denial));
             call.refuse(
                     denial.isOfKnownUser()
                             ? refusal(denial)
@@ -120,14 +120,14 @@ public final class AccessInterceptor implements ServerInterceptor {
     }
 
     /** The other end of a connection. */
-    private final class Origin {
+    private final class Remote {
         private final Caller caller;
         private final ConnectionCredentials credentials;
         private final String address;
         private final boolean local;
         private boolean servedAnonymously;
 
-        Origin(Attributes transport) {
+        Remote(Attributes transport) {
             this.caller = Caller.of(transport);
             this.credentials = new ConnectionCredentials(
                     access,
@@ -136,10 +136,10 @@ public final class AccessInterceptor implements ServerInterceptor {
                         case CLIENT -> access.clientCertificate(caller.name());
                         case NONE, LINKED -> access.none();
                     });
-            if (transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress remote) {
-                String host = remote.getAddress().getHostAddress();
-                this.address = (host.contains(":") ? "[" + host + "]" : host) + ":" + remote.getPort();
-                this.local = remote.getAddress().isLoopbackAddress();
+            if (transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress socket) {
+                String host = socket.getAddress().getHostAddress();
+                this.address = (host.contains(":") ? "[" + host + "]" : host) + ":" + socket.getPort();
+                this.local = socket.getAddress().isLoopbackAddress();
             } else {
                 this.address = "unknown";
                 this.local = false;
@@ -164,20 +164,20 @@ public final class AccessInterceptor implements ServerInterceptor {
     private final class CheckedCall<Q> extends SimpleForwardingServerCallListener<Q> {
         private final ServedCall<Q, ?> call;
         private final Need need;
-        private final Origin origin;
+        private final Remote remote;
         private final Credential credential;
         private @Nullable Q request;
 
         CheckedCall(
                 ServedCall<Q, ?> call,
                 Need need,
-                Origin origin,
+                Remote remote,
                 Credential credential,
                 ServerCall.Listener<Q> service) {
             super(service);
             this.call = call;
             this.need = need;
-            this.origin = origin;
+            this.remote = remote;
             this.credential = credential;
         }
 
@@ -199,7 +199,7 @@ public final class AccessInterceptor implements ServerInterceptor {
             }
             if ((need == Need.AUDITED || need == Need.FOUNDING) && request instanceof Message message) {
                 // Described now: the call may remove its own user. The service answers also if the caller has gone.
-                Map<String, String> caller = origin.describe(credential);
+                Map<String, String> caller = remote.describe(credential);
                 String method = call.getMethodDescriptor().getFullMethodName();
                 call.whenClosed = (status, trailers) ->
                         audit.call(caller, method, AuditedRequests.fields(message), result(status, trailers));
@@ -208,7 +208,7 @@ public final class AccessInterceptor implements ServerInterceptor {
         }
 
         private boolean mayGoOn() {
-            return !call.isClosed() && admits(call, need, origin, credential);
+            return !call.isClosed() && admits(call, need, remote, credential);
         }
     }
 
