@@ -126,8 +126,8 @@ public final class Credentials {
     }
 
     /** In the cluster's folder, or in the folder of linked clusters around it. */
-    static @Nullable Path caOf(ClusterFolder folder) {
-        Path own = folder.root().resolve("ca.pem");
+    public static @Nullable Path caOf(ClusterFolder folder) {
+        Path own = folder.authority();
         if (Files.exists(own)) {
             return own;
         }

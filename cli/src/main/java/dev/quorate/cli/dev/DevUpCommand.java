@@ -7,6 +7,7 @@ import dev.quorate.cli.bucket.BucketChanges;
 import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.Credentials;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
@@ -15,6 +16,7 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Table;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,6 +39,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  kvctl dev up",
             "  kvctl dev up --bucket carts --bucket sessions",
+            "  kvctl dev up --secure",
             "  kvctl dev up --nodes 5 --dir /tmp/five",
             "  kvctl dev up --nodes 5 --proxied    then: kvctl dev partition 1,2,3 4,5",
             "  kvctl dev up --clusters east,west   then: kvctl put a b --cluster east"
@@ -71,6 +74,11 @@ public final class DevUpCommand extends DevCommand {
     private boolean proxied;
 
     @Option(
+            names = "--secure",
+            description = "Create a cluster that takes only TLS and credentials, and print a token for programs.")
+    private boolean secure;
+
+    @Option(
             names = "--clusters",
             paramLabel = "NAME",
             split = ",",
@@ -98,6 +106,9 @@ public final class DevUpCommand extends DevCommand {
         }
         // If another 'dev up' runs, it does the work of this one.
         try (ClusterFolder.Lock ignored = top().lock(patience, this::sayWaiting)) {
+            if (secure) {
+                requireAuthority();
+            }
             if (names.isEmpty() && linked().isEmpty()) {
                 upSingle();
             } else {
@@ -105,6 +116,14 @@ public final class DevUpCommand extends DevCommand {
             }
         }
         return ExitCode.OK;
+    }
+
+    private void requireAuthority() throws IOException {
+        if (!Files.exists(top().authority()) && (top().read().isPresent() || linked().isPresent())) {
+            throw CommandFailure.precondition(
+                    "the cluster in " + top().root() + " was created without --secure", OTHER_CLUSTER);
+        }
+        LocalSecurity.createAuthority(top());
     }
 
     private void upSingle() throws Exception {
@@ -212,9 +231,22 @@ public final class DevUpCommand extends DevCommand {
         new RunningClusters(terminal()).add(folder);
         cluster.startAll(patience);
         // Never in an existing cluster, whose user may want to go back to the earlier release.
-        if (found == null) {
+        boolean toBeClosed = LocalSecurity.isToBeClosed(folder);
+        if (found == null || toBeClosed) {
             raiseLevel(cluster);
-        } else if (!buckets.isEmpty()) {
+        }
+        if (toBeClosed) {
+            try (AdminConnection admin = admin(cluster, cluster.file().nodes())) {
+                LocalSecurity.close(folder, admin, patience);
+            }
+            say("the token of the user " + LocalSecurity.USER + ", who may read and write all buckets: "
+                    + Files.readString(folder.token()).strip());
+        }
+        if (Credentials.caOf(folder) != null) {
+            say("programs need " + top().publicAuthority() + " and " + folder.token()
+                    + "; kvctl in this folder is an admin");
+        }
+        if (found != null && !buckets.isEmpty()) {
             try (AdminConnection admin = admin(cluster, cluster.file().nodes())) {
                 RingBuckets.require(admin.topology(), buckets, folder);
             }

@@ -108,7 +108,8 @@ public final class LocalCluster implements ProxiedNetwork {
         folder.create();
         for (ClusterFile.Node node : members) {
             folder.createNodeFolder(node);
-            folder.writeSecret(folder.configuration(node), configuration.yaml(cluster, node));
+            folder.writeSecret(
+                    folder.configuration(node), configuration.yaml(cluster, node) + LocalSecurity.yaml(folder, node));
             for (Map.Entry<String, ByteString> file :
                     configuration.family().dictionaries().entrySet()) {
                 SecretFile.write(
@@ -145,7 +146,8 @@ public final class LocalCluster implements ProxiedNetwork {
         folder.createNodeFolder(added);
         folder.writeSecret(
                 folder.configuration(added),
-                NodeConfiguration.joining(larger, added, new NodeConfiguration.Joining(token, rack, weight)));
+                NodeConfiguration.joining(larger, added, new NodeConfiguration.Joining(token, rack, weight))
+                        + LocalSecurity.yaml(folder, added));
         folder.write(larger);
         cluster = larger;
         return added;

@@ -162,6 +162,21 @@ public final class ClusterFolder {
         return new ClusterFolder(root.resolve(name));
     }
 
+    /** The authority of 'dev up --secure', with its key. */
+    public Path authority() {
+        return root.resolve("ca.pem");
+    }
+
+    /** What clients need of it. */
+    public Path publicAuthority() {
+        return root.resolve("ca.crt");
+    }
+
+    /** Of the user that 'dev up --secure' makes for programs. */
+    public Path token() {
+        return root.resolve("token");
+    }
+
     public Path proxyLog() {
         return root.resolve("proxy.log");
     }
@@ -413,7 +428,15 @@ public final class ClusterFolder {
 
     /** Deletes the files that belong to no node, and the folder if it is empty then. */
     public void wipeRest() throws IOException {
-        for (Path file : List.of(faults(), faultsInForce(), relocation(), proxyLog(), linkedFile())) {
+        for (Path file : List.of(
+                faults(),
+                faultsInForce(),
+                relocation(),
+                proxyLog(),
+                linkedFile(),
+                token(),
+                publicAuthority(),
+                authority())) {
             Files.deleteIfExists(file);
         }
         Files.deleteIfExists(root.resolve("cluster.json"));

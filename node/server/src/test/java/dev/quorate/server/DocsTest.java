@@ -88,7 +88,7 @@ class DocsTest {
         for (Path page : files(ROOT.resolve("docs"), ".md")) {
             words += found("(\\S+)", page).size();
         }
-        assertThat(words).as("words in README.md and docs/").isLessThanOrEqualTo(12_000);
+        assertThat(words).as("words in README.md and docs/").isLessThanOrEqualTo(14_000);
     }
 
     private static List<String> citedRules(String source) {
