@@ -46,6 +46,7 @@ final class Failures {
                     CONTEXT_REQUIRED,
                     QUORUM_INVALID,
                     REQUEST_INVALID -> Status.BAD_REQUEST;
+            case TOKEN_UNKNOWN, RIGHT_MISSING -> Status.FORBIDDEN;
             case RECORD_CORRUPT, CODEC_FAILED -> Status.UNEXPECTED_STATE;
             case TOO_MANY_SIBLINGS,
                     CONTEXT_INVALID,
