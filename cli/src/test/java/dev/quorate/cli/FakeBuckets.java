@@ -21,16 +21,21 @@ import dev.quorate.proto.admin.v1.InspectServiceGrpc;
 import dev.quorate.proto.admin.v1.LinkServiceGrpc;
 import dev.quorate.proto.admin.v1.ListBucketsResponse;
 import dev.quorate.proto.admin.v1.ListLinksResponse;
+import dev.quorate.proto.admin.v1.ListUsersResponse;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
+import dev.quorate.proto.admin.v1.PutUserResponse;
 import dev.quorate.proto.admin.v1.ReadRepair;
 import dev.quorate.proto.admin.v1.RepairServiceGrpc;
 import dev.quorate.proto.admin.v1.StartRepairResponse;
 import dev.quorate.proto.admin.v1.UpdateBucketResponse;
 import dev.quorate.proto.admin.v1.UpgradeClusterResponse;
+import dev.quorate.proto.admin.v1.User;
+import dev.quorate.proto.admin.v1.UserServiceGrpc;
 import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
+import dev.quorate.proto.kv.v1.Limits;
 import dev.quorate.proto.kv.v1.Mode;
 import dev.quorate.proto.kv.v1.MultiGetResponse;
 import dev.quorate.proto.kv.v1.MultiWriteResponse;
@@ -56,6 +61,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -81,15 +87,21 @@ final class FakeBuckets implements AutoCloseable {
     final List<Message> requests = new CopyOnWriteArrayList<>();
 
     final Map<String, Bucket> buckets = new ConcurrentSkipListMap<>();
+    final Map<String, User> users = new ConcurrentSkipListMap<>();
     /** By key: the error of its next put among many. */
     final Map<String, StatusRuntimeException> refusals = new ConcurrentHashMap<>();
     /** The peer n2 in the next answers about repair; the last one stays. */
     final Queue<GetRepairStatusResponse.Peer> comparisons = new ConcurrentLinkedQueue<>();
 
     volatile int level = 3;
+    volatile int maxRecordBytes;
     volatile int pageKeys = 2;
     /** Scans that are answered before one fails. */
     volatile int pagesLeft = Integer.MAX_VALUE;
+
+    final AtomicInteger putsLeft = new AtomicInteger(Integer.MAX_VALUE);
+    /** Whether the administration port refuses this user. */
+    volatile boolean denies;
 
     volatile Report report = FakeNode.report();
     volatile GetClusterResponse collection = GetClusterResponse.getDefaultInstance();
@@ -108,6 +120,18 @@ final class FakeBuckets implements AutoCloseable {
                 .addService(service(unary(TopologyServiceGrpc.getGetTopologyMethod(), request -> topology())))
                 .addService(keyService())
                 .addService(bucketService())
+                .addService(service(
+                        unary(
+                                UserServiceGrpc.getListUsersMethod(),
+                                request -> ListUsersResponse.newBuilder()
+                                        .addAllUsers(users.values())
+                                        .build()),
+                        unary(UserServiceGrpc.getPutUserMethod(), request -> {
+                            users.put(request.getUser().getName(), request.getUser());
+                            return PutUserResponse.newBuilder()
+                                    .setUser(request.getUser())
+                                    .build();
+                        })))
                 .addService(service(unary(LinkServiceGrpc.getListLinksMethod(), request -> links)))
                 .addService(service(unary(
                         NodeServiceGrpc.getGetNodeStatusMethod(),
@@ -195,10 +219,13 @@ final class FakeBuckets implements AutoCloseable {
 
     private GetTopologyResponse topology() {
         Topology.Builder topology =
-                Topology.newBuilder().setClusterId(endpoint()).setLevel(level);
+                Topology.newBuilder().setClusterId(endpoint()).setLevel(level).setRowWidth(3);
         topology.addNodesBuilder().setId("n1").setAdminAddress(endpoint()).setReachable(true);
         buckets.keySet().forEach(name -> topology.addBucketsBuilder().setName(name));
-        return GetTopologyResponse.newBuilder().setTopology(topology).build();
+        return GetTopologyResponse.newBuilder()
+                .setTopology(topology)
+                .setLimits(Limits.newBuilder().setMaxRecordBytes(maxRecordBytes))
+                .build();
     }
 
     private GetClusterResponse cluster() {
@@ -220,11 +247,14 @@ final class FakeBuckets implements AutoCloseable {
 
     private ServerServiceDefinition bucketService() {
         return service(
-                unary(
-                        BucketServiceGrpc.getListBucketsMethod(),
-                        request -> ListBucketsResponse.newBuilder()
-                                .addAllBuckets(buckets.values())
-                                .build()),
+                unary(BucketServiceGrpc.getListBucketsMethod(), request -> {
+                    if (denies) {
+                        throw FakeNode.refusal(Status.Code.PERMISSION_DENIED, "RIGHT_MISSING", "backup is no admin");
+                    }
+                    return ListBucketsResponse.newBuilder()
+                            .addAllBuckets(buckets.values())
+                            .build();
+                }),
                 unary(BucketServiceGrpc.getCreateBucketMethod(), request -> {
                     requests.add(request);
                     return CreateBucketResponse.newBuilder()
@@ -233,9 +263,13 @@ final class FakeBuckets implements AutoCloseable {
                 }),
                 unary(BucketServiceGrpc.getUpdateBucketMethod(), request -> {
                     requests.add(request);
-                    Bucket changed = buckets.get(request.getName()).toBuilder()
-                            .mergeSettings(request.getSettings())
-                            .build();
+                    Bucket.Builder merged =
+                            buckets.get(request.getName()).toBuilder().mergeSettings(request.getSettings());
+                    if (request.getSettings().hasExpireAfter()) {
+                        merged.getSettingsBuilder()
+                                .setExpireAfter(request.getSettings().getExpireAfter());
+                    }
+                    Bucket changed = merged.build();
                     buckets.put(request.getName(), changed);
                     return UpdateBucketResponse.newBuilder().setBucket(changed).build();
                 }),
@@ -291,7 +325,9 @@ final class FakeBuckets implements AutoCloseable {
     }
 
     private MultiWriteResponse.Builder outcome(PutRequest put) {
-        StatusRuntimeException refusal = refusals.remove(put.getKey().toStringUtf8());
+        StatusRuntimeException refusal = putsLeft.getAndDecrement() <= 0
+                ? FakeNode.refusal(Status.Code.UNAVAILABLE, "QUORUM_NOT_MET", "1 of 2 replicas answered")
+                : refusals.remove(put.getKey().toStringUtf8());
         return refusal == null
                 ? MultiWriteResponse.newBuilder().setPut(put(put))
                 : MultiWriteResponse.newBuilder().setError(StatusProto.fromThrowable(refusal));
@@ -315,6 +351,12 @@ final class FakeBuckets implements AutoCloseable {
         return PutResponse.newBuilder().setReport(report).build();
     }
 
+    /** Ranges are sixteenths. */
+    private static boolean inRange(ScanRequest request, ByteString key) {
+        return request.getFirstHash().isEmpty()
+                || (request.getFirstHash().byteAt(0) >> 4 & 15) == (Arrays.hashCode(key.toByteArray()) & 15);
+    }
+
     /** In the order of the keys. Filters after it has cut the page, so that pages may be empty. */
     private ScanResponse scan(ScanRequest request) {
         requests.add(request);
@@ -329,7 +371,8 @@ final class FakeBuckets implements AutoCloseable {
             String bucket = place.substring(0, place.indexOf('/'));
             ByteString key = ByteString.copyFrom(place.substring(bucket.length() + 1), StandardCharsets.ISO_8859_1);
             if ((request.getAllBuckets() || bucket.equals(request.getBucket()))
-                    && key.startsWith(request.getPrefix())) {
+                    && key.startsWith(request.getPrefix())
+                    && inRange(request, key)) {
                 ScanResponse.Entry.Builder entry =
                         page.addEntriesBuilder().setBucket(bucket).setKey(key);
                 if (!request.getKeysOnly()) {

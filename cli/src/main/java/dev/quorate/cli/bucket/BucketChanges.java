@@ -12,10 +12,15 @@ import dev.quorate.proto.admin.v1.DropBucketRequest;
 import dev.quorate.proto.admin.v1.Link;
 import dev.quorate.proto.admin.v1.ListBucketsRequest;
 import dev.quorate.proto.admin.v1.UpdateBucketRequest;
+import dev.quorate.proto.kv.v1.Topology;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The calls that list and change the buckets of one cluster. */
 public final class BucketChanges {
+    private static final long PAUSE_MILLIS = 50;
+
     private BucketChanges() {}
 
     /** By the rules of the configuration and the API. */
@@ -57,7 +62,7 @@ public final class BucketChanges {
         return change(admin, stubs -> stubs.buckets().createBucket(request)).getBucket();
     }
 
-    static Bucket update(AdminConnection admin, String name, BucketSettings settings) {
+    public static Bucket update(AdminConnection admin, String name, BucketSettings settings) {
         UpdateBucketRequest request = UpdateBucketRequest.newBuilder()
                 .setName(name)
                 .setSettings(settings)
@@ -72,6 +77,36 @@ public final class BucketChanges {
                 .setId(bucket.getId())
                 .build();
         change(admin, stubs -> stubs.buckets().dropBucket(request));
+    }
+
+    /** @return the reachable nodes that do not know the bucket with these settings at the end of the time limit, or do not answer */
+    public static List<String> awaitNodes(AdminConnection admin, Bucket bucket, Duration patience)
+            throws InterruptedException {
+        long giveUpAtNanos = System.nanoTime() + patience.toNanos();
+        List<String> late = new ArrayList<>();
+        for (Topology.Node node : admin.topology().getNodesList()) {
+            if (node.getReachable() && !learns(admin, node, bucket, giveUpAtNanos)) {
+                late.add(node.getId());
+            }
+        }
+        return late;
+    }
+
+    private static boolean learns(AdminConnection admin, Topology.Node node, Bucket bucket, long giveUpAtNanos)
+            throws InterruptedException {
+        try {
+            while (admin.callAt(node.getAdminAddress(), BucketChanges::listAt).stream()
+                    .noneMatch(known -> known.getId() == bucket.getId()
+                            && known.getSettings().equals(bucket.getSettings()))) {
+                if (System.nanoTime() - giveUpAtNanos >= 0) {
+                    return false;
+                }
+                Thread.sleep(PAUSE_MILLIS);
+            }
+            return true;
+        } catch (CommandFailure silent) {
+            return false;
+        }
     }
 
     private static <T> T change(AdminConnection admin, ClusterConnection.Call<T> call) {

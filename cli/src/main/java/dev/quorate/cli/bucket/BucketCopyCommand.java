@@ -105,14 +105,14 @@ final class BucketCopyCommand extends KvctlCommand {
             try {
                 copy(source, new CopyTarget(target, targetTopology, to, overwrite, tally), position, tally);
             } catch (CommandFailure failure) {
-                say("so far: " + tally.line());
+                say("so far: " + tally.line("copied"));
                 throw position.withCommand(failure);
             }
         }
         if (options().json()) {
             printJson(tally.json());
         } else {
-            printLine(tally.line());
+            printLine(tally.line("copied"));
         }
         if (tally.hasDifferent()) {
             say("to replace the other values in " + to + ", repeat the command with --overwrite");
@@ -161,7 +161,7 @@ final class BucketCopyCommand extends KvctlCommand {
             position.pass(page.getNextPageToken(), () -> {});
             if (System.nanoTime() - reportedAtNanos >= PROGRESS_NANOS) {
                 reportedAtNanos = System.nanoTime();
-                say("so far: " + tally.line());
+                say("so far: " + tally.line("copied"));
             }
         }
     }

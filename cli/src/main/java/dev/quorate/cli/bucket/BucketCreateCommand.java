@@ -3,13 +3,10 @@ package dev.quorate.cli.bucket;
 import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.key.Lifetimes;
-import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.proto.admin.v1.Bucket;
-import dev.quorate.proto.kv.v1.Topology;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -32,8 +29,6 @@ import picocli.CommandLine.Parameters;
             "  kvctl bucket create sessions --ttl 30m --longest-life 30d"
         })
 final class BucketCreateCommand extends KvctlCommand {
-    private static final long PAUSE_MILLIS = 50;
-
     @Parameters(index = "0", paramLabel = "NAME", description = "1 to 64 of A-Z a-z 0-9 . _ -")
     private String name;
 
@@ -77,7 +72,8 @@ final class BucketCreateCommand extends KvctlCommand {
             Levels.requireLifecycle(admin.topology(), "bucket create");
             List<String> links = BucketChanges.links(admin);
             Bucket bucket = BucketChanges.create(admin, wanted.build());
-            List<String> late = awaitNodes(admin, bucket);
+            List<String> late =
+                    BucketChanges.awaitNodes(admin, bucket, options().timeout());
             if (options().json()) {
                 printJson(BucketText.json(bucket));
             } else {
@@ -92,33 +88,5 @@ final class BucketCreateCommand extends KvctlCommand {
             }
         }
         return ExitCode.OK;
-    }
-
-    /** @return the reachable nodes that do not know the bucket at the end of the time limit, or do not answer */
-    private List<String> awaitNodes(AdminConnection admin, Bucket bucket) throws InterruptedException {
-        long giveUpAtNanos = System.nanoTime() + options().timeout().toNanos();
-        List<String> late = new ArrayList<>();
-        for (Topology.Node node : admin.topology().getNodesList()) {
-            if (node.getReachable() && !learns(admin, node, bucket, giveUpAtNanos)) {
-                late.add(node.getId());
-            }
-        }
-        return late;
-    }
-
-    private static boolean learns(AdminConnection admin, Topology.Node node, Bucket bucket, long giveUpAtNanos)
-            throws InterruptedException {
-        try {
-            while (admin.callAt(node.getAdminAddress(), BucketChanges::listAt).stream()
-                    .noneMatch(known -> known.getId() == bucket.getId())) {
-                if (System.nanoTime() - giveUpAtNanos >= 0) {
-                    return false;
-                }
-                Thread.sleep(PAUSE_MILLIS);
-            }
-            return true;
-        } catch (CommandFailure silent) {
-            return false;
-        }
     }
 }

@@ -3,22 +3,47 @@ package dev.quorate.cli.bucket;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.key.Key;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** What became of the keys of one run of {@code bucket copy}. Names the keys that were not copied as they occur. */
-final class CopyTally {
+/** What became of the keys of one run of {@code bucket copy} or {@code backup restore}. Names the keys that were not copied as they occur. */
+public final class CopyTally {
     /** After a change of most keys, a line for each would bury the failures. */
     private static final int DIFFERENT_NAMED = 10;
 
     private final Consumer<String> messages;
+    private final AtomicLong differentMet;
     private long copied;
     private long same;
     private long expired;
     private long different;
     private long failed;
 
-    CopyTally(Consumer<String> messages) {
+    public CopyTally(Consumer<String> messages) {
+        this(messages, new AtomicLong());
+    }
+
+    private CopyTally(Consumer<String> messages, AtomicLong differentMet) {
         this.messages = messages;
+        this.differentMet = differentMet;
+    }
+
+    /** A tally for one thread, which is then given to {@link #add}. */
+    public CopyTally newPart() {
+        return new CopyTally(messages, differentMet);
+    }
+
+    public synchronized void add(CopyTally part) {
+        copied += part.copied;
+        same += part.same;
+        expired += part.expired;
+        different += part.different;
+        failed += part.failed;
+    }
+
+    public void same(long keys) {
+        same += keys;
     }
 
     void copied() {
@@ -34,7 +59,8 @@ final class CopyTally {
     }
 
     void different(ByteString key) {
-        if (++different <= DIFFERENT_NAMED) {
+        different++;
+        if (differentMet.incrementAndGet() <= DIFFERENT_NAMED) {
             messages.accept("not copied: " + new Key(key) + ": the target holds another value");
         }
     }
@@ -48,20 +74,24 @@ final class CopyTally {
         return different > 0;
     }
 
-    boolean isComplete() {
+    public boolean isComplete() {
         return different == 0 && failed == 0;
     }
 
-    String line() {
-        return copied + (copied == 1 ? " key" : " keys") + " copied" + part(same, "already there")
-                + part(expired, "expired") + part(different, "kept with other values") + part(failed, "failed");
+    /** @param verb says what was done with the keys, such as "copied" */
+    public synchronized String line(String verb) {
+        return String.format(Locale.ROOT, "%,d %s %s", copied, copied == 1 ? "key" : "keys", verb)
+                + part(same, "already there")
+                + part(expired, "expired")
+                + part(different, "kept with other values")
+                + part(failed, "failed");
     }
 
     private static String part(long keys, String what) {
-        return keys == 0 ? "" : ", " + keys + " " + what;
+        return keys == 0 ? "" : String.format(Locale.ROOT, ", %,d %s", keys, what);
     }
 
-    JsonObject json() {
+    public JsonObject json() {
         JsonObject json = new JsonObject();
         json.addProperty("copied", copied);
         json.addProperty("same", same);

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Writes scanned keys into a bucket. It reads each key there first, and writes all its values with the context of that read: so they become
  * siblings of each other under every policy for blind writes, and replace what an interrupted run has left.
  */
-final class CopyTarget {
+public final class CopyTarget {
     /** For keys that fail for a passing reason, such as an overloaded node. */
     private static final int MOST_ROUNDS = 4;
 
@@ -66,7 +66,7 @@ final class CopyTarget {
 
     private record ValueCopy(KeyCopy key, PutRequest put) {}
 
-    CopyTarget(ClusterConnection cluster, Topology topology, String bucket, boolean overwrite, CopyTally tally) {
+    public CopyTarget(ClusterConnection cluster, Topology topology, String bucket, boolean overwrite, CopyTally tally) {
         this.cluster = cluster;
         this.topology = topology;
         this.bucket = bucket;
@@ -75,7 +75,7 @@ final class CopyTarget {
     }
 
     /** @throws CommandFailure unless each key is counted in the tally; the page can be stored again */
-    void store(List<ScanResponse.Entry> page) throws InterruptedException {
+    public void store(List<ScanResponse.Entry> page) throws InterruptedException {
         List<KeyCopy> left = round(page);
         for (int round = 2; !left.isEmpty(); round++) {
             if (round > MOST_ROUNDS) {

@@ -1,9 +1,8 @@
 package dev.quorate.cli.cluster;
 
-import static dev.quorate.cli.terminal.CommandFailure.require;
-
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.terminal.ByteRate;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
@@ -13,8 +12,6 @@ import dev.quorate.proto.admin.v1.LimitTransfersResponse;
 import dev.quorate.proto.admin.v1.Member;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -33,8 +30,6 @@ import picocli.CommandLine.Parameters;
             "  kvctl cluster throttle default"
         })
 public final class ClusterThrottleCommand extends KvctlCommand {
-    private static final Pattern RATE = Pattern.compile("([1-9][0-9]{0,11})(|KiB|MiB|GiB)");
-
     @Parameters(
             paramLabel = "BYTES",
             description = "Bytes per second and node, at least 64KiB, for example 4MiB; or default.")
@@ -42,8 +37,9 @@ public final class ClusterThrottleCommand extends KvctlCommand {
 
     @Override
     protected ExitCode run() {
-        LimitTransfersRequest request =
-                LimitTransfersRequest.newBuilder().setBytesPerSecond(bytes()).build();
+        LimitTransfersRequest request = LimitTransfersRequest.newBuilder()
+                .setBytesPerSecond(rate.equals("default") ? 0 : ByteRate.parse(rate, "4MiB, or default"))
+                .build();
         SortedMap<String, Long> limits = new TreeMap<>();
         SortedMap<String, String> silent = new TreeMap<>();
         try (AdminConnection admin = AdminConnection.of(options())) {
@@ -68,24 +64,5 @@ public final class ClusterThrottleCommand extends KvctlCommand {
             printJson(json);
         }
         return silent.isEmpty() ? ExitCode.OK : ExitCode.UNAVAILABLE;
-    }
-
-    private long bytes() {
-        if (rate.equals("default")) {
-            return 0;
-        }
-        Matcher parts = RATE.matcher(rate);
-        require(parts.matches(), "'" + rate + "' is not a bandwidth: give bytes per second, such as 4MiB, or default");
-        int shift = switch (parts.group(2)) {
-            case "KiB" -> 10;
-            case "MiB" -> 20;
-            case "GiB" -> 30;
-            default -> 0;
-        };
-        long bytes = Long.parseLong(parts.group(1));
-        if (bytes << shift >> shift != bytes) {
-            throw CommandFailure.usage("'" + rate + "' is too large: a limit must be below 8 EiB/s");
-        }
-        return bytes << shift;
     }
 }

@@ -12,7 +12,6 @@ import java.nio.file.StandardCopyOption;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The certificate that kvctl issues for itself with the key of the authority. It is valid for an hour, and replaced shortly before its end. */
@@ -32,16 +31,6 @@ final class AdminCertificate implements ClientTls.Source<Credential> {
         this.ca = ca;
         this.cacheFolder = cacheFolder;
         this.clock = clock;
-    }
-
-    /** Null without {@code XDG_CACHE_HOME} and {@code HOME}. */
-    static @Nullable Path cacheFolder(Map<String, String> environment) {
-        String cache = environment.getOrDefault("XDG_CACHE_HOME", "");
-        String home = environment.getOrDefault("HOME", "");
-        if (cache.startsWith("/")) {
-            return Path.of(cache, "quorate");
-        }
-        return home.isEmpty() ? null : Path.of(home, ".cache", "quorate");
     }
 
     @Override

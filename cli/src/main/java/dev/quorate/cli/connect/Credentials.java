@@ -7,6 +7,7 @@ import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.GlobalOptions;
+import dev.quorate.cli.terminal.UserFolders;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.transport.ClientTls;
 import dev.quorate.sdk.transport.Token;
@@ -97,9 +98,7 @@ public final class Credentials {
     static Credentials of(GlobalOptions options, Path defaultCa) {
         Path named = options.ca().orElse(null);
         Path ca = named == null && Files.isReadable(defaultCa) ? defaultCa : named;
-        Path cache = ca == null
-                ? null
-                : AdminCertificate.cacheFolder(options.terminal().environment());
+        Path cache = ca == null ? null : UserFolders.cache(options.terminal());
         return new Credentials(ca, named == null, User.of(options), cache);
     }
 

@@ -150,6 +150,7 @@ final class RpcFailure extends Exception {
                     NOT_FOUND,
                     PERMISSION_DENIED,
                     UNAUTHENTICATED,
+                    ALREADY_EXISTS,
                     RESOURCE_EXHAUSTED,
                     FAILED_PRECONDITION,
                     ABORTED,

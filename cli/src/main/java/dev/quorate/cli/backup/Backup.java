@@ -1,0 +1,150 @@
+package dev.quorate.cli.backup;
+
+import com.google.gson.JsonObject;
+import dev.quorate.cli.cluster.ClusterChanges;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Json;
+import dev.quorate.cli.terminal.ShellWord;
+import dev.quorate.proto.backup.v1.Entry;
+import dev.quorate.proto.backup.v1.Manifest;
+import dev.quorate.proto.backup.v1.Part;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Queue;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** A finished backup in its folder. */
+record Backup(Path folder, Manifest manifest) {
+    static final String FORMAT = "quorate.backup.v1";
+    static final String MANIFEST = "backup.json";
+
+    private static final int PROBLEMS_NAMED = 20;
+
+    /** Reads the manifest only. */
+    static Backup open(Path folder) {
+        if (!Files.isDirectory(folder)) {
+            throw new CommandFailure(ExitCode.NOT_FOUND, "there is no folder " + folder, null);
+        }
+        if (Files.notExists(folder.resolve(MANIFEST))) {
+            throw Files.exists(folder.resolve(UnfinishedBackup.PROGRESS))
+                    ? CommandFailure.precondition(
+                            "the backup in " + folder + " is unfinished",
+                            "continue it: kvctl backup create " + ShellWord.of(folder.toString()))
+                    : new CommandFailure(
+                            ExitCode.NOT_FOUND,
+                            folder + " has no " + MANIFEST + ": it is no backup, or an incomplete copy of one",
+                            null);
+        }
+        Manifest manifest;
+        try {
+            manifest = CheckedJson.read(folder.resolve(MANIFEST), Manifest.newBuilder())
+                    .build();
+        } catch (IOException e) {
+            throw damaged(DurableFiles.cause(e));
+        }
+        if (!manifest.getFormat().equals(FORMAT)) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "the backup has the format '" + manifest.getFormat() + "', and this kvctl reads " + FORMAT,
+                    "use kvctl " + manifest.getRelease() + " or newer");
+        }
+        for (Part part : manifest.getPartsList()) {
+            if (!HashRange.isPartName(part.getName())) {
+                throw damaged(MANIFEST + " lists '" + part.getName() + "', which is not the name of a part");
+            }
+        }
+        return new Backup(folder, manifest);
+    }
+
+    /**
+     * Reads these parts to their end.
+     *
+     * @param entries is called from several threads
+     * @throws CommandFailure naming the parts that are missing or damaged
+     */
+    void verify(List<Part> parts, Workers workers, Consumer<Entry> entries) throws IOException, InterruptedException {
+        Queue<String> problems = new ConcurrentLinkedQueue<>();
+        AtomicInteger read = new AtomicInteger();
+        workers.run(parts, () -> "checked " + read + " of " + count(parts.size(), "part"), part -> {
+            try (PartReader reader = new PartReader(folder, part)) {
+                for (Entry entry = reader.next(); entry != null; entry = reader.next()) {
+                    entries.accept(entry);
+                }
+            } catch (IOException e) {
+                problems.add(DurableFiles.cause(e));
+            }
+            read.incrementAndGet();
+        });
+        if (!problems.isEmpty()) {
+            throw damaged(problems.size() + " of " + count(parts.size(), "part") + " cannot be used:\n  "
+                    + problems.stream().sorted().limit(PROBLEMS_NAMED).collect(Collectors.joining("\n  ")));
+        }
+    }
+
+    private static CommandFailure damaged(String problem) {
+        return new CommandFailure(
+                ExitCode.FAILURE,
+                problem,
+                "nothing was written. Fetch these files again from another copy, or use another backup");
+    }
+
+    static SortedMap<String, Long> keysByBucket(List<Part> parts) {
+        SortedMap<String, Long> keys = new TreeMap<>();
+        parts.forEach(part ->
+                part.getCountsList().forEach(count -> keys.merge(count.getBucket(), count.getKeys(), Long::sum)));
+        return keys;
+    }
+
+    long keys() {
+        return keysByBucket(manifest.getPartsList()).values().stream()
+                .mapToLong(Long::longValue)
+                .sum();
+    }
+
+    long fileBytes() {
+        return manifest.getPartsList().stream().mapToLong(Part::getFileBytes).sum();
+    }
+
+    long partialKeys() {
+        return manifest.getPartsList().stream().mapToLong(Part::getPartialKeys).sum();
+    }
+
+    Instant start() {
+        return Instant.ofEpochSecond(manifest.getStartTime().getSeconds());
+    }
+
+    String summary() {
+        return count(keys(), "key") + " in " + count(manifest.getBucketsCount(), "bucket") + ", "
+                + ClusterChanges.bytes(fileBytes());
+    }
+
+    JsonObject json() {
+        JsonObject json = new JsonObject();
+        json.addProperty("id", manifest.getId());
+        json.addProperty("clusterId", manifest.getClusterId());
+        json.addProperty("startTime", start().toString());
+        json.addProperty("keys", keys());
+        json.addProperty("partialKeys", partialKeys());
+        json.addProperty("fileBytes", fileBytes());
+        json.addProperty("users", manifest.getUsersCount());
+        SortedMap<String, Long> buckets = keysByBucket(manifest.getPartsList());
+        manifest.getBucketsList().forEach(bucket -> buckets.putIfAbsent(bucket.getName(), 0L));
+        json.add("buckets", Json.numbers(buckets));
+        return json;
+    }
+
+    /** "1 key", "2,104 keys". */
+    static String count(long number, String thing) {
+        return String.format(Locale.ROOT, "%,d %s%s", number, thing, number == 1 ? "" : "s");
+    }
+}

@@ -1,0 +1,239 @@
+package dev.quorate.cli.backup;
+
+import com.google.protobuf.Timestamp;
+import dev.quorate.cli.cluster.ClusterChanges;
+import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.key.Key;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.ShellWord;
+import dev.quorate.proto.admin.v1.Bucket;
+import dev.quorate.proto.admin.v1.BucketSettings;
+import dev.quorate.proto.backup.v1.Entry;
+import dev.quorate.proto.backup.v1.Manifest;
+import dev.quorate.proto.kv.v1.Consistency;
+import dev.quorate.proto.kv.v1.ScanRequest;
+import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.proto.kv.v1.Topology;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Scans all buckets, several ranges of hashes at a time, into the parts of an {@link UnfinishedBackup}. */
+@Command(
+        name = "create",
+        description = "Write all keys, buckets and users into a folder.",
+        footer = {
+            "",
+            "Each key is read once, from R owners, with all its siblings and their expiry. Different keys are read at"
+                    + " different moments. The right 'read *' is enough for the keys; users and most settings of buckets need an"
+                    + " administrator. If the command stops early, the same command continues. Exits with 9 if siblings of a key are missing.",
+            "",
+            "Example:",
+            "  kvctl backup create /backup/friday --limit 50MiB"
+        })
+final class BackupCreateCommand extends KvctlCommand {
+    @Parameters(paramLabel = "FOLDER", description = "A new or empty folder, or that of an unfinished backup.")
+    private Path named;
+
+    @Option(
+            names = "--all-replicas",
+            description = "Read each key from all its owners, which must all be up. Default: from R of them.")
+    private boolean allReplicas;
+
+    @Option(
+            names = "--metrics-file",
+            paramLabel = "FILE",
+            description =
+                    "After a success, write quorate_backup_last_success_seconds there, for the textfile collector of Prometheus' node exporter.")
+    private @Nullable Path metricsFile;
+
+    @Option(names = "--part-bytes", hidden = true)
+    private long partBytes = 64 << 20;
+
+    @Mixin
+    private Pace pace;
+
+    private final AtomicLong keys = new AtomicLong();
+
+    @Override
+    protected ExitCode run() throws InterruptedException {
+        long startNanos = System.nanoTime();
+        Workers workers = pace.workers(this::say);
+        Path folder = terminal().workingDirectory().resolve(named);
+        MetricsFile metrics = metricsFile == null
+                ? null
+                : new MetricsFile(terminal().workingDirectory().resolve(metricsFile));
+        ZstdLibrary.load(terminal());
+        List<Endpoint> endpoints = Endpoint.of(options());
+        Manifest fresh = describe(endpoints);
+        Backup backup;
+        try (UnfinishedBackup unfinished = UnfinishedBackup.open(folder, fresh)) {
+            Backup before = unfinished.soFar();
+            keys.set(before.keys());
+            if (!before.manifest().getId().equals(fresh.getId())) {
+                say("continuing the backup that began at " + before.start() + ", after "
+                        + Backup.count(before.keys(), "key"));
+            }
+            try {
+                workers.run(
+                        unfinished.openRanges(),
+                        () -> "so far: " + Backup.count(keys.get(), "key") + ", "
+                                + (HashRange.COUNT - unfinished.openRanges().size()) + " of " + HashRange.COUNT
+                                + " ranges" + pace.remark(),
+                        range -> read(range, endpoints, unfinished));
+                backup = unfinished.finish(completed(
+                        unfinished.soFar().manifest(),
+                        pace.patiently(() -> Catalog.read(endpoints, options().timeout()))));
+            } catch (CommandFailure failure) {
+                throw new CommandFailure(
+                        failure.exitCode(),
+                        failure.text(),
+                        "the backup is unfinished; the same command continues it",
+                        failure);
+            }
+        } catch (IOException e) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "cannot write the backup in " + folder + ", where "
+                            + ClusterChanges.bytes(folder.toFile().getUsableSpace()) + " are free: "
+                            + DurableFiles.cause(e),
+                    "correct that; the same command continues the backup",
+                    e);
+        }
+        report(backup, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos));
+        if (backup.partialKeys() > 0) {
+            return ExitCode.PARTIAL;
+        }
+        if (metrics != null) {
+            metrics.succeeded(backup);
+        }
+        return ExitCode.OK;
+    }
+
+    private Manifest describe(List<Endpoint> endpoints) {
+        Timestamp start = now();
+        Topology topology;
+        try (ClusterConnection cluster =
+                new ClusterConnection(endpoints, options().timeout())) {
+            topology = cluster.topology();
+        }
+        Levels.requireLifecycle(topology, "backup create");
+        List<Bucket> buckets = Catalog.read(endpoints, options().timeout()).buckets();
+        for (Bucket bucket : buckets) {
+            BucketSettings settings = bucket.getSettings();
+            if (!allReplicas && settings.getR() + settings.getW() <= bucket.getN()) {
+                say("warning: the backup may miss acknowledged writes to " + bucket.getName() + ": R=" + settings.getR()
+                        + " plus W=" + settings.getW() + " is not above N=" + bucket.getN()
+                        + ". --all-replicas prevents that");
+            }
+        }
+        return Manifest.newBuilder()
+                .setFormat(Backup.FORMAT)
+                .setId(UUID.randomUUID().toString())
+                .setRelease(
+                        Objects.requireNonNullElse(getClass().getPackage().getImplementationVersion(), "unpackaged"))
+                .setClusterId(topology.getClusterId())
+                .setStartTime(start)
+                .addAllBuckets(buckets)
+                .build();
+    }
+
+    private void read(HashRange range, List<Endpoint> endpoints, UnfinishedBackup unfinished)
+            throws IOException, InterruptedException {
+        ScanRequest.Builder request = range.scan().setPageToken(unfinished.pageToken(range));
+        if (allReplicas) {
+            request.getOptionsBuilder().setConsistency(Consistency.CONSISTENCY_ALL);
+        }
+        try (RotatingConnection cluster =
+                new RotatingConnection(endpoints, options().timeout(), pace)) {
+            do {
+                try (PartWriter part = unfinished.nextPart(range)) {
+                    do {
+                        ScanResponse page = cluster.scan(request.build());
+                        write(page, part);
+                        request.setPageToken(page.getNextPageToken());
+                    } while (!request.getPageToken().isEmpty() && part.plainBytes() < partBytes);
+                    unfinished.record(range, part.finish(), request.getPageToken());
+                }
+            } while (!request.getPageToken().isEmpty());
+        }
+    }
+
+    private void write(ScanResponse page, PartWriter part) throws IOException, InterruptedException {
+        long bytesBefore = part.plainBytes();
+        for (ScanResponse.Entry entry : page.getEntriesList()) {
+            part.add(Entry.newBuilder()
+                    .setBucket(entry.getBucket())
+                    .setKey(entry.getKey())
+                    .addAllSiblings(entry.getSiblingsList())
+                    .setPartial(entry.getPartial())
+                    .build());
+            if (entry.getPartial()) {
+                say("incomplete: " + new Key(entry.getKey()) + " in " + entry.getBucket()
+                        + " has more concurrent values than one answer can carry");
+            }
+        }
+        keys.addAndGet(page.getEntriesCount());
+        pace.spend(part.plainBytes() - bytesBefore);
+    }
+
+    /** Buckets may have come and gone since the start. Each one with keys in the parts is listed, with its latest settings. */
+    private Manifest completed(Manifest begun, Catalog now) {
+        SortedMap<String, Bucket> buckets = new TreeMap<>();
+        Backup.keysByBucket(begun.getPartsList())
+                .keySet()
+                .forEach(name ->
+                        buckets.put(name, Bucket.newBuilder().setName(name).build()));
+        for (Bucket bucket : begun.getBucketsList()) {
+            buckets.put(bucket.getName(), bucket);
+            if (now.buckets().stream().noneMatch(present -> present.getId() == bucket.getId())) {
+                say("warning: " + bucket.getName()
+                        + " was dropped meanwhile; the backup has only the keys that were read before");
+            }
+        }
+        now.buckets().forEach(bucket -> buckets.put(bucket.getName(), bucket));
+        if (now.withheld() != null) {
+            say("warning: the backup has no users, and of the settings of buckets only N, R and W: " + now.withheld());
+        }
+        return begun.toBuilder()
+                .setEndTime(now())
+                .setByAdmin(now.withheld() == null)
+                .clearBuckets()
+                .addAllBuckets(buckets.values())
+                .addAllUsers(now.users())
+                .build();
+    }
+
+    private void report(Backup backup, long seconds) {
+        if (options().json()) {
+            printJson(backup.json());
+        } else {
+            printLine(backup.summary() + ", after " + (seconds < 120 ? seconds + " s" : seconds / 60 + " min"));
+        }
+        if (backup.partialKeys() > 0) {
+            say("siblings of " + Backup.count(backup.partialKeys(), "key")
+                    + " are missing: merge them with 'kvctl key resolve', and back up again");
+        }
+        say("next: kvctl backup verify " + ShellWord.of(named.toString()));
+    }
+
+    private static Timestamp now() {
+        return Timestamp.newBuilder().setSeconds(Instant.now().getEpochSecond()).build();
+    }
+}

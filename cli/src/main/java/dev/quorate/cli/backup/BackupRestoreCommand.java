@@ -1,0 +1,304 @@
+package dev.quorate.cli.backup;
+
+import com.google.gson.JsonObject;
+import dev.quorate.cli.bucket.BucketChanges;
+import dev.quorate.cli.bucket.CopyTally;
+import dev.quorate.cli.bucket.CopyTarget;
+import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.ClusterConnection.Effect;
+import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.connect.Stubs;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Json;
+import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.UserFolders;
+import dev.quorate.proto.admin.v1.Bucket;
+import dev.quorate.proto.admin.v1.User;
+import dev.quorate.proto.backup.v1.Entry;
+import dev.quorate.proto.backup.v1.Manifest;
+import dev.quorate.proto.backup.v1.Part;
+import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.proto.kv.v1.Topology;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Checks everything that can be checked, and then writes each value anew through {@link CopyTarget}. Settings of buckets and users come last. */
+@Command(
+        name = "restore",
+        description = "Write a backup into empty buckets of this cluster, which may have any size.",
+        footer = {
+            "",
+            "Needs an administrator. It verifies the backup first, and creates the buckets that are missing. Siblings stay"
+                    + " siblings, and values keep their time of expiry. Without --bucket it also adds the users that the cluster lacks, with"
+                    + " their tokens. If the command stops early, the same command continues. Exits with 9 if some keys were not written.",
+            "",
+            "Examples:",
+            "  kvctl backup restore /backup/friday",
+            "  kvctl backup restore /backup/friday --bucket carts --as carts-friday"
+        })
+final class BackupRestoreCommand extends KvctlCommand {
+    private static final int PAGE_KEYS = 500;
+    private static final int PAGE_BYTES = 1 << 20;
+
+    @Parameters(paramLabel = "FOLDER", description = "The backup.")
+    private Path folder;
+
+    @Option(
+            names = "--bucket",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Only these buckets, and no users. Default: all.")
+    private List<String> chosen = List.of();
+
+    @Option(names = "--as", paramLabel = "NAME", description = "The name that the one bucket of --bucket gets.")
+    private @Nullable String as;
+
+    @Option(names = "--no-users", description = "Add no users.")
+    private boolean noUsers;
+
+    @Option(
+            names = "--resume",
+            description =
+                    "Accept buckets that have keys, to continue a restore of another machine or user. Keys that are there stay as they are; keys that were deleted come back.")
+    private boolean resume;
+
+    @Mixin
+    private Pace pace;
+
+    /** By the name in the backup. */
+    private final SortedMap<String, RestoreTarget> targets = new TreeMap<>();
+
+    private final CopyTally total = new CopyTally(this::say);
+
+    @Override
+    protected ExitCode run() throws IOException, InterruptedException {
+        Workers workers = pace.workers(this::say);
+        CommandFailure.require(as == null || chosen.size() == 1, "--as needs exactly one --bucket");
+        if (as != null) {
+            BucketChanges.checkName(as);
+        }
+        Backup backup = Backup.open(terminal().workingDirectory().resolve(folder));
+        ZstdLibrary.load(terminal());
+        List<Endpoint> endpoints = Endpoint.of(options());
+        try (AdminConnection admin = AdminConnection.of(endpoints, options().timeout())) {
+            Levels.requireLifecycle(admin.topology(), "backup restore");
+            chooseTargets(backup.manifest(), BucketChanges.list(admin));
+            List<Part> parts = backup.manifest().getPartsList().stream()
+                    .filter(part -> keysOf(part) > 0)
+                    .toList();
+            RestoreJournal journal = new RestoreJournal(
+                    UserFolders.state(terminal()),
+                    backup.manifest().getId() + admin.topology().getClusterId() + targets.keySet() + as,
+                    this::say);
+            check(backup, parts, endpoints, journal, workers);
+            try {
+                List<Bucket> buckets = prepare(admin, journal);
+                long keysBefore = parts.stream()
+                        .filter(journal::isDone)
+                        .mapToLong(this::keysOf)
+                        .sum();
+                if (keysBefore > 0) {
+                    say("continuing after " + Backup.count(keysBefore, "key"));
+                    total.same(keysBefore);
+                }
+                String all = Backup.count(parts.stream().mapToLong(this::keysOf).sum(), "key");
+                workers.run(
+                        parts.stream().filter(part -> !journal.isDone(part)).toList(),
+                        () -> "so far, of " + all + ": " + total.line("written") + pace.remark(),
+                        part -> write(backup, part, endpoints, admin.topology(), journal));
+                for (Bucket bucket : buckets) {
+                    pace.patiently(() -> BucketChanges.update(admin, bucket.getName(), bucket.getSettings()));
+                }
+                List<String> users = chosen.isEmpty() && !noUsers ? addUsers(admin, backup.manifest()) : List.of();
+                journal.delete();
+                report(backup, users);
+            } catch (CommandFailure failure) {
+                say("so far: " + total.line("written"));
+                throw new CommandFailure(failure.exitCode(), failure.text(), journal.howToContinue(), failure);
+            } catch (IOException e) {
+                throw new CommandFailure(ExitCode.FAILURE, DurableFiles.cause(e), journal.howToContinue(), e);
+            }
+        }
+        return total.isComplete() ? ExitCode.OK : ExitCode.PARTIAL;
+    }
+
+    private void chooseTargets(Manifest manifest, List<Bucket> present) {
+        List<String> names =
+                manifest.getBucketsList().stream().map(Bucket::getName).toList();
+        for (String name : chosen) {
+            if (!names.contains(name)) {
+                throw new CommandFailure(
+                        ExitCode.NOT_FOUND,
+                        "the backup has no bucket " + name + ", only " + String.join(", ", names)
+                                + "; nothing was written",
+                        null);
+            }
+        }
+        for (Bucket saved : manifest.getBucketsList()) {
+            String name = as == null ? saved.getName() : as;
+            if (chosen.isEmpty() || chosen.contains(saved.getName())) {
+                Bucket there = present.stream()
+                        .filter(bucket -> bucket.getName().equals(name))
+                        .findFirst()
+                        .orElse(null);
+                targets.put(saved.getName(), new RestoreTarget(saved, name, there));
+            }
+        }
+    }
+
+    private long keysOf(Part part) {
+        return part.getCountsList().stream()
+                .filter(count -> targets.containsKey(count.getBucket()))
+                .mapToLong(Part.Count::getKeys)
+                .sum();
+    }
+
+    private void check(
+            Backup backup, List<Part> parts, List<Endpoint> endpoints, RestoreJournal journal, Workers workers)
+            throws IOException, InterruptedException {
+        Demands demands = new Demands();
+        backup.verify(parts, workers, entry -> {
+            if (targets.containsKey(entry.getBucket())) {
+                demands.add(entry);
+            }
+        });
+        try (RotatingConnection cluster =
+                new RotatingConnection(endpoints, options().timeout(), pace)) {
+            demands.requireWithin(cluster.patiently(connection -> connection.call(Effect.READS, Stubs::getTopology))
+                    .getLimits());
+            for (RestoreTarget target : targets.values()) {
+                target.requireFit(demands.longestLifeSeconds(target.saved().getName()));
+                if (target.present() != null && !resume && journal.earlier(target.present()) == null) {
+                    target.requireEmpty(cluster);
+                }
+            }
+        }
+    }
+
+    /** @return the buckets with the settings that they get at the end */
+    private List<Bucket> prepare(AdminConnection admin, RestoreJournal journal) throws InterruptedException {
+        List<Bucket> buckets = new ArrayList<>();
+        for (RestoreTarget target : targets.values()) {
+            Bucket earlier = target.present() == null ? null : journal.earlier(target.present());
+            buckets.add(earlier == null ? pace.patiently(() -> target.prepare(admin, this::say)) : earlier);
+        }
+        journal.begin(buckets);
+        for (Bucket bucket : buckets) {
+            pace.patiently(() -> {
+                RestoreTarget.open(admin, bucket, options().timeout());
+                return bucket;
+            });
+        }
+        return buckets;
+    }
+
+    private void write(Backup backup, Part part, List<Endpoint> endpoints, Topology topology, RestoreJournal journal)
+            throws IOException, InterruptedException {
+        boolean complete = true;
+        try (PartReader reader = new PartReader(backup.folder(), part);
+                RotatingConnection cluster =
+                        new RotatingConnection(endpoints, options().timeout(), pace)) {
+            for (List<Entry> page = nextPage(reader); !page.isEmpty(); page = nextPage(reader)) {
+                for (RestoreTarget target : targets.values()) {
+                    complete &= write(page, target, cluster, topology);
+                }
+                pace.spend(page.stream().mapToLong(Entry::getSerializedSize).sum());
+            }
+        }
+        if (complete) {
+            journal.done(part);
+        }
+    }
+
+    private List<Entry> nextPage(PartReader reader) throws IOException {
+        List<Entry> page = new ArrayList<>();
+        for (int bytes = 0; bytes < PAGE_BYTES && page.size() < PAGE_KEYS; ) {
+            Entry entry = reader.next();
+            if (entry == null) {
+                break;
+            }
+            if (targets.containsKey(entry.getBucket())) {
+                page.add(entry);
+                bytes += entry.getSerializedSize();
+            }
+        }
+        return page;
+    }
+
+    /** @return whether all keys of the target's bucket in this page are there now */
+    private boolean write(List<Entry> page, RestoreTarget target, RotatingConnection cluster, Topology topology)
+            throws InterruptedException {
+        List<ScanResponse.Entry> keys = page.stream()
+                .filter(entry -> entry.getBucket().equals(target.saved().getName()))
+                .map(entry -> ScanResponse.Entry.newBuilder()
+                        .setKey(entry.getKey())
+                        .addAllSiblings(entry.getSiblingsList())
+                        .build())
+                .toList();
+        // Only the attempt that succeeds counts.
+        CopyTally tally = cluster.patiently(connection -> {
+            CopyTally attempt = total.newPart();
+            new CopyTarget(connection, topology, target.name(), false, attempt).store(keys);
+            return attempt;
+        });
+        total.add(tally);
+        return tally.isComplete();
+    }
+
+    /** Users that exist stay as they are: their tokens may have been revoked for a reason. Anonymous is left out, because it would open a closed cluster. */
+    private List<String> addUsers(AdminConnection admin, Manifest manifest) throws InterruptedException {
+        Set<String> present = pace.patiently(() -> Catalog.users(admin)).stream()
+                .map(User::getName)
+                .collect(Collectors.toSet());
+        List<String> added = new ArrayList<>();
+        for (User user : manifest.getUsersList()) {
+            if (user.getName().equals(Catalog.ANONYMOUS)) {
+                if (Levels.allowUsers(admin.topology()) && !present.contains(Catalog.ANONYMOUS)) {
+                    say(
+                            "the user anonymous was not restored: this cluster goes on refusing requests without credentials");
+                }
+            } else if (!Levels.allowUsers(admin.topology())) {
+                throw CommandFailure.precondition(
+                        "the keys are restored, but users need 'kvctl cluster upgrade' first, or --no-users", null);
+            } else if (present.contains(user.getName())) {
+                say("the user " + user.getName() + " exists, and keeps its rights and tokens");
+            } else {
+                added.add(pace.patiently(() -> Catalog.put(admin, user)).getName());
+            }
+        }
+        return added;
+    }
+
+    private void report(Backup backup, List<String> users) {
+        List<String> names = targets.values().stream().map(RestoreTarget::name).toList();
+        if (options().json()) {
+            JsonObject json = total.json();
+            json.add("buckets", Json.strings(names));
+            json.add("users", Json.strings(users));
+            printJson(json);
+        } else {
+            printLine(total.line("written to " + String.join(", ", names))
+                    + (users.isEmpty() ? "" : "; " + Backup.count(users.size(), "user") + " added"));
+        }
+        if (!backup.manifest().getByAdmin()) {
+            say(
+                    "warning: the backup has no users, and of the settings of buckets only N, R and W: check 'kvctl bucket ls'");
+        }
+        if (backup.partialKeys() > 0) {
+            say("warning: siblings of " + Backup.count(backup.partialKeys(), "key") + " were not backed up");
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package dev.quorate.cli.backup;
+
+import dev.quorate.cli.bucket.BucketChanges;
+import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.connect.Stubs;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.admin.v1.Bucket;
+import dev.quorate.proto.admin.v1.BucketSettings;
+import dev.quorate.proto.admin.v1.ListUsersRequest;
+import dev.quorate.proto.admin.v1.PutUserRequest;
+import dev.quorate.proto.admin.v1.User;
+import dev.quorate.proto.admin.v1.UserServiceGrpc;
+import dev.quorate.proto.kv.v1.Topology;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The buckets and users of a cluster, as far as this user may see them.
+ *
+ * @param withheld why the administration port did not list them; null if it did
+ */
+record Catalog(
+        List<Bucket> buckets, List<User> users, @Nullable String withheld) {
+    /** The user of requests without credentials. */
+    static final String ANONYMOUS = "anonymous";
+
+    static Catalog read(List<Endpoint> endpoints, Duration timeout) {
+        try (AdminConnection admin = AdminConnection.of(endpoints, timeout)) {
+            try {
+                return new Catalog(BucketChanges.list(admin), users(admin), null);
+            } catch (CommandFailure failure) {
+                if (failure.exitCode() != ExitCode.DENIED && failure.exitCode() != ExitCode.CANNOT_CONNECT) {
+                    throw failure;
+                }
+                List<Bucket> buckets = admin.topology().getBucketsList().stream()
+                        .map(Catalog::outline)
+                        .toList();
+                return new Catalog(buckets, List.of(), failure.text());
+            }
+        }
+    }
+
+    private static Bucket outline(Topology.Bucket bucket) {
+        return Bucket.newBuilder()
+                .setName(bucket.getName())
+                .setId(bucket.getId())
+                .setN(bucket.getN())
+                .setSettings(BucketSettings.newBuilder().setR(bucket.getR()).setW(bucket.getW()))
+                .build();
+    }
+
+    static List<User> users(AdminConnection admin) {
+        return Levels.allowUsers(admin.topology())
+                ? admin.call(stubs -> userService(stubs).listUsers(ListUsersRequest.getDefaultInstance()))
+                        .getUsersList()
+                : List.of();
+    }
+
+    static User put(AdminConnection admin, User user) {
+        return admin.change(stubs -> userService(stubs)
+                        .putUser(PutUserRequest.newBuilder().setUser(user).build()))
+                .getUser();
+    }
+
+    private static UserServiceGrpc.UserServiceBlockingStub userService(Stubs stubs) {
+        return UserServiceGrpc.newBlockingStub(stubs.channel()).withDeadline(stubs.deadline());
+    }
+}

@@ -1,0 +1,88 @@
+package dev.quorate.cli.backup;
+
+import dev.quorate.proto.admin.v1.Bucket;
+import dev.quorate.proto.backup.v1.Part;
+import dev.quorate.proto.backup.v1.RestoreProgress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a restore has done so far. It lies in the user's state folder, because a backup may be read-only, and is named after backup, cluster and buckets. A
+ * restore goes on without it if it cannot be written. Threads may share it.
+ */
+final class RestoreJournal {
+    private final Consumer<String> messages;
+    private @Nullable Path file;
+    private final RestoreProgress.Builder progress = RestoreProgress.newBuilder();
+
+    /** @param identity differs between restores */
+    RestoreJournal(@Nullable Path stateFolder, String identity, Consumer<String> messages) {
+        this.messages = messages;
+        file = stateFolder == null
+                ? null
+                : stateFolder.resolve("restore-" + CheckedJson.sha256(identity).substring(0, 16) + ".json");
+        try {
+            if (file != null && Files.exists(file)) {
+                CheckedJson.read(file, progress);
+            }
+        } catch (IOException unusable) {
+            progress.clear();
+            messages.accept("warning: " + DurableFiles.cause(unusable));
+        }
+    }
+
+    /** The bucket as the earlier run wanted to leave it; null if that run did not fill this very bucket. */
+    synchronized @Nullable Bucket earlier(Bucket present) {
+        return progress.getTargetsList().stream()
+                .filter(target -> target.getId() == present.getId())
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Parts stay done only if no bucket was dropped since. */
+    synchronized void begin(List<Bucket> targets) {
+        if (!targets.stream().allMatch(target -> earlier(target) != null)) {
+            progress.clearDoneParts();
+        }
+        progress.clearTargets().addAllTargets(targets);
+        save();
+    }
+
+    synchronized boolean isDone(Part part) {
+        return progress.getDonePartsList().contains(part.getName());
+    }
+
+    synchronized void done(Part part) {
+        progress.addDoneParts(part.getName());
+        save();
+    }
+
+    synchronized String howToContinue() {
+        return "the restore is unfinished; the same command continues it"
+                + (file == null ? " with --resume" : ", on another machine with --resume");
+    }
+
+    synchronized void delete() throws IOException {
+        if (file != null) {
+            Files.deleteIfExists(file);
+        }
+    }
+
+    private void save() {
+        try {
+            if (file != null) {
+                DurableFiles.createFolder(Objects.requireNonNull(file.getParent()));
+                CheckedJson.write(file, progress.build());
+            }
+        } catch (IOException e) {
+            messages.accept("warning: cannot record the progress (" + DurableFiles.cause(e)
+                    + "); after an interruption, add --resume");
+            file = null;
+        }
+    }
+}

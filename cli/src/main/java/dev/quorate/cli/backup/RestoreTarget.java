@@ -1,0 +1,104 @@
+package dev.quorate.cli.backup;
+
+import dev.quorate.cli.bucket.BucketChanges;
+import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.admin.v1.Bucket;
+import dev.quorate.proto.admin.v1.BucketSettings;
+import dev.quorate.proto.kv.v1.ScanRequest;
+import dev.quorate.proto.kv.v1.ScanResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One bucket of a backup and the bucket that it goes into. While that is filled it has no default expiry, which would end the values that have none.
+ *
+ * @param saved as in the backup
+ * @param present null if the cluster has no bucket of this name
+ */
+record RestoreTarget(Bucket saved, String name, @Nullable Bucket present) {
+    /** Counts for a refusal no longer than this. */
+    private static final long COUNT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    void requireEmpty(RotatingConnection cluster) throws InterruptedException {
+        ScanRequest.Builder request = ScanRequest.newBuilder().setBucket(name).setKeysOnly(true);
+        long startNanos = System.nanoTime();
+        long keys = 0;
+        do {
+            ScanResponse page = cluster.scan(request.build());
+            keys += page.getEntriesCount();
+            request.setPageToken(page.getNextPageToken());
+        } while (!request.getPageToken().isEmpty() && (keys == 0 || System.nanoTime() - startNanos < COUNT_NANOS));
+        if (keys > 0) {
+            throw CommandFailure.precondition(
+                    name + " has " + (request.getPageToken().isEmpty() ? "" : "at least ") + Backup.count(keys, "key")
+                            + "; nothing was written",
+                    "restore it under another name with --bucket " + saved.getName()
+                            + " --as NAME; or add --resume, if these keys are from an" + " interrupted restore");
+        }
+    }
+
+    /** @param longestSeconds the longest remaining life of a value in the backup; the largest long if one does not expire */
+    void requireFit(long longestSeconds) {
+        long limit = present == null ? 0 : present.getLongestLife().getSeconds();
+        if (limit != 0 && longestSeconds > limit) {
+            throw CommandFailure.precondition(
+                    "values in " + name + " live at most " + limit + " s, and the backup has one that "
+                            + (longestSeconds == Long.MAX_VALUE
+                                    ? "does not expire"
+                                    : "lives for " + longestSeconds + " s")
+                            + "; nothing was written",
+                    "restore it under another name with --bucket " + saved.getName() + " --as NAME");
+        }
+    }
+
+    /**
+     * Creates the bucket if it is missing.
+     *
+     * @return the bucket with the settings that it gets at the end
+     */
+    Bucket prepare(AdminConnection admin, Consumer<String> messages) {
+        Bucket bucket = present;
+        if (bucket == null) {
+            Bucket.Builder wanted = saved.toBuilder().setName(name).clearId().clearSettings();
+            bucket = BucketChanges.create(
+                    admin, (saved.getN() > admin.topology().getRowWidth() ? wanted.clearN() : wanted).build());
+        }
+        BucketSettings.Builder settings = saved.getSettings().toBuilder();
+        if (bucket.getN() != saved.getN()) {
+            settings.clearR().clearW();
+            if (saved.getN() != 0) {
+                messages.accept(name + " has N=" + bucket.getN() + ", not " + saved.getN()
+                        + " as in the backup, and keeps its own R and W");
+            }
+        }
+        if (saved.getCompressed() && !bucket.getCompressed()) {
+            messages.accept(name + " is not compressed: only the nodes' configuration can give a bucket a dictionary");
+        }
+        BucketSettings.Builder last = bucket.getSettings().toBuilder().mergeFrom(settings.build());
+        // Only a backup by an administrator has all settings, and then says also that there is no default expiry.
+        if (saved.getSettings().getBlindWritesValue() != 0) {
+            last.setExpireAfter(saved.getSettings().getExpireAfter());
+        }
+        return bucket.toBuilder().setSettings(last).build();
+    }
+
+    /** @param bucket from {@link #prepare} */
+    static void open(AdminConnection admin, Bucket bucket, Duration patience) throws InterruptedException {
+        BucketSettings noExpiry = BucketSettings.newBuilder()
+                .setExpireAfter(com.google.protobuf.Duration.getDefaultInstance())
+                .build();
+        List<String> late =
+                BucketChanges.awaitNodes(admin, BucketChanges.update(admin, bucket.getName(), noExpiry), patience);
+        if (!late.isEmpty()) {
+            throw new CommandFailure(
+                    ExitCode.UNAVAILABLE,
+                    String.join(", ", late) + " did not confirm the bucket " + bucket.getName() + " in time",
+                    null);
+        }
+    }
+}

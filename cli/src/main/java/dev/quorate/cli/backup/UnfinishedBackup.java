@@ -1,0 +1,196 @@
+package dev.quorate.cli.backup;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.backup.v1.CreateProgress;
+import dev.quorate.proto.backup.v1.Manifest;
+import dev.quorate.proto.backup.v1.Part;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A backup that is being written, by one process. {@code unfinished.json} lists the parts that are synced, and where each scan goes on after them; so a
+ * crash at any moment loses only the open parts, and no key is written twice. Threads may share it.
+ */
+final class UnfinishedBackup implements AutoCloseable {
+    static final String PROGRESS = "unfinished.json";
+
+    private static final String LOCK = "unfinished.lock";
+
+    private final Path folder;
+    private final FileChannel lock;
+    private CreateProgress progress;
+
+    private UnfinishedBackup(Path folder, FileChannel lock, CreateProgress progress) {
+        this.folder = folder;
+        this.lock = lock;
+        this.progress = progress;
+    }
+
+    /** @param fresh what a new backup begins with; one that is continued keeps its own */
+    static UnfinishedBackup open(Path folder, Manifest fresh) throws IOException {
+        DurableFiles.createFolder(folder);
+        requireUnused(folder);
+        FileChannel lock = FileChannel.open(folder.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        try {
+            if (!acquire(lock)) {
+                throw CommandFailure.precondition(
+                        "another kvctl is writing the backup in " + folder, "wait until it has ended");
+            }
+            requireUnused(folder); // the holder of the lock may have finished meanwhile
+            CreateProgress progress =
+                    Files.exists(folder.resolve(PROGRESS)) ? continued(folder, fresh) : begun(folder, fresh);
+            deleteUnlisted(folder, progress.getManifest());
+            return new UnfinishedBackup(folder, lock, progress);
+        } catch (IOException | RuntimeException failed) {
+            lock.close();
+            throw failed;
+        }
+    }
+
+    private static boolean acquire(FileChannel lock) throws IOException {
+        try {
+            return lock.tryLock() != null;
+        } catch (OverlappingFileLockException inThisProcess) {
+            return false;
+        }
+    }
+
+    private static void requireUnused(Path folder) throws IOException {
+        List<String> names = names(folder);
+        if (names.contains(Backup.MANIFEST)) {
+            throw CommandFailure.precondition(
+                    folder + " holds a finished backup; nothing was written", "name a new folder");
+        }
+        List<String> foreign = names.stream()
+                .filter(name -> !name.startsWith("unfinished.") && !name.equals("lost+found"))
+                .toList();
+        if (!names.contains(PROGRESS) && !foreign.isEmpty()) {
+            throw CommandFailure.precondition(
+                    folder + " is not empty: it has " + Backup.count(foreign.size(), "file") + ", such as "
+                            + foreign.get(0) + "; nothing was written",
+                    "name a new folder");
+        }
+    }
+
+    private static CreateProgress begun(Path folder, Manifest fresh) throws IOException {
+        CreateProgress progress = CreateProgress.newBuilder()
+                .setManifest(fresh)
+                .addAllRanges(Collections.nCopies(HashRange.COUNT, CreateProgress.Range.getDefaultInstance()))
+                .build();
+        CheckedJson.write(folder.resolve(PROGRESS), progress);
+        return progress;
+    }
+
+    private static CreateProgress continued(Path folder, Manifest fresh) {
+        try {
+            CreateProgress progress = CheckedJson.read(folder.resolve(PROGRESS), CreateProgress.newBuilder())
+                    .build();
+            Manifest begun = progress.getManifest();
+            if (!begun.getClusterId().equals(fresh.getClusterId())
+                    || !begun.getFormat().equals(fresh.getFormat())) {
+                throw CommandFailure.precondition(
+                        folder + " holds an unfinished backup of cluster " + begun.getClusterId() + " ("
+                                + begun.getFormat() + "), and this is cluster " + fresh.getClusterId()
+                                + "; nothing was written",
+                        "name a new folder");
+            }
+            for (Part part : begun.getPartsList()) {
+                PartReader.checkFile(folder, part);
+            }
+            return progress;
+        } catch (IOException e) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "cannot continue the backup: " + DurableFiles.cause(e),
+                    "begin again in a new folder",
+                    e);
+        }
+    }
+
+    private static void deleteUnlisted(Path folder, Manifest manifest) throws IOException {
+        Set<String> listed = manifest.getPartsList().stream().map(Part::getName).collect(Collectors.toSet());
+        for (String name : names(folder)) {
+            if (HashRange.isPartName(name.replace(DurableFiles.TEMPORARY, "")) && !listed.contains(name)) {
+                Files.delete(folder.resolve(name));
+            }
+        }
+    }
+
+    private static List<String> names(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(file -> String.valueOf(file.getFileName()))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** With the parts so far. */
+    synchronized Backup soFar() {
+        return new Backup(folder, progress.getManifest());
+    }
+
+    synchronized List<HashRange> openRanges() {
+        return IntStream.range(0, HashRange.COUNT)
+                .filter(number -> !progress.getRanges(number).getDone())
+                .mapToObj(HashRange::new)
+                .toList();
+    }
+
+    synchronized ByteString pageToken(HashRange range) {
+        return progress.getRanges(range.number()).getPageToken();
+    }
+
+    synchronized PartWriter nextPart(HashRange range) throws IOException {
+        long written = progress.getManifest().getPartsList().stream()
+                .filter(part -> part.getFirstHash().equals(range.first()))
+                .count();
+        return new PartWriter(folder, range, written);
+    }
+
+    /**
+     * @param part null if the pages had no keys
+     * @param nextPageToken empty at the end of the range
+     */
+    synchronized void record(HashRange range, @Nullable Part part, ByteString nextPageToken) throws IOException {
+        CreateProgress.Builder next = progress.toBuilder();
+        next.getRangesBuilder(range.number()).setPageToken(nextPageToken).setDone(nextPageToken.isEmpty());
+        if (part != null) {
+            next.getManifestBuilder().addParts(part);
+        }
+        CheckedJson.write(folder.resolve(PROGRESS), next.build());
+        progress = next.build();
+    }
+
+    /** @param complete is written with its parts in order */
+    synchronized Backup finish(Manifest complete) throws IOException {
+        Manifest manifest = complete.toBuilder()
+                .clearParts()
+                .addAllParts(complete.getPartsList().stream()
+                        .sorted(Comparator.comparing(Part::getFirstHash))
+                        .toList())
+                .build();
+        CheckedJson.write(folder.resolve(Backup.MANIFEST), manifest);
+        Files.delete(folder.resolve(PROGRESS));
+        Files.delete(folder.resolve(LOCK));
+        return new Backup(folder, manifest);
+    }
+
+    @Override
+    public void close() throws IOException {
+        lock.close();
+    }
+}

@@ -1,0 +1,256 @@
+package dev.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.proto.admin.v1.TokenHash;
+import dev.quorate.proto.admin.v1.User;
+import dev.quorate.proto.kv.v1.PutRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BackupCommandsTest {
+    private static final int KEYS = 100;
+
+    @TempDir
+    Path folder;
+
+    private final Instant expiry = Instant.now().plusSeconds(3600);
+    private FakeBuckets source;
+    private FakeBuckets target;
+    private Path backup;
+
+    @BeforeEach
+    void start() throws IOException {
+        source = new FakeBuckets();
+        target = new FakeBuckets();
+        source.pageKeys = 30;
+        backup = folder.resolve("backup");
+        source.add("carts");
+        for (int i = 0; i < KEYS; i++) {
+            source.store("carts", "k" + i, "v" + i);
+        }
+        source.store("carts", "k0", "sibling", expiry);
+        source.store("default", "k0", "");
+    }
+
+    @AfterEach
+    void stop() {
+        source.close();
+        target.close();
+    }
+
+    @Test
+    void restoreBringsBackSiblingsExpiryAndSettings() throws IOException {
+        on(source, "bucket", "set", "carts", "--ttl", "1d", "--blind-writes", "reject");
+        source.store("carts", "ended", "v", Instant.now().minusSeconds(1));
+        Run created = create("--metrics-file", "backup.prom");
+        assertThat(created.out()).startsWith("102 keys in 2 buckets");
+        assertThat(folder.resolve("backup.prom"))
+                .content()
+                .containsPattern("(?m)^quorate_backup_last_success_seconds\\{.*} \\d{10}$");
+        assertThat(files()).allMatch(file -> file.toString().matches(".*(backup.json|\\.zst)"));
+        for (Path file : files()) {
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                    .isEqualTo("rw-------");
+        }
+        assertThat(on(target, "backup", "verify", "backup").out()).contains("intact: 102 keys");
+
+        Run restored = restore();
+        assertThat(restored.out()).isEqualTo("101 keys written to carts, default, 1 expired\n");
+        assertRestored("carts");
+        assertThat(target.values("default", "k0")).containsExactly("");
+        assertThat(target.siblings("carts", ByteString.copyFromUtf8("k0"))
+                        .get(1)
+                        .getExpireTime()
+                        .getSeconds())
+                .isBetween(expiry.getEpochSecond() - 2, expiry.getEpochSecond() + 2);
+        assertThat(target.buckets.get("carts").getSettings())
+                .isEqualTo(source.buckets.get("carts").getSettings());
+        // The default expiry would have ended the values that have none.
+        assertThat(target.requests
+                        .subList(
+                                0,
+                                target.requests.lastIndexOf(
+                                        target.received(PutRequest.class).get(0)))
+                        .toString())
+                .doesNotContain("86400");
+    }
+
+    @Test
+    void bucketWithKeysIsRefusedAndAnotherNameWorks() {
+        create();
+        Run refused = on(source, "backup", "restore", "backup", "--bucket", "carts");
+        assertThat(refused.exitCode()).isEqualTo(6);
+        assertThat(refused.err()).contains("carts has 100 keys", "--as");
+        assertThat(source.received(PutRequest.class)).isEmpty();
+
+        assertThat(restore("--bucket", "carts", "--as", "friday").out()).isEqualTo("100 keys written to friday\n");
+        assertRestored("friday");
+        assertThat(target.values("default", "k0")).isEmpty();
+        assertThat(restore("--bucket", "carts", "--as", "friday").exitCode()).isEqualTo(6);
+        assertThat(restore("--bucket", "cart").err()).contains("no bucket cart, only carts, default");
+    }
+
+    @Test
+    void interruptedBackupContinuesAndHasEachKeyOnce() {
+        source.pagesLeft = 30;
+        Run broken = create("--parallel", "1", "--part-bytes", "1", "--retries", "0", "--metrics-file", "backup.prom");
+        assertThat(broken.exitCode()).isEqualTo(5);
+        assertThat(broken.err()).contains("the same command continues");
+        assertThat(folder.resolve("backup.prom")).doesNotExist();
+        assertThat(restore().err()).contains("is unfinished");
+        assertThat(on(target, "backup", "create", "backup").err()).contains("unfinished backup of cluster");
+
+        source.requests.clear();
+        Run continued = create();
+        assertThat(continued.err()).contains("continuing the backup");
+        assertThat(continued.out()).startsWith("101 keys");
+        assertThat(source.requests).hasSize(16 * 4 - 30);
+        assertThat(restore().exitCode()).isZero();
+        assertRestored("carts");
+        assertThat(create().err()).contains("holds a finished backup");
+    }
+
+    @Test
+    void failedPageIsAskedForAgain() {
+        source.pagesLeft = 5;
+        assertThat(create("--parallel", "1").out()).startsWith("101 keys");
+    }
+
+    @Test
+    void interruptedRestoreContinues() {
+        create();
+        target.putsLeft.set(50);
+        assertThat(restore("--parallel", "1", "--retries", "0").err()).contains("the same command continues");
+        target.putsLeft.set(Integer.MAX_VALUE);
+
+        Map<String, String> otherMachine = Map.of("KVCTL_ENDPOINTS", target.endpoint());
+        assertThat(Run.of(folder, otherMachine, "", "backup", "restore", "backup")
+                        .err())
+                .contains("--resume");
+        Run continued = restore();
+        assertThat(continued.exitCode()).isZero();
+        assertThat(continued.err()).contains("continuing after");
+        assertRestored("carts");
+        assertThat(restore("--resume").out()).contains("0 keys written", "101 already there");
+        assertRestored("carts");
+    }
+
+    @Test
+    void damageIsFoundBeforeAnythingIsWritten() throws IOException {
+        create();
+        Path part = files().get(files().size() - 1);
+        byte[] intact = Files.readAllBytes(part);
+        byte[] flipped = intact.clone();
+        flipped[flipped.length / 2] ^= 1;
+        Files.write(part, flipped);
+        assertRefused(part + " is damaged");
+        Files.write(part, Arrays.copyOf(intact, intact.length - 1));
+        assertRefused("bytes instead of " + intact.length);
+        Files.delete(part);
+        assertRefused(part + " does not exist");
+        Files.writeString(
+                backup.resolve("backup.json"),
+                Files.readString(backup.resolve("backup.json")).replace("carts", "darts"));
+        assertRefused("backup.json is damaged");
+    }
+
+    @Test
+    void clusterThatCannotTakeTheValuesIsRefused() {
+        create();
+        target.maxRecordBytes = 8;
+        assertThat(restore().err()).contains("9 bytes, and this cluster takes at most 8");
+        target.maxRecordBytes = 0;
+        on(target, "bucket", "create", "carts", "--longest-life", "1d");
+        assertThat(restore().err()).contains("at most 86400 s", "does not expire");
+        assertThat(target.received(PutRequest.class)).isEmpty();
+    }
+
+    @Test
+    void usersAreAddedButNoneIsReplacedAndAClosedClusterStaysClosed() {
+        source.level = 4;
+        target.level = 4;
+        for (String name : List.of("anonymous", "ops", "shop")) {
+            source.users.put(
+                    name,
+                    User.newBuilder()
+                            .setName(name)
+                            .addTokens(TokenHash.newBuilder().setSha256(ByteString.copyFrom(new byte[32])))
+                            .build());
+        }
+        User ops = User.newBuilder().setName("ops").setAdmin(true).build();
+        target.users.put("ops", ops);
+        create();
+        assertThat(restore().out()).contains("1 user added");
+        assertThat(target.users).isEqualTo(Map.of("ops", ops, "shop", source.users.get("shop")));
+    }
+
+    @Test
+    void userWithoutAdministrationBacksUpTheKeysAndIsWarned() {
+        source.denies = true;
+        assertThat(create().err()).contains("no users", "backup is no admin");
+        assertThat(restore().err()).contains("only N, R and W");
+        assertRestored("carts");
+    }
+
+    @Test
+    void folderWithOtherFilesIsRefused() throws IOException {
+        Files.writeString(Files.createDirectory(backup).resolve("notes.txt"), "mine");
+        assertThat(create().err()).contains("is not empty", "notes.txt");
+        assertThat(files()).hasSize(1);
+    }
+
+    private void assertRefused(String cause) {
+        for (Run run : List.of(on(target, "backup", "verify", "backup"), restore())) {
+            assertThat(run.exitCode()).isEqualTo(1);
+            assertThat(run.err()).contains(cause);
+        }
+        assertThat(target.requests).isEmpty();
+    }
+
+    private void assertRestored(String bucket) {
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(target.values(bucket, "k" + i)).isEqualTo(source.values("carts", "k" + i));
+        }
+    }
+
+    private List<Path> files() throws IOException {
+        try (Stream<Path> files = Files.list(backup)) {
+            return files.sorted().toList();
+        }
+    }
+
+    private Run create(String... options) {
+        return on(
+                source,
+                Stream.concat(Stream.of("backup", "create", "backup"), Stream.of(options))
+                        .toArray(String[]::new));
+    }
+
+    private Run restore(String... options) {
+        return on(
+                target,
+                Stream.concat(Stream.of("backup", "restore", "backup"), Stream.of(options))
+                        .toArray(String[]::new));
+    }
+
+    private Run on(FakeBuckets cluster, String... arguments) {
+        return Run.of(
+                folder,
+                Map.of("KVCTL_ENDPOINTS", cluster.endpoint(), "KVCTL_TIMEOUT", "30s", "HOME", folder.toString()),
+                "",
+                arguments);
+    }
+}

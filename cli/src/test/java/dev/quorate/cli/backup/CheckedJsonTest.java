@@ -1,0 +1,53 @@
+package dev.quorate.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import dev.quorate.proto.backup.v1.Manifest;
+import dev.quorate.proto.backup.v1.Part;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CheckedJsonTest {
+    private static final Manifest MANIFEST = Manifest.newBuilder()
+            .setFormat(Backup.FORMAT)
+            .addParts(Part.newBuilder().setSha256("ab").setFileBytes(7))
+            .build();
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void everyFlippedBitAndEveryTruncationIsFound() throws IOException {
+        Path file = folder.resolve("backup.json");
+        CheckedJson.write(file, MANIFEST);
+        byte[] intact = Files.readAllBytes(file);
+        for (int bit = 0; bit < 8 * intact.length; bit++) {
+            byte[] flipped = intact.clone();
+            flipped[bit / 8] ^= (byte) (1 << bit % 8);
+            assertRefused(Files.write(file, flipped));
+        }
+        // The last byte is a line end, which carries nothing.
+        for (int length = 0; length < intact.length - 1; length++) {
+            assertRefused(Files.write(file, Arrays.copyOf(intact, length)));
+        }
+    }
+
+    @Test
+    void byteOrderMarkAndLineEndsOfWindowsDoNotCount() throws IOException {
+        Path file = folder.resolve("backup.json");
+        CheckedJson.write(file, MANIFEST);
+        Files.writeString(file, "\uFEFF" + Files.readString(file).replace("\n", "\r\n") + " \r\n");
+        assertThat(CheckedJson.read(file, Manifest.newBuilder()).build()).isEqualTo(MANIFEST);
+    }
+
+    private static void assertRefused(Path file) {
+        assertThatIOException()
+                .isThrownBy(() -> CheckedJson.read(file, Manifest.newBuilder()))
+                .withMessageContaining("SHA-256");
+    }
+}
