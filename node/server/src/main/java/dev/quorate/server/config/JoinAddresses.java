@@ -46,16 +46,17 @@ final class JoinAddresses {
         return (address.hostPort().isLiteral() || address.host().equalsIgnoreCase("localhost")) && address.isLoopback();
     }
 
-    /** The seed that names this machine, else its full host name; empty if other machines may not find it under that. */
+    /** The seed that names this machine, else its full host name; empty if other machines may not find it under that, or all seeds are on loopback. */
     static Optional<String> ownName(List<Address> seeds) {
-        Optional<InetAddress> machine = machine();
+        if (seeds.stream().allMatch(JoinAddresses::isWrittenAsLoopback)) {
+    return Optional.empty();
+}
         return seeds.stream()
                 .filter(seed -> !isWrittenAsLoopback(seed))
                 .map(Address::host)
                 .filter(JoinAddresses::isThisMachine)
                 .findFirst()
-                .or(() ->
-                        machine.filter(address -> !address.isLoopbackAddress()).map(InetAddress::getCanonicalHostName));
+                .or(() -> machine().filter(address -> !address.isLoopbackAddress()).map(InetAddress::getCanonicalHostName));
     }
 
     private static Optional<InetAddress> machine() {

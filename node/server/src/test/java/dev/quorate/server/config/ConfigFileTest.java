@@ -487,7 +487,7 @@ class ConfigFileTest {
         assertThat(problems("join: {seeds: ['192.0.2.1:7401'], token: sixteen-or-more-characters, client: 'h:1'}\n"))
                 .containsExactly(
                         file() + ":1: other nodes cannot reach this one at 127.0.0.1:7401: set join.peer to an address"
-                                + " that they can reach");
+                                + " that they can reach, or 'advertise' for all three ports");
         assertThat(problems(JOIN + "listen: {peer: '0.0.0.0:7401'}\ninsecure: true\n"))
                 .singleElement()
                 .asString()
