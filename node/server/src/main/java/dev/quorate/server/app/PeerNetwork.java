@@ -74,7 +74,8 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
                 .topology()
                 .onOldCopy(floor ->
                         stopServing(ClusterIdentity.oldCopy(identity.self().toString(), floor)));
-        transport.start(identity, this, addressBook.peers(), addressBook.seeds());
+        transport.carryAnswersOf(service);
+transport.start(identity, this, addressBook.peers(), addressBook.seeds());
         links.follow(linkPort, identity.ring().state().links());
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc;
 
+import org.jspecify.annotations.Nullable;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.proto.peer.v1.PeerGreeting;
@@ -54,7 +55,12 @@ interface Counterpart {
     /** Another cluster has named the packed version of its ring, before the answers of the same message. */
     default void heardOfRing(long version) {}
 
-    void answered(long connection, long operationId, PeerReply reply);
+    /** The stream that the other node has opened to this one, if their answers may travel with each other's requests. */
+default @Nullable PeerStream oppositeStream() {
+    return null;
+}
+
+void answered(long connection, long operationId, PeerReply reply);
 
     void lost(long connection);
 }

@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc;
 
+import org.jspecify.annotations.Nullable;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
@@ -63,6 +64,11 @@ record MemberCounterpart(NodeId peer, ClusterIdentity identity, PeerEvents event
     }
 
     @Override
+public @Nullable PeerStream oppositeStream() {
+    return transport.streamFrom(peer);
+}
+
+@Override
     public void answered(long connection, long operationId, PeerReply reply) {
         events.onPeerReply(peer, connection, operationId, reply);
     }

@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc;
 
+import java.util.List;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.peer.PeerReply;
@@ -40,11 +41,22 @@ import org.slf4j.LoggerFactory;
  *
  * <p>When the peer's process ends, the connection is reset, which this node notices at once. A paused process or a broken network resets nothing. So
  * {@link ConnectionLiveness} judges the connection regularly.
+ *
+ * <p>A write to a socket costs as much as several operations. So a message of requests also carries the answers that wait for the same peer, while this
+ * connection is known to be quick. If it breaks then, those requests of the peer end by their timeouts.
  */
 final class PeerConnection implements ClientResponseObserver<ExchangeRequest, ExchangeResponse> {
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
     private static final Duration GREETING_LIMIT = Duration.ofSeconds(5);
     private static final int MESSAGE_OPERATIONS = 1024;
+
+/** Answers do not travel behind more requests than this, or to a peer that is so busy that it may stop reading requests. */
+private static final int CARRYING_BYTES = 64 << 10;
+
+private static final int CARRYING_LOAD = 50;
+
+/** Nor later than this after the peer's last answer: a path that has begun to drop everything takes few of them. */
+private static final long CARRYING_NANOS = Duration.ofMillis(20).toNanos();
 
     private final long number;
     private final Counterpart peer;
@@ -55,7 +67,8 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
     final boolean encrypted;
     private final ByteString challenge = PeerProof.newChallenge();
 
-    private final PeerGrpcTransport transport;
+    private final long streamId = challenge.asReadOnlyByteBuffer().getLong() | 1;
+private final PeerGrpcTransport transport;
     private final ConnectionLiveness liveness;
     private final NettyEventLoop loop;
     private final PeerConnector connector;
@@ -73,6 +86,9 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
     private boolean ended;
     private boolean mayLackTls;
     private int largestOperation;
+private long peerBoot;
+private int peerLoad;
+private long answeredAtNanos;
 
     PeerConnection(
             long number, String address, InetSocketAddress socketAddress, boolean encrypted, PeerConnector connector) {
@@ -188,13 +204,20 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
             greeted = true;
             PeerGreeting greeting = transport.limits.addTo(peer.greeting());
             out.onNext(ExchangeRequest.newBuilder()
-                    .setGreeting(greeting.toBuilder().setChallenge(challenge))
+                    .setGreeting(greeting.toBuilder().setChallenge(challenge).setStream(streamId))
                     .build());
         }
         drain();
     }
 
-    /** Sends waiting requests while the peer reads them. */
+    /** Sends now what would leave at the end of this pass, so that it can carry answers. */
+void drainEarly() {
+    if (!queue.isEmpty()) {
+        guarded(this::drain);
+    }
+}
+
+/** Sends waiting requests while the peer reads them. */
     private void drain() {
         ClientCallStreamObserver<ExchangeRequest> out = stream;
         while (out != null && established && !ended && !queue.isEmpty() && out.isReady()) {
@@ -211,9 +234,14 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
             Check.state(queue.isEmpty() == (queuedBytes == 0), "the queue of a connection and its size disagree");
             transport.messagesSent.increment();
             transport.requestsSent.add(message.getOperationsCount());
-            out.onNext(message.build());
-        }
-    }
+            PeerStream opposite = bytes <= CARRYING_BYTES && peerLoad < CARRYING_LOAD ? peer.oppositeStream() : null;
+if (opposite != null && transport.context.clock().nanos() - answeredAtNanos < CARRYING_NANOS) {
+    opposite.moveAnswersTo(message, peerBoot, CARRYING_BYTES);
+    transport.answersCarried.add(message.getAnswersCount());
+}
+out.onNext(message.build());
+}
+}
 
     @Override
     public void onNext(ExchangeResponse response) {
@@ -240,7 +268,22 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
         if (response.getRingVersion() != 0) {
             peer.heardOfRing(response.getRingVersion());
         }
-        for (PeerAnswer answer : response.getAnswersList()) {
+        peerLoad = response.getLoad();
+answered(response.getAnswersList());
+}
+
+/** Answers that came with the peer's requests. They are dropped if they are for an earlier connection. */
+void carried(long answeredStream, List<PeerAnswer> answers) {
+    if (answeredStream == streamId && established && !ended) {
+        liveness.heard();
+stalled = false;
+guarded(() -> answered(answers));
+    }
+}
+
+private void answered(List<PeerAnswer> answers) {
+answeredAtNanos = transport.context.clock().nanos();
+for (PeerAnswer answer : answers) {
             PeerReply reply;
             try {
                 reply = PeerCodec.reply(answer);
@@ -258,6 +301,7 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
     private void establish(PeerGreeting greeting) {
         established = true;
         largestOperation = PeerLimits.largestOperation(greeting);
+peerBoot = greeting.getBoot();
         connector.established(greeting);
         watch();
         peer.greeted(greeting, challenge);

@@ -162,7 +162,11 @@ final class PeerConnector {
         next.open();
     }
 
-    boolean tried() {
+    @Nullable PeerConnection connection() {
+    return connection;
+}
+
+boolean tried() {
         return tried;
     }
 

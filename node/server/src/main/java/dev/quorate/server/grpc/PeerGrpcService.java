@@ -52,7 +52,10 @@ public final class PeerGrpcService extends ReplicaServiceGrpc.ReplicaServiceImpl
     final Metrics.Counter received;
     final Metrics.Counter malformed;
 
-    private final SortedMap<NodeId, PeerStream> greeted = new TreeMap<>();
+    /** Set by {@link PeerGrpcTransport#carryAnswersOf}. */
+@Nullable PeerGrpcTransport transport;
+
+private final SortedMap<NodeId, PeerStream> greeted = new TreeMap<>();
     private final Set<PeerStream> open = new LinkedHashSet<>();
 
     public PeerGrpcService(

@@ -22,6 +22,7 @@ public final class PeerGrpcTransport implements PeerTransport {
     final LogRateLimits logLimits;
     final Metrics.Counter messagesSent;
     final Metrics.Counter requestsSent;
+final Metrics.Counter answersCarried;
     final Metrics.Counter connectionsEstablished;
     final Metrics.Counter connectionsLost;
     final Metrics.Counter queueFull;
@@ -29,6 +30,7 @@ public final class PeerGrpcTransport implements PeerTransport {
 
     private final SortedMap<NodeId, PeerConnector> connectors = new TreeMap<>();
     private List<String> seeds = List.of();
+private @Nullable PeerGrpcService service;
     /** Null unless the transport runs. */
     private @Nullable BiFunction<NodeId, PeerRoute, PeerConnector> newConnector;
 
@@ -40,7 +42,8 @@ public final class PeerGrpcTransport implements PeerTransport {
         this.logLimits = new LogRateLimits(context.clock());
         this.messagesSent = metrics.counter("peer_messages_sent_total", "Messages sent");
         this.requestsSent = metrics.counter("peer_requests_sent_total", "Requests sent");
-        this.connectionsEstablished = metrics.counter("peer_links_established_total", "Connections established");
+        this.answersCarried = metrics.counter("peer_answers_carried_total", "Answers sent in messages of requests");
+this.connectionsEstablished = metrics.counter("peer_links_established_total", "Connections established");
         this.connectionsLost = metrics.counter("peer_links_lost_total", "Connections lost");
         this.queueFull =
                 metrics.counter("peer_requests_refused_total", "Requests not sent: queue full (limits.peerQueue)");
@@ -66,7 +69,22 @@ public final class PeerGrpcTransport implements PeerTransport {
         meet(peers);
     }
 
-    /** Empty while any peer is reachable. */
+    /** From now on, the answers of that service travel with the requests to the same peer. Call on the loop. */
+public void carryAnswersOf(PeerGrpcService own) {
+    service = own;
+    own.transport = this;
+}
+
+@Nullable PeerStream streamFrom(NodeId peer) {
+    return service == null ? null : service.streamOf(peer);
+}
+
+@Nullable PeerConnection connectionTo(NodeId peer) {
+    PeerConnector connector = connectors.get(peer);
+    return connector == null ? null : connector.connection();
+}
+
+/** Empty while any peer is reachable. */
     List<String> seedsToTry() {
         return connectors.values().stream().anyMatch(PeerConnector::reachable) ? List.of() : seeds;
     }

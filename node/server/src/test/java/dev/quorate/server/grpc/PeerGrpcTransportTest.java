@@ -331,7 +331,7 @@ class PeerGrpcTransportTest {
                         observer.onError(refusal);
                     } else if (received.size() == 1) {
                         assertThat(message.getGreeting().toBuilder()
-                                        .clearChallenge()
+                                        .clearChallenge().clearStream()
                                         .build())
                                 .isEqualTo(LIMITS.addTo(PeerFixture.identity(N1).greetingTo(N2)));
                         observer.onNext(ExchangeResponse.newBuilder()
