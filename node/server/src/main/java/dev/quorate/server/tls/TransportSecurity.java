@@ -205,7 +205,8 @@ public final class TransportSecurity implements AutoCloseable {
         if (insecure && rule != Security.TLS) {
             LOG.warn("'insecure: true' lets other machines connect without encryption: see docs/security.md");
         } else if (tls != null && rule != Security.TLS) {
-            LOG.warn("the cluster does not require TLS yet: run kvctl cluster secure when all clients use it");
+            LOG.warn(
+                    "the cluster is not secure yet, and callers without credentials may be admins: run kvctl cluster secure");
         }
         loop.after(REMINDER, this::remind);
     }
