@@ -31,8 +31,6 @@ final class RunningCluster implements AutoCloseable {
     /** {@code default} has the first. */
     private static final int FIRST_BUCKET_ID = 2;
 
-    private static final String AUTHORITY = "ca.pem";
-
     private final ClusterFolder folder;
     private final LocalCluster cluster;
     // A signal to kvctl does not reach the nodes.
@@ -101,7 +99,7 @@ final class RunningCluster implements AutoCloseable {
     /** Gives all nodes an authority, and restarts them: they use TLS with each other, and with clients that have the returned credentials. */
     Credentials restartWithTls() throws IOException, InterruptedException {
         stop();
-        Path ca = folder.root().resolve(AUTHORITY);
+        Path ca = folder.authority();
         SecretFile.write(ca, Authority.create(Instant.now()).pem());
         for (ClusterFile.Node node : nodes()) {
             Files.writeString(folder.configuration(node), "tls: {ca: '" + ca + "'}\n", StandardOpenOption.APPEND);
@@ -181,7 +179,7 @@ final class RunningCluster implements AutoCloseable {
             return;
         }
         cluster.stopAll();
-        Files.deleteIfExists(folder.root().resolve(AUTHORITY));
+
         folder.wipe(cluster.file());
         removed = true;
     }

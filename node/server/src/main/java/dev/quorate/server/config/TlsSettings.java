@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param ca the trusted authorities; with a key, unless the node's certificate is {@code given}
  * @param names further names and addresses for the certificate that the node issues itself, such as that of a load balancer
  */
-public record TlsSettings(Path ca, List<String> names, Optional<Given> given) {
+public record TlsSettings(Path ca, List<String> names, Optional<GivenCertificate> given) {
     public TlsSettings {
         names = List.copyOf(names);
     }
@@ -20,8 +20,8 @@ public record TlsSettings(Path ca, List<String> names, Optional<Given> given) {
      *
      * @param nodes patterns for the names in the certificates of nodes; every other certificate is a client's
      */
-    public record Given(Path certificate, Path key, List<String> nodes) {
-        public Given {
+    public record GivenCertificate(Path certificate, Path key, List<String> nodes) {
+        public GivenCertificate {
             nodes = List.copyOf(nodes);
         }
     }
@@ -52,8 +52,8 @@ public record TlsSettings(Path ca, List<String> names, Optional<Given> given) {
         if (!names.isEmpty()) {
             section.problem("names", "tls.names has no effect on the certificate in tls.certificate: remove it");
         }
-        return ca.map(
-                file -> new TlsSettings(file, names, Optional.of(new Given(certificate.get(), key.get(), nodes))));
+        return ca.map(file ->
+                new TlsSettings(file, names, Optional.of(new GivenCertificate(certificate.get(), key.get(), nodes))));
     }
 
     private static Optional<Path> file(YamlSection section, String key, Path directory) {

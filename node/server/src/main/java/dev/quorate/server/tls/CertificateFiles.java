@@ -80,7 +80,8 @@ final class CertificateFiles {
         return new NodeCertificate(authority, authority.issueNode(OwnHosts.of(node), now), List.of());
     }
 
-    private NodeCertificate given(Authority authority, TlsSettings.Given given, List<Bytes> contents, Instant now)
+    private NodeCertificate given(
+            Authority authority, TlsSettings.GivenCertificate given, List<Bytes> contents, Instant now)
             throws IOException {
         Path file = given.certificate();
         Credential credential = Credential.of(
