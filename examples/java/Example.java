@@ -4,6 +4,7 @@ import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.Resolver;
 import dev.quorate.sdk.Versioned;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,10 +14,12 @@ import java.util.TreeMap;
 /** Writes, reads, makes a conflict and resolves it, and asks why a request was refused. ./run.sh HOST:PORT runs it. */
 class Example {
     public static void main(String[] arguments) {
-        try (QuorateClient client = QuorateClient.builder()
-                .seeds(arguments[0])
-                .requestTimeout(Duration.ofSeconds(10))
-                .build()) {
+        QuorateClient.Builder cluster =
+                QuorateClient.builder().seeds(arguments[0]).requestTimeout(Duration.ofSeconds(10));
+        if (System.getenv("KVCTL_CA") != null) {
+            cluster.ca(Path.of(System.getenv("KVCTL_CA"))).token(System.getenv("KVCTL_TOKEN"));
+        }
+        try (QuorateClient client = cluster.build()) {
             Bucket<String> store = client.bucket("default", Codec.utf8());
             String key = "example/java";
 

@@ -1,5 +1,6 @@
 // Writes, reads, makes a conflict and resolves it, and asks why a request was refused. ./run.sh HOST:PORT runs it.
 'use strict';
+const fs = require('node:fs');
 const path = require('node:path');
 const grpc = require('@grpc/grpc-js');
 const loader = require('@grpc/proto-loader');
@@ -9,7 +10,11 @@ const types = loader.loadSync(['quorate/kv/v1/kv_service.proto', 'google/rpc/err
     { includeDirs: protos, longs: String, enums: String, defaults: true });
 const api = grpc.loadPackageDefinition(types).quorate.kv.v1;
 
-const store = new api.KvService(process.argv[2], grpc.credentials.createInsecure());
+const { KVCTL_CA, KVCTL_TOKEN } = process.env;
+const bearer = grpc.Metadata.fromHttp2Headers({ authorization: `Bearer ${KVCTL_TOKEN}` });
+const token = grpc.credentials.createFromMetadataGenerator((_, done) => done(null, bearer));
+const credentials = KVCTL_CA ? grpc.credentials.createSsl(fs.readFileSync(KVCTL_CA)).compose(token) : grpc.credentials.createInsecure();
+const store = new api.KvService(process.argv[2], credentials);
 const deadline = () => ({ deadline: Date.now() + 5000 }); // without one, the node would apply its own
 const call = (method, request) => new Promise((resolve, reject) =>
     store[method](request, deadline(), (error, answer) => (error ? reject(error) : resolve(answer))));

@@ -1,6 +1,8 @@
 """Writes, reads, makes a conflict and resolves it, and asks why a request was refused. ./run.sh HOST:PORT runs it."""
 
+import os
 import sys
+from pathlib import Path
 
 import grpc
 from google.rpc import error_details_pb2, status_pb2
@@ -8,6 +10,14 @@ from quorate.kv.v1 import kv_service_pb2 as kv
 from quorate.kv.v1 import kv_service_pb2_grpc
 
 TIMEOUT = 5  # seconds; without one, the node would apply its own
+
+
+def connect(address):
+    if "KVCTL_CA" not in os.environ:
+        return grpc.insecure_channel(address)
+    ca = grpc.ssl_channel_credentials(Path(os.environ["KVCTL_CA"]).read_bytes())
+    token = grpc.access_token_call_credentials(os.environ["KVCTL_TOKEN"])
+    return grpc.secure_channel(address, grpc.composite_channel_credentials(ca, token))
 
 
 def reason(error):
@@ -25,7 +35,7 @@ def values(answer):
     return sorted(sibling.value.decode() for sibling in answer.siblings)
 
 
-with grpc.insecure_channel(sys.argv[1]) as channel:
+with connect(sys.argv[1]) as channel:
     store = kv_service_pb2_grpc.KvServiceStub(channel)
     key = b"example/python"
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.quorate.certificates.Authority;
+import dev.quorate.cli.local.SecretFile;
 import dev.quorate.integration.Programs.Ended;
 import java.io.File;
 import java.io.IOException;
@@ -11,6 +13,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -54,16 +57,45 @@ final class PolyglotIT {
     private static Path folder;
 
     private static Cluster cluster;
+    /** One node that takes no call without a token. */
+    private static Cluster secure;
+
+    private static Map<String, String> credentials = Map.of();
 
     @BeforeAll
-    static void start() throws IOException {
+    static void start() throws IOException, InterruptedException {
         cluster = Cluster.start(folder, ClusterPlan.of(3, 71));
+        Authority authority = Authority.create(Instant.now());
+        Path ca = folder.resolve("ca.pem");
+        SecretFile.write(ca, authority.pem());
+        secure = Cluster.start(
+                folder.resolve("secure"), ClusterPlan.of(1, 72).withSettings("tls: {ca: '" + ca + "'}\n"));
+        secure.upgrade();
+        String token = administer("user add shop --write default").out().strip();
+        administer("user rm anonymous");
+        credentials = Map.of(
+                "KVCTL_CA",
+                Files.writeString(folder.resolve("ca.crt"), authority.publicPem())
+                        .toString(),
+                "KVCTL_TOKEN",
+                token);
+    }
+
+    private static Ended administer(String command) throws IOException, InterruptedException {
+        List<String> words = new ArrayList<>(Programs.kvctl());
+        words.addAll(List.of((command + " --timeout 30s --ca ca.pem -e " + secure.seeds()).split(" ")));
+        Ended ended = Programs.run(words, Map.of("XDG_CACHE_HOME", folder.toString()), folder, INSTALL_PATIENCE);
+        assertThat(ended.exitCode()).as("%s", ended).isZero();
+        return ended;
     }
 
     @AfterAll
     static void stop() {
         if (cluster != null) {
             cluster.close();
+        }
+        if (secure != null) {
+            secure.close();
         }
     }
 
@@ -121,6 +153,12 @@ final class PolyglotIT {
         String script = commands.replaceAll("(?m)^.* (install|tidy)\\b.*$", "$0 || exit " + OUT_OF_REACH);
         assertThat(shell(script, work).out()).contains("hello");
 
+        String lastCommand = commands.strip().replaceFirst("(?s).*\n", "");
+        Files.writeString(
+                work.resolve(file), withToken(program, language, connects == null ? "try (QuorateClient" : connects));
+        String fetch = language.equals("Go") ? "go mod tidy || exit " + OUT_OF_REACH + "\n" : "";
+        assertThat(shell(fetch + lastCommand, work).out()).contains("hello");
+
         if (connects != null) {
             Matcher settings = Pattern.compile(
                             "## Several nodes\n.*?```"
@@ -132,7 +170,6 @@ final class PolyglotIT {
                             "(?m)^\\s*" + Pattern.quote(connects) + ".*$", Matcher.quoteReplacement(settings.group(1)))
                     .replace("\t\"google.golang.org/grpc\"\n", GO_IMPORTS);
             Files.writeString(work.resolve(file), language.equals("Python") ? patient + mergeInPython() : patient);
-            String lastCommand = commands.strip().replaceFirst("(?s).*\n", "");
             assertThat(shell(lastCommand, work).out()).contains("hello");
         }
         if (language.equals("TypeScript")) {
@@ -141,6 +178,21 @@ final class PolyglotIT {
         } else if (language.equals("Go")) {
             resolvesCartsInGo(program, work);
         }
+    }
+
+    private static String withToken(String program, String language, String connects) throws IOException {
+        Matcher lines = Pattern.compile(
+                        "## TLS and tokens\n.*?```"
+                                + language.toLowerCase(Locale.ROOT).replace("typescript", "ts") + "\n(.*?)```",
+                        Pattern.DOTALL)
+                .matcher(Files.readString(REPOSITORY.resolve("docs/clients.md"))
+                        .replace("127.0.0.1:7400", secure.seeds()));
+        assertThat(lines.find()).as("TLS for %s", language).isTrue();
+        return program.replaceFirst(
+                        "(?m)^\\s*" + Pattern.quote(connects) + ".*$", Matcher.quoteReplacement(lines.group(1)))
+                .replace(
+                        "\"google.golang.org/grpc/credentials/insecure\"",
+                        "\"os\"; \"golang.org/x/oauth2\"; \"google.golang.org/grpc/credentials\"; \"google.golang.org/grpc/credentials/oauth\"");
     }
 
     private static String withOwnAddresses(String file) throws IOException {
@@ -253,6 +305,15 @@ final class PolyglotIT {
                         "update: bread+butter+jam",
                         "refused: BUCKET_NOT_FOUND {bucket=nowhere, buckets=default}",
                         "after delete: []");
+        List<String> command = new ArrayList<>(example.command());
+        command.set(command.size() - 1, secure.seeds());
+        Ended withToken = Programs.run(command, credentials);
+        assertThat(withToken.out()).as("%s", withToken).contains("RIGHT_MISSING", "after delete: []");
+    }
+
+    @Test
+    void ycsbTakesAuthorityAndTokenFromTheEnvironment() throws Exception {
+        assertThat(ycsb(secure, credentials, "a", "-load")).isEqualTo(Map.of("INSERT OK", 200));
     }
 
     /** YCSB derives values from key and field, and verifies them on reads. */
@@ -295,6 +356,11 @@ final class PolyglotIT {
 
     /** The number of operations by kind and outcome, for example {@code READ OK}. */
     private static Map<String, Integer> ycsb(String workload, String... arguments) throws Exception {
+        return ycsb(cluster, Map.of(), workload, arguments);
+    }
+
+    private static Map<String, Integer> ycsb(
+            Cluster nodes, Map<String, String> variables, String workload, String... arguments) throws Exception {
         List<String> command =
                 new ArrayList<>(List.of(EXAMPLES.resolve("ycsb/run.sh").toString()));
         command.addAll(List.of(arguments));
@@ -302,7 +368,7 @@ final class PolyglotIT {
                 "-P",
                 EXAMPLES.resolve("ycsb/workloads/" + workload + ".properties").toString()));
         for (String property : List.of(
-                "quorate.nodes=" + cluster.seeds(),
+                "quorate.nodes=" + nodes.seeds(),
                 "quorate.timeout=10000",
                 "recordcount=200",
                 "operationcount=300",
@@ -310,13 +376,10 @@ final class PolyglotIT {
                 "dataintegrity=true")) {
             command.addAll(List.of("-p", property));
         }
-        Ended run = Programs.run(
-                command,
-                Map.of(
-                        "JAVA_HOME",
-                        System.getProperty("java.home"),
-                        "YCSB_OPTS",
-                        "-Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData"));
+        Map<String, String> environment = new TreeMap<>(variables);
+        environment.put("JAVA_HOME", System.getProperty("java.home"));
+        environment.put("YCSB_OPTS", "-Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData");
+        Ended run = Programs.run(command, environment);
         Map<String, Integer> outcomes = new TreeMap<>();
         Matcher lines = Pattern.compile("^\\[(\\S+)], Return=(\\S+), (\\d+)$", Pattern.MULTILINE)
                 .matcher(run.out());
@@ -338,7 +401,19 @@ final class PolyglotIT {
         Ended example = Programs.run(
                 List.of(script, cluster.node(1).clientAddress()), environment, work, Duration.ofMinutes(1));
         assertThat(example.exitCode()).as("%s", example).isZero();
+        Ended withToken = Programs.run(
+                List.of(script, secure.seeds().replace("127.0.0.1", "localhost")),
+                withCredentials(environment),
+                work,
+                Duration.ofMinutes(1));
+        assertThat(withToken.out()).as("%s", withToken).contains("RIGHT_MISSING", "after delete: []");
         return example;
+    }
+
+    private static Map<String, String> withCredentials(Map<String, String> environment) {
+        Map<String, String> all = new TreeMap<>(environment);
+        all.putAll(credentials);
+        return all;
     }
 
     /** With Java, and the compiler of the protocol that Maven has loaded, as a user would have them. */
@@ -357,10 +432,10 @@ final class PolyglotIT {
 
     /** Skips the test if the script ends with {@link #OUT_OF_REACH}; any other failure is one. */
     private static Ended shell(String script, Path work) throws IOException, InterruptedException {
-        Map<String, String> environment = Map.of(
+        Map<String, String> environment = withCredentials(Map.of(
                 "PATH", path(),
                 "QUORATE", REPOSITORY.toString(),
-                "PROTO", REPOSITORY.resolve("proto/src/main/proto").toString());
+                "PROTO", REPOSITORY.resolve("proto/src/main/proto").toString()));
         Ended ended = Programs.run(List.of("sh", "-ec", script), environment, work, INSTALL_PATIENCE);
         assumeThat(ended.exitCode())
                 .as("skipped: a package registry is out of reach:\n%s", ended)

@@ -3,7 +3,9 @@ package dev.quorate.ycsb;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.ReadOptions;
 import dev.quorate.sdk.WriteOptions;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
@@ -82,6 +84,9 @@ record Settings(
             if (timeout != null) {
                 builder.requestTimeout(timeout);
             }
+            // Not properties: YCSB prints its command line.
+            Optional.ofNullable(System.getenv("KVCTL_CA")).map(Path::of).ifPresent(builder::ca);
+            Optional.ofNullable(System.getenv("KVCTL_TOKEN")).ifPresent(builder::token);
             return builder.build();
         } catch (IllegalArgumentException invalid) {
             throw new DBException(invalid.getMessage(), invalid);
