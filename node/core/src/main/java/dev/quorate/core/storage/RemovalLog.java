@@ -3,28 +3,35 @@ package dev.quorate.core.storage;
 import dev.quorate.core.model.KeyHash;
 import java.util.ArrayDeque;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
  * The latest keys whose records this shard gave away or lost, numbered. Two equal looks at a key prove that it held nothing else in between only if the
- * key is not among them (rules.md G5). Confined to the event loop.
+ * key is not among them (rules.md G5). Of earlier removals it keeps only the last number in each range of hashes, so the purge of a large slot holds up
+ * the collection of that slot alone. Confined to the event loop.
  */
 public final class RemovalLog {
     /** About 3 MB. */
-    private static final int KEPT = 100_000;
+    static final int KEPT = 100_000;
+
+    private static final int RANGE_BITS = 12;
 
     private final ArrayDeque<KeyHash> latest = new ArrayDeque<>();
+    // Empty until the first key is dropped from the latest.
+    private long[] lastDroppedByRange = new long[0];
     private long count;
 
     void add(KeyHash hash) {
+        count++;
         if (latest.size() == KEPT) {
-            latest.removeLast();
+            if (lastDroppedByRange.length == 0) {
+                lastDroppedByRange = new long[1 << RANGE_BITS];
+            }
+            lastDroppedByRange[latest.removeLast().slot(RANGE_BITS)] = count - KEPT;
         }
         latest.addFirst(hash);
-        count++;
     }
 
     /** Removals since the process began. */
@@ -32,20 +39,22 @@ public final class RemovalLog {
         return count;
     }
 
-    /** The positions in {@code hashes} of those that may have been removed since {@link #count} was that number: all, if the log is too short to tell. */
+    /** The positions in {@code hashes} of those that may have been removed since {@link #count} was that number. */
     public BitSet removedSince(long formerCount, List<KeyHash> hashes) {
         BitSet removed = new BitSet();
         long since = count - formerCount;
-        if (since > latest.size()) {
-            removed.set(0, hashes.size());
-        } else if (since > 0) {
-            Set<KeyHash> asked = new TreeSet<>(hashes);
-            Set<KeyHash> found =
-                    latest.stream().limit(since).filter(asked::contains).collect(Collectors.toCollection(TreeSet::new));
+        if (since > 0) {
+            Set<KeyHash> untouched = new HashSet<>(hashes);
+            latest.stream().limit(since).forEach(untouched::remove);
             for (int i = 0; i < hashes.size(); i++) {
-                removed.set(i, found.contains(hashes.get(i)));
+                KeyHash hash = hashes.get(i);
+                removed.set(i, !untouched.contains(hash) || since > KEPT && wasDroppedSince(formerCount, hash));
             }
         }
         return removed;
+    }
+
+    private boolean wasDroppedSince(long formerCount, KeyHash hash) {
+        return lastDroppedByRange.length > 0 && lastDroppedByRange[hash.slot(RANGE_BITS)] > formerCount;
     }
 }
