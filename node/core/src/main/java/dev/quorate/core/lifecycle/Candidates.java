@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The ended keys of one run, in batches that one message carries. They are kept as plain numbers: a run has up to a million, which then take 24 MB.
+ * The ended keys of one run, in batches that one message carries. They are kept as plain numbers: a run has up to 1.5 million, which then take 36 MB.
  */
 final class Candidates {
     private static final int BATCH_KEYS = 4096;

@@ -49,6 +49,7 @@ public final class Collector {
     private DueTable.@Nullable Reminder walked;
     private int oldestLeftSeconds = DueTable.NEVER;
     private int walksUntilNextRun;
+    private boolean behind;
     private SortedSet<Integer> inTheWay = new TreeSet<>();
 
     /** @param own this shard, as peers reach it */
@@ -60,7 +61,7 @@ public final class Collector {
         this.links = links;
         this.vouching = new Vouching(local);
         this.members = new MemberPoll(local, own);
-        this.pace = new BackgroundPace(local, lag);
+        this.pace = new BackgroundPace(local, lag, true);
         this.sweep = new Sweep(local, vouching, pace);
         this.postponed =
                 node.metrics().counter("tombstones_postponed_total", "Keys that a collection left for the next one");
@@ -110,9 +111,10 @@ public final class Collector {
                         .linksToAsk(MemberPoll.linksOf(node.ring().state()))
                         .stream()
                         .allMatch(links::isOpen);
-        DueWalk walk = new DueWalk(local, vouching, pace, gathers, gathers ? null : walked);
+        DueWalk walk = new DueWalk(local, vouching, pace(), gathers, gathers ? null : walked);
         walk.run(() -> {
             walked = walk.position();
+            behind = walk.isFull();
             if (walk.candidates().size() == 0) {
                 oldestLeftSeconds = Math.min(gathers ? DueTable.NEVER : oldestLeftSeconds, walk.oldestLeftSeconds());
                 if (!backsOff) {
@@ -121,16 +123,25 @@ public final class Collector {
                 walkLater();
                 return;
             }
-            CollectionRun run = new CollectionRun(local, ownCluster, pace, this::take, walk.candidates());
+            CollectionRun run = new CollectionRun(local, ownCluster, pace(), this::take, walk.candidates());
             run.run(() -> {
                 postponed.add(run.postponed());
                 oldestLeftSeconds = Math.min(run.oldestLeftSeconds(), walk.oldestLeftSeconds());
                 inTheWay = run.inTheWay();
                 boolean heldUpByALink = inTheWay.stream().anyMatch(cluster -> cluster != ownCluster);
                 walksUntilNextRun = heldUpByALink ? WALKS_WITHOUT_A_RUN : 0;
-                walkLater();
+                behind &= run.postponed() < walk.candidates().size();
+                if (behind) {
+                    walk();
+                } else {
+                    walkLater();
+                }
             });
         });
+    }
+
+    private BackgroundPace pace() {
+        return behind ? pace.unyielding() : pace;
     }
 
     private void take(int cluster, PeerRequest.OfCollection step, Consumer<@Nullable PeerReply> then) {

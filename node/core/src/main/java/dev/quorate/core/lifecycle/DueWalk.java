@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * ended keys for which it leads. Confined to the event loop.
  */
 final class DueWalk {
-    /** Of a node: with runs of up to six minutes, enough for 2500 deletes a second. */
-    private static final int MAX_KEYS = 1_000_000;
+    /** Of a node: with runs of up to ten minutes, enough for 2500 deletes a second. */
+    private static final int MAX_KEYS = 1_500_000;
 
     /** After an outage all owners may lead for all keys. If each took the oldest, they would do the same work. */
     private static final int MAX_KEYS_OF_OTHERS = MAX_KEYS / 10;
@@ -61,6 +61,11 @@ final class DueWalk {
         return candidates;
     }
 
+    /** Whether it has gathered as many keys as one run takes, so that more may be waiting. */
+    boolean isFull() {
+        return candidates.size() >= local.range().share(MAX_KEYS);
+    }
+
     /** The last reminder that it met. */
     DueTable.@Nullable Reminder position() {
         return position;
@@ -91,8 +96,7 @@ final class DueWalk {
                         if (page.last() != null || !reminders.isEmpty()) {
                             position = page.last() != null ? page.last() : reminders.get(reminders.size() - 1);
                         }
-                        if (page.last() == null
-                                || candidates.size() >= local.range().share(MAX_KEYS)) {
+                        if (page.last() == null || isFull()) {
                             done.run();
                         } else {
                             pace.after(reminders.size(), 0, () -> run(done));
