@@ -47,6 +47,8 @@ final class ScanCoordinator {
     /** One at a time, an empty ring of 1024 slots would take seconds. */
     private static final int MAX_SLOTS_AT_ONCE = 16;
 
+    /** Keys of one step while other clients wait for this loop: merging and signing a whole page at once would hold them up for milliseconds. */
+    private static final int KEYS_BESIDE_CLIENTS = 128;
     /** Before a slot is asked again whose owners are changing or busy. */
     private static final Duration RETRY = Duration.ofMillis(50);
 
@@ -113,6 +115,7 @@ final class ScanCoordinator {
         private KeyHash next;
         private long bytes;
         private int slotsAtOnce = 1;
+        private boolean withinASlot;
         private boolean finished;
 
         PageAttempt(ClientScan scan, OwnNode own, Duration timeout, Consumer<Result<ScanAnswer>> done)
@@ -160,7 +163,7 @@ final class ScanCoordinator {
                         bucketId,
                         scan.prefix(),
                         scan.detail() == ClientScan.Detail.KEY,
-                        pageSize - keys.size()));
+                        keysOfAStep()));
                 if (last.equals(scan.last())) {
                     break;
                 }
@@ -178,6 +181,11 @@ final class ScanCoordinator {
                         })
                         .ask();
             }
+        }
+
+        /** This scan is one of the operations. */
+        private int keysOfAStep() {
+            return Math.min(pageSize - keys.size(), capacity.operations() > 1 ? KEYS_BESIDE_CLIENTS : pageSize);
         }
 
         private static long bytesOf(Result<SlotPage> result) {
@@ -204,9 +212,12 @@ final class ScanCoordinator {
                 answer(tokens.seal(identity, next));
                 return;
             }
-            // As many slots as the rest of the page probably needs.
-            int needed = (pageSize - keys.size()) * results.size() / Math.max(1, keys.size() - before);
-            slotsAtOnce = complete ? Math.max(1, Math.min(needed, Math.min(2 * slotsAtOnce, MAX_SLOTS_AT_ONCE))) : 1;
+            // As many slots as the next step probably needs. The rest of a slot says nothing about that.
+            int needed = keysOfAStep() * results.size() / Math.max(1, keys.size() - before);
+            slotsAtOnce = complete && !withinASlot
+                    ? Math.max(1, Math.min(needed, Math.min(2 * slotsAtOnce, MAX_SLOTS_AT_ONCE)))
+                    : 1;
+            withinASlot = !complete;
             node.loop().execute(this::askSlots);
         }
 
