@@ -72,32 +72,44 @@ final class LifecycleIT {
     /** One test, since a cluster takes longer to start than these steps do. */
     @Test
     void theFeaturesOfLevel3Work() throws Exception {
-        aNewBucketIsUsableEverywhere();
+        aBucketCreatedUnderLoadIsUsableEverywhere();
         aValueExpiresAndATouchedOneLivesOn();
         atMostOneWriterIsAlone();
         aScanGivesEachKeyOnceWhileANodeJoinsAndOneLeaves();
     }
 
-    private void aNewBucketIsUsableEverywhere() {
+    private void aBucketCreatedUnderLoadIsUsableEverywhere() {
         CreateBucketRequest.Builder create = CreateBucketRequest.newBuilder();
         create.getBucketBuilder().setName("created");
-        cluster.node(1)
-                .askAdmin(channel -> BucketServiceGrpc.newBlockingStub(channel).createBucket(create.build()));
-        long beganNanos = System.nanoTime();
-        GetRequest get = GetRequest.newBuilder()
-                .setBucket("created")
-                .setKey(ByteString.copyFromUtf8("k"))
-                .build();
-        for (ClusterNode node : cluster.nodes()) {
-            await().atMost(PATIENCE)
-                    .pollDelay(Duration.ZERO)
-                    .ignoreExceptions()
-                    .until(() -> node.askClientPort(channel ->
-                                    KvServiceGrpc.newBlockingStub(channel).get(get))
-                            != null);
+        try (SteadyDeletes load = new SteadyDeletes(cluster, 200);
+                Machine machine = Machine.watch()) {
+            await().atMost(PATIENCE).until(() -> load.deleted() >= 400);
+            cluster.node(1)
+                    .askAdmin(channel ->
+                            BucketServiceGrpc.newBlockingStub(channel).createBucket(create.build()));
+            long beganNanos = System.nanoTime();
+            for (ClusterNode node : cluster.nodes()) {
+                await().atMost(PATIENCE)
+                        .pollDelay(Duration.ZERO)
+                        .ignoreExceptions()
+                        .until(() -> node.askClientPort(channel -> writesAndReads(channel, node.id())));
+            }
+            double seconds = secondsSince(beganNanos);
+            long before = load.deleted();
+            await().atMost(PATIENCE).until(() -> load.deleted() >= before + 200);
+            System.out.printf("%s: a new bucket was usable on all nodes after %.2f s; load: %s%n", TEST, seconds, load);
+            assertThat(load.failed()).as("%s", load).isZero();
+            assertThat(seconds).isLessThan(machine.isBusyWithOtherThings() ? 20 : 2);
         }
-        System.out.printf("%s: a new bucket was usable on all nodes after %.2f s%n", TEST, secondsSince(beganNanos));
-        assertThat(secondsSince(beganNanos)).isLessThan(FULL ? 2 : 20);
+    }
+
+    private static boolean writesAndReads(ManagedChannel channel, String key) {
+        var kv = KvServiceGrpc.newBlockingStub(channel);
+        ByteString bytes = ByteString.copyFromUtf8(key);
+        kv.put(PutRequest.newBuilder().setBucket("created").setKey(bytes).build());
+        return kv.get(GetRequest.newBuilder().setBucket("created").setKey(bytes).build())
+                        .getSiblingsCount()
+                > 0;
     }
 
     private void aValueExpiresAndATouchedOneLivesOn() {

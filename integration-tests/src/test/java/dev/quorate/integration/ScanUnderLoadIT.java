@@ -1,0 +1,153 @@
+package dev.quorate.integration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.sdk.Bucket;
+import dev.quorate.sdk.Codec;
+import dev.quorate.sdk.QuorateClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.ToDoubleFunction;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Measures a scan beside gets and puts at half of their maximum rate; periods with and without the scan alternate. It needs an otherwise idle machine
+ * and {@code -Dlifecycle.full=true}. Smaller: {@code -Dkeys=20000 -Dseconds=2 -Drounds=1}.
+ */
+@EnabledIfSystemProperty(named = "lifecycle.full", matches = "true")
+@ExtendWith(NodeLogs.class)
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+final class ScanUnderLoadIT {
+    private static final String TEST = "ScanUnderLoadIT";
+    private static final int KEYS = Integer.getInteger("keys", 1_000_000);
+    private static final int ROUNDS = Integer.getInteger("rounds", 3);
+    private static final Duration PERIOD = Duration.ofSeconds(Integer.getInteger("seconds", 20));
+    private static final int IN_FLIGHT_AT_MAXIMUM = 64;
+    private static final int MOST_IN_FLIGHT = 10_000;
+    private static final String VALUE = "v".repeat(100);
+
+    private record Round(double scanSeconds, double p99Ratio) {}
+
+    private final Random random = new Random(Trial.SEED);
+    private final AtomicLong failed = new AtomicLong();
+    private volatile Queue<Long> latencyNanos = new ConcurrentLinkedQueue<>();
+    private long sent;
+
+    @Test
+    void aScanTakesAtMostAMinuteAndRaisesTheP99ByAtMostAQuarter(@TempDir Path folder) throws Exception {
+        List<Round> rounds = new ArrayList<>();
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+        try (Cluster cluster = ProductionNodes.start(
+                        folder, ClusterPlan.of(3, Trial.SEED).withSlots(1024));
+                QuorateClient loading = cluster.client();
+                QuorateClient scanning = cluster.client();
+                Machine machine = Machine.watch()) {
+            List<String> keys = Filling.write(TEST, cluster, KEYS, VALUE);
+            Bucket<String> bucket = loading.bucket("default", Codec.utf8());
+            // The first of each is for the compiler.
+            scan(scanning);
+            maximumRate(bucket, keys);
+            double maximum = maximumRate(bucket, keys);
+            System.out.printf("%s: the maximum is %,.0f operations a second%n", TEST, maximum);
+
+            Semaphore room = new Semaphore(MOST_IN_FLIGHT);
+            long beganNanos = System.nanoTime();
+            var load = timer.scheduleAtFixedRate(
+                    () -> sendWhatIsDue(bucket, keys, room, beganNanos, maximum / 2), 0, 1, TimeUnit.MILLISECONDS);
+            p99MillisDuring(ScanUnderLoadIT::awaitPeriod);
+            for (int round = 1; round <= ROUNDS; round++) {
+                double without = p99MillisDuring(ScanUnderLoadIT::awaitPeriod);
+                long scanBeganNanos = System.nanoTime();
+                double with = p99MillisDuring(() -> scan(scanning));
+                double seconds = (System.nanoTime() - scanBeganNanos) / 1e9;
+                System.out.printf(
+                        "%s: round %d: %,d keys in %.1f s; p99 %.1f ms without the scan, %.1f ms with it%n",
+                        TEST, round, KEYS, seconds, without, with);
+                rounds.add(new Round(seconds, with / without));
+            }
+            assertThat(load.cancel(false)).as("the load ran to the end").isTrue();
+            assertThat(failed).as("failed requests").hasValue(0);
+            System.out.printf(
+                    "%s: medians: %.1f s, p99 times %.2f; other programs used %.0f %% of the machine%n",
+                    TEST,
+                    median(rounds, Round::scanSeconds),
+                    median(rounds, Round::p99Ratio),
+                    100 * machine.foreignShare());
+        } finally {
+            timer.shutdownNow();
+        }
+        assertThat(median(rounds, Round::scanSeconds)).as("seconds of a scan").isLessThanOrEqualTo(60);
+        assertThat(median(rounds, Round::p99Ratio))
+                .as("p99 with a scan, to p99 without")
+                .isLessThanOrEqualTo(1.25);
+    }
+
+    private static void scan(QuorateClient client) {
+        AtomicLong given = new AtomicLong();
+        client.bucket("default", Codec.utf8()).scan().forEach(entry -> given.incrementAndGet());
+        assertThat(given).as("keys of the scan").hasValue(KEYS);
+    }
+
+    private double maximumRate(Bucket<String> bucket, List<String> keys) {
+        Semaphore room = new Semaphore(IN_FLIGHT_AT_MAXIMUM);
+        long endNanos = System.nanoTime() + PERIOD.toNanos();
+        long operations = 0;
+        for (; System.nanoTime() - endNanos < 0; operations++) {
+            send(bucket, keys, room, System.nanoTime());
+        }
+        room.acquireUninterruptibly(IN_FLIGHT_AT_MAXIMUM);
+        return (double) operations / PERIOD.toSeconds();
+    }
+
+    /** An operation counts from the time when it was due, so a client that is held up hides no delay. */
+    private void sendWhatIsDue(
+            Bucket<String> bucket, List<String> keys, Semaphore room, long beganNanos, double perSecond) {
+        for (long due = (long) ((System.nanoTime() - beganNanos) / 1e9 * perSecond); sent < due; sent++) {
+            send(bucket, keys, room, beganNanos + (long) (sent / perSecond * 1e9));
+        }
+    }
+
+    private void send(Bucket<String> bucket, List<String> keys, Semaphore room, long dueNanos) {
+        room.acquireUninterruptibly();
+        String key = keys.get(random.nextInt(keys.size()));
+        CompletableFuture<?> operation = random.nextBoolean() ? bucket.getAsync(key) : bucket.putAsync(key, VALUE);
+        var unused = operation.whenComplete((answer, failure) -> {
+            latencyNanos.add(System.nanoTime() - dueNanos);
+            failed.addAndGet(failure == null ? 0 : 1);
+            room.release();
+        });
+    }
+
+    private double p99MillisDuring(Runnable period) {
+        Queue<Long> measured = new ConcurrentLinkedQueue<>();
+        latencyNanos = measured;
+        period.run();
+        latencyNanos = new ConcurrentLinkedQueue<>();
+        long[] sorted = measured.stream().mapToLong(Long::longValue).sorted().toArray();
+        return sorted[(int) (0.99 * sorted.length)] / 1e6;
+    }
+
+    private static void awaitPeriod() {
+        await().forever().pollDelay(PERIOD).until(() -> true);
+    }
+
+    private static double median(List<Round> rounds, ToDoubleFunction<Round> figure) {
+        return rounds.stream().mapToDouble(figure).sorted().toArray()[rounds.size() / 2];
+    }
+}
