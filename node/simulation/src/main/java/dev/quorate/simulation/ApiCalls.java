@@ -9,6 +9,7 @@ import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.runtime.Watched;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -16,16 +17,21 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the requests of clients to random nodes of a cluster. A callback runs only if the request is answered. */
-record ApiCalls(SimWorld world, SimMetrics metrics) {
+record ApiCalls(SimWorld world, SimMetrics metrics, SimRandom random) {
     static final Duration TIMEOUT = Duration.ofMillis(500);
 
-    void get(LinkedCluster cluster, String bucket, String key, @Nullable Duration touch, Consumer<ClientAnswer> then) {
+    ApiCalls(SimWorld world, SimMetrics metrics) {
+        this(world, metrics, world.random("calls", 0));
+    }
+
+    void get(
+            ObservedCluster cluster, String bucket, String key, @Nullable Duration touch, Consumer<ClientAnswer> then) {
         ClientGet get = new ClientGet(
                 bucket, Bytes.utf8(key), Consistency.DEFAULT, OptionalInt.empty(), OptionalInt.empty(), null, touch);
         call(cluster, router -> router.get(get, TIMEOUT), then);
     }
 
-    void write(LinkedCluster cluster, ClientWrite write, Consumer<ClientAnswer> then) {
+    void write(ObservedCluster cluster, ClientWrite write, Consumer<ClientAnswer> then) {
         call(cluster, router -> router.write(write, TIMEOUT), then);
     }
 
@@ -54,13 +60,19 @@ record ApiCalls(SimWorld world, SimMetrics metrics) {
                 expireAfter);
     }
 
-    <A> void call(LinkedCluster cluster, Function<Router, CompletionStage<Result<A>>> operation, Consumer<A> then) {
-        cluster.onAny(process ->
-                Watched.whenComplete(operation.apply(process.core().router()), process.loop(), (result, failure) -> {
-                    if (result instanceof Result.Answered<A> answered) {
-                        later(0, () -> then.accept(answered.answer()));
-                    }
-                }));
+    <A> void call(ObservedCluster cluster, Function<Router, CompletionStage<Result<A>>> operation, Consumer<A> then) {
+        List<? extends CoreProcess> serving = cluster.serving();
+        if (serving.isEmpty()) {
+            return;
+        }
+        CoreProcess process = random.pick(serving);
+        process.loop()
+                .run(() -> Watched.whenComplete(
+                        operation.apply(process.core().router()), process.loop(), (result, failure) -> {
+                            if (result instanceof Result.Answered<A> answered) {
+                                later(0, () -> then.accept(answered.answer()));
+                            }
+                        }));
     }
 
     void later(long delayNanos, Runnable task) {

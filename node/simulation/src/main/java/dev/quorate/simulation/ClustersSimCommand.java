@@ -75,7 +75,7 @@ abstract class ClustersSimCommand implements Callable<Integer> {
 
         @Override
         boolean shows(String counter) {
-            return counter.startsWith("link_");
+            return counter.startsWith("link_") || counter.startsWith("sim_") || counter.startsWith("tombstones_");
         }
     }
 

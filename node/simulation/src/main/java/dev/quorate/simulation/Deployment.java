@@ -11,12 +11,31 @@ import java.util.List;
  * @param formerRelease a bit per machine: these begin with a release that supports only the first level
  * @param localPercent of the operations ask for a local quorum; below 100
  */
-public record Deployment(List<Integer> datacenters, int level, int formerRelease, int localPercent) {
+public record Deployment(
+        List<Integer> datacenters, int level, int formerRelease, int localPercent, Lifecycle lifecycle) {
+    /** How much of a {@link LifecycleWorkload} runs beside the plan's clients. */
+    public enum Lifecycle {
+        /** Collection takes its real time, so no run lasts until then. */
+        NONE,
+        /** Tombstones are collected within seconds, also those of the plan's clients, and conditional writes race. */
+        COLLECTING,
+        /** Values expire as well. The clocks are nearly right, whatever the setup says. */
+        EXPIRING
+    }
+
     /** One datacenter and one release, at the first level. */
-    static final Deployment PLAIN = new Deployment(List.of(), Feature.FIRST_LEVEL, 0, 0);
+    static final Deployment PLAIN = new Deployment(List.of(), Feature.FIRST_LEVEL, 0, 0, Lifecycle.NONE);
 
     public Deployment {
         datacenters = List.copyOf(datacenters);
+    }
+
+    boolean collects() {
+        return lifecycle != Lifecycle.NONE;
+    }
+
+    boolean expires() {
+        return lifecycle == Lifecycle.EXPIRING;
     }
 
     String datacenter(int machine) {

@@ -4,7 +4,7 @@ import dev.quorate.core.ring.Feature;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Adds datacenters and a rolling upgrade to a plan. It has random numbers of its own, so the rest of the plan stays. */
+/** Adds datacenters, a rolling upgrade, collection and expiry to a plan. It has random numbers of its own, so the rest of the plan stays. */
 final class DeploymentGenerator {
     private static final long MILLI = 1_000_000;
 
@@ -14,6 +14,8 @@ final class DeploymentGenerator {
     private static final double AT_LATEST_LEVEL = 0.75;
 
     private static final double SEVERAL_DATACENTERS = 0.35;
+    /** Among the plans that allow it; that makes over a third of all. */
+    private static final double COLLECTING = 0.6;
     /** Most of them fail, since some node is unreachable. */
     private static final int UPGRADE_ATTEMPTS = 5;
 
@@ -43,8 +45,21 @@ final class DeploymentGenerator {
                 datacenters,
                 latest ? Feature.LATEST_LEVEL : Feature.FIRST_LEVEL,
                 upgrades ? addUpgrade() : 0,
-                localPercent);
+                localPercent,
+                ringMayChange && (latest || upgrades) ? addLifecycle(latest) : Deployment.Lifecycle.NONE);
         return new Plan(base.setup(), base.operations(), faults, changes, base.mostLoops(), deployment);
+    }
+
+    private Deployment.Lifecycle addLifecycle(boolean atLatestLevel) {
+        // A node notices an old identity by its records, which collection takes away.
+        if (faults.stream().anyMatch(fault -> fault.kind() == Fault.Kind.IDENTITY_ROLLED_BACK)
+                || !random.chance(COLLECTING)) {
+            return Deployment.Lifecycle.NONE;
+        }
+        boolean expires = atLatestLevel && random.chance(0.8);
+        // A clock that is set back delays collection by as much.
+        faults.removeIf(fault -> fault.kind() == Fault.Kind.CLOCK_JUMP && (expires || fault.pick() % 2 != 0));
+        return expires ? Deployment.Lifecycle.EXPIRING : Deployment.Lifecycle.COLLECTING;
     }
 
     private List<Integer> addDatacenters() {

@@ -1,6 +1,5 @@
 package dev.quorate.simulation;
 
-import dev.quorate.core.model.Mode;
 import dev.quorate.core.operation.ClientAnswer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +32,7 @@ final class ExpiringClients {
     /** All that clients did to one value. Times are those of the world. */
     private static final class ValueNotes {
         final String value;
-        final LinkedCluster cluster;
+        final ObservedCluster cluster;
         long acknowledgedNanos = FOR_EVER;
         long livesUntilNanos;
         long untouchedUntilNanos;
@@ -43,9 +42,9 @@ final class ExpiringClients {
         long replacedNanos = FOR_EVER;
 
         @Nullable
-        LinkedCluster replacedIn;
+        ObservedCluster replacedIn;
 
-        ValueNotes(String value, LinkedCluster cluster) {
+        ValueNotes(String value, ObservedCluster cluster) {
             this.value = value;
             this.cluster = cluster;
         }
@@ -57,20 +56,20 @@ final class ExpiringClients {
     private final SimWorld world;
     private final SimRandom random;
     private final ApiCalls calls;
-    private final List<LinkedCluster> clusters;
+    private final List<? extends ObservedCluster> clusters;
     private final Findings findings;
     private final List<ExpiringKey> keys = new ArrayList<>();
     private int writes;
 
-    ExpiringClients(ApiCalls calls, List<LinkedCluster> clusters, Findings findings) {
+    ExpiringClients(ApiCalls calls, List<? extends ObservedCluster> clusters, Findings findings) {
         this.world = calls.world();
-        this.random = world.random("clients", 0);
+        this.random = world.random("expiring clients", 0);
         this.calls = calls;
         this.clusters = clusters;
         this.findings = findings;
         for (long left = random.betweenByMagnitude(6, 30); left > 0; left--) {
-            String bucket = left % 3 == 0 ? LifecycleSimulation.SESSIONS : LinkedSettings.SHARED;
-            keys.add(new ExpiringKey(bucket, "k" + left + "-" + world.seed(), new ArrayList<>(), new TreeMap<>()));
+            String bucket = left % 3 == 0 ? LifecycleWorkload.SESSIONS : LinkedSettings.SHARED;
+            keys.add(new ExpiringKey(bucket, "e" + left + "-" + world.seed(), new ArrayList<>(), new TreeMap<>()));
         }
     }
 
@@ -83,7 +82,7 @@ final class ExpiringClients {
         act(random.pick(keys), random.pick(clusters));
     }
 
-    private void act(ExpiringKey key, LinkedCluster cluster) {
+    private void act(ExpiringKey key, ObservedCluster cluster) {
         Runnable more = () -> {
             if (random.chance(0.5)) {
                 calls.later(random.betweenByMagnitude(100_000, SECOND), () -> act(key, cluster));
@@ -96,12 +95,11 @@ final class ExpiringClients {
         }
     }
 
-    private void write(ExpiringKey key, LinkedCluster cluster, ClientAnswer seen, Runnable then) {
+    private void write(ExpiringKey key, ObservedCluster cluster, ClientAnswer seen, Runnable then) {
         List<ValueNotes> replaced = notesOf(key, seen);
         boolean deletes = !replaced.isEmpty() && random.chance(0.6);
-        boolean expires = !deletes && (key.bucket.equals(LifecycleSimulation.SESSIONS) || random.chance(0.4));
-        Duration life =
-                expires ? Duration.ofSeconds(random.between(1, LifecycleSimulation.LONGEST_LIFE_SECONDS)) : null;
+        boolean expires = !deletes && (key.bucket.equals(LifecycleWorkload.SESSIONS) || random.chance(0.4));
+        Duration life = expires ? Duration.ofSeconds(random.between(1, LifecycleWorkload.LONGEST_LIFE_SECONDS)) : null;
         ValueNotes notes = new ValueNotes("v" + ++writes, cluster);
         notes.livesUntilNanos = life == null ? FOR_EVER : world.now() + life.toNanos();
         notes.untouchedUntilNanos = notes.livesUntilNanos;
@@ -131,7 +129,7 @@ final class ExpiringClients {
                 });
     }
 
-    private void touch(ExpiringKey key, LinkedCluster cluster, Duration life, Runnable then) {
+    private void touch(ExpiringKey key, ObservedCluster cluster, Duration life, Runnable then) {
         long begunNanos = world.now();
         // A suspended node may carry it out at any time.
         long number = key.touchedUntilNanos.size();
@@ -140,6 +138,7 @@ final class ExpiringClients {
             key.touchedUntilNanos.put(number, world.now() + life.toNanos());
             judge(key, cluster, begunNanos, false, answer);
             for (ValueNotes notes : notesOf(key, answer)) {
+                calls.met("touches");
                 if (notes.replacedIn != null) {
                     calls.met("touches_that_lost_to_a_write");
                 }
@@ -152,7 +151,7 @@ final class ExpiringClients {
         });
     }
 
-    private void read(ExpiringKey key, LinkedCluster cluster, boolean atRest, Consumer<ClientAnswer> then) {
+    private void read(ExpiringKey key, ObservedCluster cluster, boolean atRest, Consumer<ClientAnswer> then) {
         long begunNanos = world.now();
         calls.get(cluster, key.bucket, key.key, null, answer -> {
             judge(key, cluster, begunNanos, atRest, answer);
@@ -160,8 +159,9 @@ final class ExpiringClients {
         });
     }
 
-    private void judge(ExpiringKey key, LinkedCluster cluster, long begunNanos, boolean atRest, ClientAnswer answer) {
-        boolean strict = cluster.settings().buckets().get(0).writeMode() == Mode.STRICT;
+    private void judge(ExpiringKey key, ObservedCluster cluster, long begunNanos, boolean atRest, ClientAnswer answer) {
+        boolean strict = cluster.writesStrictly();
+        boolean complete = cluster.keepsAcknowledgedWrites();
         long touchedUntilNanos = key.touchedUntilNanos.values().stream().reduce(0L, Math::max);
         List<ValueNotes> shown = notesOf(key, answer);
         for (ValueNotes notes : key.values) {
@@ -170,11 +170,13 @@ final class ExpiringClients {
                 // A read need not see a touch that ended after it began.
                 long livesUntilNanos =
                         notes.extendedNanos < begunNanos ? notes.livesUntilNanos : notes.untouchedUntilNanos;
-                if (known && !notes.perhapsReplaced && world.now() + ERROR_NANOS / 2 < livesUntilNanos) {
+                if (complete && known && !notes.perhapsReplaced && world.now() + ERROR_NANOS / 2 < livesUntilNanos) {
                     findings.violated(
                             "I20", key.key, notes.value + " is missing in " + cluster + ", though it has not expired");
                 }
-            } else if (notes.replacedNanos < begunNanos && (atRest || strict && notes.replacedIn == cluster)) {
+            } else if (complete
+                    && notes.replacedNanos < begunNanos
+                    && (atRest || strict && notes.replacedIn == cluster)) {
                 findings.violated("I18", key.key, notes.value + " is shown in " + cluster + " after it was replaced");
             } else if (begunNanos > Math.max(notes.goneByNanos, touchedUntilNanos) + ERROR_NANOS) {
                 findings.violated("I20", key.key, notes.value + " is shown in " + cluster + " after its expiry");
@@ -192,8 +194,8 @@ final class ExpiringClients {
     /** Reads every key in every cluster. Call when they have come to rest. */
     void checkAll() {
         Set<String> unanswered = new TreeSet<>();
-        for (ExpiringKey key : keys) {
-            for (LinkedCluster cluster : clusters) {
+        for (ExpiringKey key : writes == 0 ? List.<ExpiringKey>of() : keys) {
+            for (ObservedCluster cluster : clusters) {
                 unanswered.add(key.key + " in " + cluster);
                 read(key, cluster, true, answer -> unanswered.remove(key.key + " in " + cluster));
             }

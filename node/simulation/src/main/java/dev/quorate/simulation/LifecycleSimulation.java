@@ -4,7 +4,6 @@ import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
@@ -13,8 +12,6 @@ import dev.quorate.core.ring.SlotAllocator;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.topology.Topology;
 import dev.quorate.core.version.RecordCodec;
-import dev.quorate.core.version.Sibling;
-import dev.quorate.core.version.StoredRecord;
 import dev.quorate.simulation.LinkSimulation.LinkReport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,17 +22,9 @@ import java.util.stream.IntStream;
 
 /**
  * Runs one cluster, or linked ones, with collection in seconds instead of minutes, under faults and clients that delete, let values expire, race, scan
- * and change buckets. {@link LifecycleWitness} and the clients check I18 and I20 to I22. I19: after healing, the tables shrink to the living keys.
+ * and change buckets. {@link LifecycleWitness}, {@link LifecycleWorkload} and {@link ScanningClient} check I18 to I22.
  */
 final class LifecycleSimulation {
-    /** Every value in it expires. */
-    static final String SESSIONS = "sessions";
-
-    /** For conditional writes; a write without a context replaces what its coordinator holds. */
-    static final String ONCE = "once";
-
-    static final int LONGEST_LIFE_SECONDS = 4;
-
     /** Is dropped and created again; then it is another bucket, whose keys have other hashes. */
     static final String TEMPORARY = "temporary";
 
@@ -52,8 +41,7 @@ final class LifecycleSimulation {
     private final List<LinkedCluster> clusters = new ArrayList<>();
     private final ApiCalls calls;
     private final LinkFaults faults;
-    private final ExpiringClients clients;
-    private final RacingClients races;
+    private final LifecycleWorkload workload;
     private final ScanningClient scans;
     private boolean chain;
 
@@ -67,13 +55,11 @@ final class LifecycleSimulation {
         for (int number = 0; number < size; number++) {
             clusters.add(new LinkedCluster(world, settings(number, size == 1), subject, metrics, lines));
         }
-        LifecycleWitness witness = new LifecycleWitness(clusters, findings);
-        clusters.forEach(cluster -> cluster.onCommit((process, batch) -> witness.committing(cluster, process, batch)));
+        LifecycleWitness.observe(clusters, findings);
         this.calls = new ApiCalls(world, metrics);
         this.faults = new LinkFaults(world, clusters, lines, false);
         faults.keepLinks();
-        this.clients = new ExpiringClients(calls, clusters, findings);
-        this.races = new RacingClients(calls, findings);
+        this.workload = new LifecycleWorkload(calls, clusters, findings);
         this.scans = new ScanningClient(calls, clusters.get(0), findings);
     }
 
@@ -84,38 +70,15 @@ final class LifecycleSimulation {
                 .mapToObj(node -> new Member(new NodeId(node), 1, "dc", "rack", "host" + node))
                 .toList();
         Mode writeMode = random.chance(0.5) ? Mode.STRICT : Mode.SLOPPY;
-        LifecycleConfig times = new LifecycleConfig(
-                Duration.ofSeconds(2),
-                Duration.ofSeconds(3),
-                Duration.ofMillis(random.between(100, 500)),
-                Duration.ofMillis(random.between(300, 1000)),
-                Duration.ofSeconds(3),
-                Duration.ofSeconds(2));
         return new LinkedSettings(
                 number,
                 RingState.of(SlotAllocator.initial(members, n, 1 + random.nextInt(3)), List.of(), Feature.LATEST_LEVEL),
                 List.of(
-                        bucket(LinkedSettings.SHARED, 1, n, writeMode, 0),
-                        bucket(SESSIONS, 2, n, writeMode, LONGEST_LIFE_SECONDS),
-                        bucket(ONCE, 3, n, writeMode, 0)),
+                        LifecycleWorkload.bucket(LinkedSettings.SHARED, 1, n, writeMode),
+                        LifecycleWorkload.bucket(LifecycleWorkload.SESSIONS, 2, n, writeMode),
+                        LifecycleWorkload.bucket(LifecycleWorkload.ONCE, 3, n, writeMode)),
                 new LinkConfig(1 << 20, 1000, Duration.ofMillis(200), LinkedSettings.COMPARE_INTERVAL),
-                times);
-    }
-
-    private static Bucket bucket(String name, int id, int n, Mode writeMode, int longestLifeSeconds) {
-        return new Bucket(
-                name,
-                id,
-                n,
-                n / 2 + 1,
-                n / 2 + 1,
-                Bucket.BlindWrites.OVERWRITE_SEEN,
-                Mode.STRICT,
-                writeMode,
-                Bucket.Repair.ASYNC,
-                Bytes.EMPTY,
-                0,
-                longestLifeSeconds);
+                LifecycleWorkload.times(random, Duration.ofSeconds(3)));
     }
 
     LinkReport run() {
@@ -127,15 +90,15 @@ final class LifecycleSimulation {
             chain = false;
             // Late messages arrive, and values expire.
             world.runUntil(world.now() + CHAOS_NANOS);
-            await("I19", () -> unlinked().or(this::leftover).or(this::difference));
-            clients.checkAll();
+            await("I19", () -> unlinked().or(workload::leftover).or(this::difference));
+            workload.checkAll();
         } catch (RuntimeException defect) {
             findings.violated(Violation.DEFECT, "", defect + Simulation.stackOf(defect));
         }
         return new LinkReport(
                 world.seed(),
                 clusters.size(),
-                clients.writes() + races.writes(),
+                workload.writes(),
                 findings.violations(),
                 metrics.totals(),
                 world.trace());
@@ -145,8 +108,8 @@ final class LifecycleSimulation {
         scans.fill();
         double late = random.pick(List.of(0.0, 0.02, 0.1));
         clusters.forEach(cluster -> cluster.delayMessages(late));
-        scatter(random.between(30, 100), clients::act);
-        scatter(random.between(4, 16), () -> races.race(clusters.get(0)));
+        workload.scatterExpiries(random.between(30, 100), CHAOS_NANOS);
+        workload.scatterRaces(random.between(4, 16), CHAOS_NANOS);
         scatter(30, scans::step);
         scatter(6, this::useTemporaryBucket);
         scatter(random.between(1, 6), faults::strike);
@@ -179,7 +142,7 @@ final class LifecycleSimulation {
             if (known == null) {
                 int n = 1 + random.nextInt(process.ring().table().width());
                 topology.createBucket(
-                        bucket(TEMPORARY, 1, n, Mode.SLOPPY, 0),
+                        LifecycleWorkload.bucket(TEMPORARY, 1, n, Mode.SLOPPY),
                         false,
                         PATIENCE,
                         outcome -> calls.later(0, this::fillTemporaryBucket));
@@ -239,26 +202,6 @@ final class LifecycleSimulation {
     private static boolean recovers(LinkedProcess process) {
         return process.core().shards().stream()
                 .anyMatch(shard -> shard.replica().recovering().count() > 0);
-    }
-
-    /** All that expires has done so by now, so no record may end, and no reminder be left. */
-    private Optional<String> leftover() {
-        for (LinkedCluster cluster : clusters) {
-            for (LinkedProcess process : cluster.serving()) {
-                for (Bytes stored : process.storage().content(Table.DATA).values()) {
-                    StoredRecord record = RECORDS.decode(stored);
-                    if (record.object().endSeconds() != Sibling.NO_EXPIRY
-                            || process.ring().buckets().isDropped(record.key().bucketId())) {
-                        return Optional.of(cluster + " " + process.identity() + " still has " + record + "; "
-                                + process.core().shards().get(0).collector().status());
-                    }
-                }
-                if (!process.storage().content(Table.DUE).isEmpty()) {
-                    return Optional.of(cluster + " " + process.identity() + " still has reminders");
-                }
-            }
-        }
-        return Optional.empty();
     }
 
     /** Among all owners of the shared keys. */

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /**
  * Observes every record that the nodes of some clusters store or remove.
@@ -25,7 +26,8 @@ import java.util.TreeMap;
  * </ul>
  */
 final class LifecycleWitness {
-    private final List<LinkedCluster> clusters;
+    private final List<? extends ObservedCluster> clusters;
+    private final BiConsumer<Bytes, VersionedObject> erasures;
     private final Findings findings;
     private final RecordCodec codec = new RecordCodec();
     // By key hash.
@@ -33,12 +35,20 @@ final class LifecycleWitness {
     // Only used for look-ups: its order is never visible.
     private final Map<ReplicaTable, Long> removals = new HashMap<>();
 
-    LifecycleWitness(List<LinkedCluster> clusters, Findings findings) {
+    /** @param erasures is called with the key hash before a node lets an object go for good */
+    LifecycleWitness(
+            List<? extends ObservedCluster> clusters, Findings findings, BiConsumer<Bytes, VersionedObject> erasures) {
+        this.erasures = erasures;
         this.clusters = clusters;
         this.findings = findings;
     }
 
-    void committing(LinkedCluster cluster, LinkedProcess process, WriteBatch batch) {
+    static void observe(List<LinkedCluster> clusters, Findings findings) {
+        LifecycleWitness witness = new LifecycleWitness(clusters, findings, (hash, object) -> {});
+        clusters.forEach(cluster -> cluster.onCommit((process, batch) -> witness.committing(cluster, process, batch)));
+    }
+
+    void committing(ObservedCluster cluster, CoreProcess process, WriteBatch batch) {
         for (WriteBatch.Mutation change : batch.changes()) {
             if (change.table() != Table.DATA) {
                 continue;
@@ -59,7 +69,7 @@ final class LifecycleWitness {
                     findings.violated(
                             "I19",
                             after.key().toString(),
-                            cluster + " " + process.identity() + " stores what it may forget");
+                            cluster + " n" + process.machine() + " stores what it may forget");
                 }
             } else if (before != null && !handedOver && !replica.keyspace().isDropped(before.key())) {
                 erased(change.key(), before.object());
@@ -68,23 +78,24 @@ final class LifecycleWitness {
     }
 
     private void erased(Bytes hash, VersionedObject object) {
+        erasures.accept(hash, object);
         erased.computeIfAbsent(hash, first -> new ArrayList<>()).add(object);
-        for (LinkedCluster cluster : clusters) {
-            for (int machine = 1; machine <= cluster.settings().nodes(); machine++) {
+        for (ObservedCluster cluster : clusters) {
+            for (int machine = 1; machine <= cluster.machineCount(); machine++) {
                 StoredRecord record = cluster.record(machine, hash);
-                if (record != null && cluster.hasMember(machine)) {
+                if (record != null) {
                     check(cluster, machine, hash, record);
                 }
             }
         }
     }
 
-    private void check(LinkedCluster cluster, int machine, Bytes hash, StoredRecord record) {
+    private void check(ObservedCluster cluster, int machine, Bytes hash, StoredRecord record) {
         for (Sibling value : record.object().values()) {
             boolean superseded = erased.getOrDefault(hash, List.of()).stream()
                     .anyMatch(gone ->
                             gone.context().covers(value.dot()) && !gone.dots().contains(value.dot()));
-            if (superseded && value.expirySeconds() > cluster.nowSeconds(machine)) {
+            if (superseded && value.expirySeconds() > cluster.nowSeconds(machine) && cluster.hasMember(machine)) {
                 findings.violated(
                         "I18",
                         record.key().toString(),

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 
 /**
  * Runs two or three linked clusters, in a mesh or a chain, under faults and clients. After healing they must become equal, fall silent, and show what
- * the clients expect. In a third of the seeds no comparison gets through at first, since it would hide the loss of a mark.
+ * the clients expect. In a third of the seeds no comparison gets through at first, since it would hide the loss of a mark. Another third runs a {@link LifecycleWorkload} as well.
  */
 final class LinkSimulation {
     // The invariants.
@@ -46,9 +46,11 @@ final class LinkSimulation {
     private final Findings findings;
     private final int size;
     private final boolean marksAlone;
+    private final boolean collects;
     private final boolean chain;
     private final LinkFaults faults;
     private final RoamingClients clients;
+    private final LifecycleWorkload workload;
 
     LinkSimulation(long seed, Subject subject) {
         this.world = new SimWorld(seed);
@@ -57,16 +59,25 @@ final class LinkSimulation {
         this.lines = new SimLines(world, clusters, findings);
         this.size = random.chance(0.6) ? 2 : 3;
         this.marksAlone = seed % 3 == 0;
-        this.chain = !marksAlone && random.chance(0.4);
+        this.collects = collects(seed);
+        // The clusters of a chain collect nothing.
+        this.chain = !marksAlone && !collects && random.chance(0.4);
         for (int number = 0; number < size; number++) {
 
             // A fallback that coordinates gives its record away, and the mark with it.
             Mode writeMode = marksAlone || random.chance(0.5) ? Mode.STRICT : Mode.SLOPPY;
-            clusters.add(
-                    new LinkedCluster(world, LinkedSettings.draw(number, random, writeMode), subject, metrics, lines));
+            LinkedSettings settings = LinkedSettings.draw(number, random, writeMode);
+            clusters.add(new LinkedCluster(
+                    world, collects ? settings.collecting(random) : settings, subject, metrics, lines));
         }
+        LifecycleWitness.observe(clusters, findings);
+        this.workload = new LifecycleWorkload(new ApiCalls(world, metrics), clusters, findings);
         this.faults = new LinkFaults(world, clusters, lines, marksAlone);
         this.clients = new RoamingClients(world, clusters, findings);
+    }
+
+    static boolean collects(long seed) {
+        return seed % 3 == 1;
     }
 
     private IntStream neighbours(int cluster) {
@@ -91,20 +102,29 @@ final class LinkSimulation {
                         () -> difference(hash -> clusters.stream().noneMatch(cluster -> cluster.wasTorn(hash))));
                 lines.passComparisons(true);
             }
+            if (collects) {
+                await("I19", workload::leftover);
+            }
             await(DIFFERENT, () -> difference(hash -> true));
             await(ENDLESS, () -> unrest().or(this::traffic));
             clients.checkAll();
+            workload.checkAll();
         } catch (RuntimeException defect) {
             findings.violated(Violation.DEFECT, "", defect + Simulation.stackOf(defect));
         }
         return new LinkReport(
-                world.seed(), size, clients.writes(), findings.violations(), metrics.totals(), world.trace());
+                world.seed(),
+                size,
+                clients.writes() + workload.writes(),
+                findings.violations(),
+                metrics.totals(),
+                world.trace());
     }
 
     private void chaos() {
         lines.passComparisons(!marksAlone);
         clusters.forEach(LinkedCluster::heal);
-        if (marksAlone || random.chance(0.7)) {
+        if (marksAlone || collects || random.chance(0.7)) {
             await(
                     Violation.AVAILABILITY,
                     () -> clusters.stream()
@@ -112,10 +132,20 @@ final class LinkSimulation {
                             .findFirst()
                             .map(cluster -> cluster + " is not linked"));
         }
+        if (collects) {
+            faults.keepLinks();
+            workload.scatterExpiries(random.between(10, 40), chaosNanos());
+            workload.scatterRaces(random.between(2, 6), chaosNanos());
+        }
         scatter(random.between(20, 80), () -> clients.update(faults::afterWrite));
         scatter(random.between(2, 8), faults::strike);
         scatter(8, this::addLinks);
-        pass(CHAOS_NANOS);
+        pass(chaosNanos());
+    }
+
+    /** Where records are collected, some of them before the faults end. */
+    private long chaosNanos() {
+        return collects ? 2 * CHAOS_NANOS : CHAOS_NANOS;
     }
 
     private boolean isLinked(LinkedCluster cluster) {
@@ -127,7 +157,7 @@ final class LinkSimulation {
 
     private void scatter(long times, Runnable event) {
         for (int i = 0; i < times; i++) {
-            world.after(random.between(0, CHAOS_NANOS), SimWorld.WORLD_LANE, SimWorld.EventKind.FAULT, event);
+            world.after(random.between(0, chaosNanos()), SimWorld.WORLD_LANE, SimWorld.EventKind.FAULT, event);
         }
     }
 

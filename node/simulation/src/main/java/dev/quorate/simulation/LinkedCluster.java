@@ -5,6 +5,7 @@ import dev.quorate.core.NodeEnvironment;
 import dev.quorate.core.membership.MembershipListener;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.peer.PeerRequest;
@@ -30,7 +31,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One of several clusters on the same virtual time: its machines, and the network between them. */
-final class LinkedCluster implements SimNetwork.Paths {
+final class LinkedCluster implements SimNetwork.Paths, ObservedCluster {
     private static final RecordCodec RECORDS = new RecordCodec();
 
     /** Is called for every batch before it becomes visible. */
@@ -76,7 +77,10 @@ final class LinkedCluster implements SimNetwork.Paths {
         for (int number = 1; number <= settings.nodes(); number++) {
             // Machines of all clusters draw the same boot numbers: only the cluster's number tells their dots apart.
             machines.add(new SimMachine(
-                    number, new SimClock(world, random.between(-500, 500), 1), world.random("boots", number)));
+                    number,
+                    new SimClock(
+                            world, random.between(-LifecycleWorkload.SKEW_MILLIS, LifecycleWorkload.SKEW_MILLIS), 1),
+                    world.random("boots", number)));
         }
     }
 
@@ -88,8 +92,23 @@ final class LinkedCluster implements SimNetwork.Paths {
         return !settings.lifecycle().equals(LifecycleConfig.DEFAULTS);
     }
 
-    /** False once any process knows that it has left. */
-    boolean hasMember(int machine) {
+    @Override
+    public int machineCount() {
+        return machines.size();
+    }
+
+    @Override
+    public boolean writesStrictly() {
+        return settings.buckets().get(0).writeMode() == Mode.STRICT;
+    }
+
+    @Override
+    public boolean keepsAcknowledgedWrites() {
+        return true;
+    }
+
+    @Override
+    public boolean hasMember(int machine) {
         return processes.values().stream().allMatch(process -> process.ring().isActive(new NodeId(machine)));
     }
 
@@ -101,14 +120,14 @@ final class LinkedCluster implements SimNetwork.Paths {
         lateMessages = share;
     }
 
-    /** By the clock of that machine. */
-    int nowSeconds(int machine) {
-        return (int) (machines.get(machine - 1).clock().wallMillis() / 1000 - Sibling.EPOCH_SECONDS);
+    @Override
+    public int nowSeconds(int machine) {
+        return machines.get(machine - 1).clock().nowSeconds();
     }
 
-    /** The record that a machine's process has, or that its next one will find. A machine on an old copy has none that counts. */
-    @Nullable
-    StoredRecord record(int machine, Bytes hash) {
+    /** A machine on an old copy has none that counts. */
+    @Override
+    public @Nullable StoredRecord record(int machine, Bytes hash) {
         LinkedProcess process = processes.get(machine);
         Bytes stored = process != null
                 ? process.storage().stored(hash)
@@ -116,8 +135,9 @@ final class LinkedCluster implements SimNetwork.Paths {
         return stored == null || machine == restored ? null : RECORDS.decode(stored);
     }
 
-    /** The processes that are ready, and members of the ring. A real node that has left learns it from the next greeting at the latest. */
-    List<LinkedProcess> serving() {
+    /** A real node that has left learns it from the next greeting at the latest. */
+    @Override
+    public List<LinkedProcess> serving() {
         return processes.values().stream()
                 .filter(LinkedProcess::serves)
                 .filter(process -> processes.values().stream()

@@ -6,7 +6,7 @@ import dev.quorate.core.ring.RingState;
 import java.util.function.Function;
 
 /** One process of a {@link LinkedCluster}. */
-final class LinkedProcess implements SimNetwork.Endpoint {
+final class LinkedProcess implements SimNetwork.Endpoint, CoreProcess {
     private final int machine;
     private final SimEventLoop loop;
     private final SimStorage storage;
@@ -34,11 +34,13 @@ final class LinkedProcess implements SimNetwork.Endpoint {
         return Receiver.of(core.router(loop.current().index()));
     }
 
-    SimStorage storage() {
+    @Override
+    public SimStorage storage() {
         return storage;
     }
 
-    NodeCore core() {
+    @Override
+    public NodeCore core() {
         return core;
     }
 

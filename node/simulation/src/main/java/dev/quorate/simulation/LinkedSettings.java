@@ -12,12 +12,14 @@ import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.replica.ValueCompression;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ClusterLink;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotAllocator;
 import dev.quorate.core.transfer.TransferConfig;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -81,6 +83,21 @@ record LinkedSettings(
                         Duration.ofMillis(200),
                         COMPARE_INTERVAL),
                 LifecycleConfig.DEFAULTS);
+    }
+
+    /** The same cluster for a {@link LifecycleWorkload}, whose buckets need the latest level. */
+    LinkedSettings collecting(SimRandom random) {
+        Bucket shared = buckets.get(0);
+        List<Bucket> all = new ArrayList<>(buckets);
+        for (String name : List.of(LifecycleWorkload.SESSIONS, LifecycleWorkload.ONCE)) {
+            all.add(LifecycleWorkload.bucket(name, all.size() + 1, shared.n(), shared.writeMode()));
+        }
+        return new LinkedSettings(
+                number,
+                RingState.of(genesis.table(), List.of(), Feature.LATEST_LEVEL),
+                all,
+                links,
+                LifecycleWorkload.times(random, LifecycleConfig.DEFAULTS.floorInterval()));
     }
 
     static Bucket bucket(String name, int id, int n, Mode writeMode, int dictionary) {

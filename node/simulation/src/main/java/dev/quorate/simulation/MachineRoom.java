@@ -72,8 +72,10 @@ final class MachineRoom {
         this.moves = addresses.chance(RUNS_WITH_MOVES) ? addresses : null;
         for (int number = 1; number <= setup.nodes(); number++) {
             SimRandom random = world.random("machine", number);
-            long skew = setup.skewMillis() == 0 ? 0 : random.between(-setup.skewMillis(), setup.skewMillis());
-            double rate = 1 + setup.drift() * (2 * random.nextDouble() - 1);
+            boolean expires = settings.deployment().expires();
+            long mostSkew = expires ? Math.min(setup.skewMillis(), LifecycleWorkload.SKEW_MILLIS) : setup.skewMillis();
+            long skew = mostSkew == 0 ? 0 : random.between(-mostSkew, mostSkew);
+            double rate = 1 + (expires ? 0 : setup.drift()) * (2 * random.nextDouble() - 1);
             machines.add(new SimMachine(number, new SimClock(world, skew, rate), random));
             machine(number).install(settings.deployment().firstSupportedLevel(number));
         }

@@ -45,6 +45,7 @@ final class NodeSettings {
     private final AntiEntropyConfig antiEntropy;
     private final TransferConfig transfer;
     private final Duration ringPatience;
+    private final LifecycleConfig lifecycle;
 
     NodeSettings(SimWorld world, Plan plan) {
         this.world = world;
@@ -54,7 +55,7 @@ final class NodeSettings {
         this.hashSeed = bytes("hash seed", 16);
         this.clusterKey = bytes("cluster key", 32);
         this.genesis = genesisRing(plan.faults().stream().anyMatch(fault -> fault.kind() == Fault.Kind.WIPED_DISK));
-        this.buckets = List.of(new Bucket(
+        this.buckets = withThoseOfTheWorkload(new Bucket(
                 Bucket.DEFAULT_NAME,
                 1,
                 setup.n(),
@@ -78,10 +79,24 @@ final class NodeSettings {
                 setup.maxSiblings(),
                 answerBytes(world.random("answers", 0)));
         this.membership = hasty(world.random("membership", 0));
-        this.antiEntropy =
-                exchanges(plan.changes().stream().anyMatch(change -> change.kind() != RingChange.Command.UPGRADE));
+        this.antiEntropy = exchanges(deployment.collects()
+                || plan.changes().stream().anyMatch(change -> change.kind() != RingChange.Command.UPGRADE));
         this.transfer = handOvers();
         this.ringPatience = Duration.ofMillis(world.random("ring patience", 0).between(0, 3_000));
+        this.lifecycle = deployment.collects()
+                ? LifecycleWorkload.times(world.random("collection", 0), LifecycleConfig.DEFAULTS.floorInterval())
+                : LifecycleConfig.DEFAULTS;
+    }
+
+    private List<Bucket> withThoseOfTheWorkload(Bucket first) {
+        List<Bucket> all = new ArrayList<>(List.of(first));
+        List<String> names = switch (deployment.lifecycle()) {
+            case NONE -> List.of();
+            case COLLECTING -> List.of(LifecycleWorkload.ONCE);
+            case EXPIRING -> List.of(LifecycleWorkload.ONCE, LifecycleWorkload.SESSIONS, LinkedSettings.SHARED);
+        };
+        names.forEach(name -> all.add(LifecycleWorkload.bucket(name, all.size() + 1, setup.n(), setup.writeMode())));
+        return all;
     }
 
     /** @param admitted the ring with which the node took the place of a lost disk; null for a founder */
@@ -100,7 +115,7 @@ final class NodeSettings {
                 transfer,
                 LinkConfig.DEFAULTS,
                 ringPatience,
-                LifecycleConfig.DEFAULTS);
+                lifecycle);
     }
 
     Deployment deployment() {

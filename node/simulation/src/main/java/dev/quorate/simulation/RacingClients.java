@@ -26,28 +26,31 @@ final class RacingClients {
     }
 
     /** For a new key with {@code if_absent}, or for the next value of a known one with {@code if_current}. */
-    void race(LinkedCluster cluster) {
+    void race(ObservedCluster cluster) {
         if (keys.isEmpty() || random.chance(0.6)) {
             keys.add("race" + keys.size());
             race(cluster, keys.get(keys.size() - 1), Bytes.EMPTY);
         } else {
             String key = random.pick(keys);
-            calls.get(cluster, LifecycleSimulation.ONCE, key, null, seen -> race(cluster, key, seen.contextToken()));
+            calls.get(cluster, LifecycleWorkload.ONCE, key, null, seen -> race(cluster, key, seen.contextToken()));
         }
     }
 
-    private void race(LinkedCluster cluster, String key, Bytes context) {
+    private void race(ObservedCluster cluster, String key, Bytes context) {
         List<String> alone = new ArrayList<>();
         long spreadNanos = random.betweenByMagnitude(100_000, 1_000_000_000);
         for (long left = random.between(2, 6); left > 0; left--) {
             String value = "r" + ++writes;
-            ClientWrite write = ApiCalls.request(LifecycleSimulation.ONCE, key, value, context, true, null);
+            ClientWrite write = ApiCalls.request(LifecycleWorkload.ONCE, key, value, context, true, null);
             calls.later(
                     random.between(0, spreadNanos),
                     () -> calls.write(cluster, write, answer -> {
                         calls.met("conditional_writes_"
                                 + answer.report().contest().name().toLowerCase(Locale.ROOT));
-                        if (answer.report().contest() == Contest.ALONE && alone.add(value) && alone.size() > 1) {
+                        if (answer.report().contest() == Contest.ALONE
+                                && alone.add(value)
+                                && alone.size() > 1
+                                && cluster.keepsAcknowledgedWrites()) {
                             findings.violated("I21", key, alone + " were each told that they are alone");
                         }
                     }));

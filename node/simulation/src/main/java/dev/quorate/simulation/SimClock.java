@@ -1,6 +1,7 @@
 package dev.quorate.simulation;
 
 import dev.quorate.core.runtime.Clock;
+import dev.quorate.core.version.Sibling;
 
 /** The clocks of one machine: a wall clock with an offset that jumps, and an oscillator that drifts. */
 final class SimClock implements Clock {
@@ -26,6 +27,11 @@ final class SimClock implements Clock {
     @Override
     public long wallMillis() {
         return EPOCH_MILLIS + offsetMillis + nanos() / 1_000_000;
+    }
+
+    /** As expiries are counted. */
+    int nowSeconds() {
+        return (int) (wallMillis() / 1000 - Sibling.EPOCH_SECONDS);
     }
 
     void jump(long millis) {

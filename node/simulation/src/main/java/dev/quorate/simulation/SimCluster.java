@@ -1,26 +1,33 @@
 package dev.quorate.simulation;
 
+import dev.quorate.core.NodeState;
 import dev.quorate.core.Shard;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.core.version.RecordCodec;
+import dev.quorate.core.version.StoredRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster of one run for clients and for the phases of the run. Connects its machines, its faults, the operator
  * that changes the ring, and the witness inside the nodes.
  */
-final class SimCluster implements FaultyPaths.Host {
+final class SimCluster implements FaultyPaths.Host, ObservedCluster {
+    private static final RecordCodec RECORDS = new RecordCodec();
+
     private final Setup setup;
     private final NodeSettings settings;
     private final AgreedRing ring;
@@ -28,10 +35,12 @@ final class SimCluster implements FaultyPaths.Host {
     private final FaultyPaths network;
     private final MachineRoom room;
     private final LevelWitness levels;
+    private final LifecycleWitness lifecycle;
     private final Faults faults;
     private final SimOperator operator;
     private final Situations situations;
     private final List<Violation> violations = new ArrayList<>();
+    private int removedNodes;
 
     SimCluster(SimWorld world, Plan plan, Subject subject, History history, SimMetrics metrics, Situations situations) {
         this.setup = plan.setup();
@@ -51,6 +60,8 @@ final class SimCluster implements FaultyPaths.Host {
         this.network = new FaultyPaths(world, this, setup, situations);
         this.room = new MachineRoom(world, settings, subject, network, ring, witness, metrics, situations);
         this.levels = new LevelWitness(ring, room, violations::add);
+        this.lifecycle = new LifecycleWitness(
+                List.of(this), witness.findings(), deployment().collects() ? witness::collected : (hash, object) -> {});
         room.onCommit(this::committing);
         ChaosCalendar calendar = new ChaosCalendar(world);
         this.faults = new Faults(world, settings, calendar, room, network, ring, witness, situations);
@@ -60,10 +71,12 @@ final class SimCluster implements FaultyPaths.Host {
     /** An operator has removed a node: data that only this node has is lost, now and when it ends. */
     private void removed(NodeId node) {
         situations.happened(Situation.NODE_REPLACED);
+        removedNodes++;
         witness.removed(node, setup.n() - 1);
     }
 
     private void committing(SimMachine machine, SimProcess process, WriteBatch batch) {
+        lifecycle.committing(this, process, batch);
         witness.committing(process, batch);
         levels.committing(machine.number(), batch);
         faults.committing(machine, process);
@@ -72,6 +85,54 @@ final class SimCluster implements FaultyPaths.Host {
     @Override
     public void sent(SimMessage message) {
         levels.sent(message);
+    }
+
+    @Override
+    public int machineCount() {
+        return setup.nodes();
+    }
+
+    @Override
+    public boolean hasMember(int machine) {
+        return ring.isActive(machine);
+    }
+
+    @Override
+    public int nowSeconds(int machine) {
+        return room.machine(machine).clock().nowSeconds();
+    }
+
+    @Override
+    public @Nullable StoredRecord record(int machine, Bytes hash) {
+        SimProcess process = room.process(machine);
+        Bytes stored = process != null
+                ? process.storage().stored(hash)
+                : room.machine(machine).disk().table(Table.DATA).get(hash);
+        return stored == null ? null : RECORDS.decode(stored);
+    }
+
+    @Override
+    public List<SimProcess> serving() {
+        return ring.activeMachines().stream()
+                .flatMap(machine -> Stream.ofNullable(room.process(machine)))
+                .filter(process -> process.core().state() == NodeState.READY)
+                .toList();
+    }
+
+    @Override
+    public boolean writesStrictly() {
+        return setup.writeMode() == Mode.STRICT;
+    }
+
+    /** For buckets whose W is a majority. */
+    @Override
+    public boolean keepsAcknowledgedWrites() {
+        return removedNodes <= setup.n() / 2;
+    }
+
+    @Override
+    public String toString() {
+        return "the cluster";
     }
 
     Deployment deployment() {
@@ -267,6 +328,11 @@ final class SimCluster implements FaultyPaths.Host {
     /** Schedules a change by an operator. */
     void schedule(RingChange change) {
         operator.schedule(change);
+    }
+
+    /** Asks a node to raise the level. */
+    void upgrade() {
+        serving().stream().findFirst().ifPresent(operator::upgrade);
     }
 
     /** Schedules a fault. */

@@ -43,6 +43,10 @@ final class SimOperator {
         });
     }
 
+    void upgrade(SimProcess asked) {
+        asked.loop().run(() -> asked.core().whole().topology().upgrade(PATIENCE, outcome -> {}));
+    }
+
     private static boolean knows(SimProcess process, RingChange.Command command) {
         return command != RingChange.Command.UPGRADE || process.supportedLevel() > Feature.FIRST_LEVEL;
     }

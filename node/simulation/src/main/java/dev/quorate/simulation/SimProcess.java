@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One process of one node, from its start to its end. Its memory is lost with it; the {@link SimDisk} remains. */
-final class SimProcess implements SimNetwork.Endpoint {
+final class SimProcess implements SimNetwork.Endpoint, CoreProcess {
     private final int machine;
     private final NodeId identity;
     private final long greetedBoot;
@@ -77,7 +77,8 @@ final class SimProcess implements SimNetwork.Endpoint {
         checkLoops(loops -> loops.answersPing(serving));
     }
 
-    NodeCore core() {
+    @Override
+    public NodeCore core() {
         NodeCore running = core;
         if (running == null) {
             throw new IllegalStateException("machine " + machine + " has no core yet");
@@ -133,7 +134,8 @@ final class SimProcess implements SimNetwork.Endpoint {
         return loop;
     }
 
-    SimStorage storage() {
+    @Override
+    public SimStorage storage() {
         return storage;
     }
 

@@ -3,10 +3,12 @@ package dev.quorate.simulation;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Feature;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +55,9 @@ public final class Simulation {
     /** Nothing may happen for this long once no work is left. */
     private static final long SILENCE = 10 * SECOND;
 
+    private static final int RACES = 8;
+    private static final int EXPIRING_CLIENTS = 40;
+
     private final Plan plan;
     private final SimWorld world;
     private final SimMetrics metrics = new SimMetrics();
@@ -61,6 +66,7 @@ public final class Simulation {
     private final SimCluster cluster;
     private final List<SimClient> clients = new ArrayList<>();
     private final SimClient lastClient;
+    private final LifecycleWorkload workload;
     private final List<Violation> violations = new ArrayList<>();
     private int lastReadsDone;
     private int lastWritesDone;
@@ -81,6 +87,10 @@ public final class Simulation {
             clients.add(new SimClient(number, world, setup, cluster, history, situations, tokens));
         }
         this.lastClient = clients.remove(setup.clients());
+        this.workload = new LifecycleWorkload(
+                new ApiCalls(world, metrics),
+                List.of(cluster),
+                cluster.witness().findings());
     }
 
     /** Runs the plan of a seed with production's rules. */
@@ -99,7 +109,9 @@ public final class Simulation {
             rest();
             comeToRest();
             handOver();
+            shrink();
             becomeEqualUnread();
+            workload.checkAll();
             writeEverywhere();
             handOver();
             readAll();
@@ -135,7 +147,10 @@ public final class Simulation {
         plan.operations().forEach(operation -> clients.get(operation.client()).schedule(operation));
         plan.faults().forEach(cluster::schedule);
         plan.changes().forEach(cluster::schedule);
-        world.runUntil(plan.setup().chaosNanos());
+        long chaosNanos = plan.setup().chaosNanos();
+        workload.scatterRaces(plan.deployment().collects() ? RACES : 0, chaosNanos);
+        workload.scatterExpiries(plan.deployment().expires() ? EXPIRING_CLIENTS : 0, chaosNanos);
+        world.runUntil(chaosNanos);
     }
 
     /** I17: with a minority lost for good, clients that reach W replicas are served within their deadline. */
@@ -270,6 +285,23 @@ public final class Simulation {
             violations.add(
                     new Violation("I7", "", "hints are left " + HAND_OVER / SECOND + " s after everything was healed"));
         }
+    }
+
+    /** I19: all that has ended is collected. If the upgrade has failed so far, the operator repeats it. */
+    private void shrink() {
+        if (!plan.deployment().collects()) {
+            return;
+        }
+        long giveUp = world.now() + HAND_OVER;
+        Optional<String> left = workload.leftover();
+        while (left.isPresent() && world.now() < giveUp) {
+            if (!cluster.ring().latest().allows(Feature.COLLECTING)) {
+                cluster.upgrade();
+            }
+            world.runUntil(world.now() + SECOND / 2);
+            left = workload.leftover();
+        }
+        left.ifPresent(text -> violations.add(new Violation("I19", "", text)));
     }
 
     /** I17: once healed, every node serves a read, and a write with its context. */
@@ -442,6 +474,10 @@ public final class Simulation {
         situations.add(
                 Situation.LEVEL_RAISED,
                 cluster.ring().latest().level() - plan.deployment().level());
+        situations.add(Situation.COLLECTED, metrics.total("tombstones_collected_total"));
+        situations.add(Situation.TOUCHED, metrics.total("sim_touches_total"));
+        situations.add(Situation.WRITER_ALONE, metrics.total("sim_conditional_writes_alone_total"));
+        situations.add(Situation.WRITER_CONTESTED, metrics.total("sim_conditional_writes_contested_total"));
         situations.add(Situation.COLD_READ, cluster.coldReads());
         situations.add(Situation.NO_OP_WAITED_FOR_BARRIER, cluster.barriersWaited());
         if (metrics.total("dot_conflict_total") > 0) {

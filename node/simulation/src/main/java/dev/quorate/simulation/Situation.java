@@ -63,7 +63,11 @@ public enum Situation {
     LOCAL_QUORUM_ANSWERED("reads and writes answered by a local quorum"),
     ADDRESS_CHANGED("nodes started at another address than before"),
     MOVED_TOGETHER("times that several nodes changed their addresses at once"),
-    DISK_FREED("full disks that had room again after a deletion");
+    DISK_FREED("full disks that had room again after a deletion"),
+    COLLECTED("deleted and expired records removed"),
+    TOUCHED("values shown by a read that extends expiries"),
+    WRITER_ALONE("conditional writes that were alone"),
+    WRITER_CONTESTED("conditional writes that met another one");
 
     private final String meaning;
 

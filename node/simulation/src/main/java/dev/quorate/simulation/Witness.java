@@ -24,6 +24,7 @@ import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.StoredRecord.Hint;
+import dev.quorate.core.version.VersionedObject;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * Observes the inside of the nodes: every commit, every acknowledgement between nodes and every restart. It checks
  * invariants that are invisible from outside, and gives the history its white box evidence. Witnesses of their own
  * check dots ({@link DotWitness}), hash trees ({@link HashTreeWitness}) and verdicts about members ({@link
- * MembershipWitness}); this one informs them.
+ * MembershipWitness}); this one informs them. It sees only the bucket of the plan's clients. What was collected counts as known to every node: {@link LifecycleWitness} checks that it
+ * stays away.
  *
  * <ul>
  *   <li>I7: once healed, all owners of a key have the same siblings, and a hash tree always matches its records
@@ -72,6 +74,8 @@ final class Witness {
     private final DotWitness dots;
     private final MembershipWitness membership;
     private final HashTreeWitness trees;
+    // By key hash.
+    private final Map<Bytes, CausalContext> collected = new TreeMap<>();
     private long recordsWritten;
 
     /** @param rescueQuorum from how many other replicas a damaged record is restored */
@@ -102,6 +106,28 @@ final class Witness {
 
     List<Violation> violations() {
         return findings.violations();
+    }
+
+    Findings findings() {
+        return findings;
+    }
+
+    private static boolean sees(Key key) {
+        return key.bucketId() == 1;
+    }
+
+    /** A node is about to remove this object for good. */
+    void collected(Bytes at, VersionedObject object) {
+        if (object.isDeleted()) {
+            collected.merge(at, object.context(), CausalContext::union);
+        }
+    }
+
+    /** Whether a node with that record has all of a context, or needs it no longer. */
+    private boolean accountsFor(Bytes at, @Nullable StoredRecord record, CausalContext context) {
+        CausalContext gone = collected.getOrDefault(at, CausalContext.EMPTY);
+        CausalContext knows = record == null ? gone : gone.union(record.object().context());
+        return knows.union(context).equals(knows);
     }
 
     /** The knowledge about dots and contexts. */
@@ -148,6 +174,15 @@ final class Witness {
         StoredRecord before = machine.held.get(at);
         Bytes bytes = change.value();
         StoredRecord after = bytes == null ? null : codec.decode(bytes);
+        if (after != null && !sees(after.key())) {
+            return;
+        }
+        if (after == null
+                && before != null
+                && accountsFor(at, null, before.object().context())) {
+            machine.held.remove(at);
+            return;
+        }
         if (before != null && process.storage().wasReadDamaged(at) && !(after != null && knowsAll(after, before))) {
             // Replaced by the records of others: from here on this copy guarantees nothing.
             history.destroyed(
@@ -221,7 +256,7 @@ final class Witness {
             @Nullable StoredRecord after) {
         boolean copyToo = after == null;
         StoredRecord theirs = machines[owner.number()].held.get(at);
-        if (theirs != null && knowsAll(theirs, before)) {
+        if (accountsFor(at, theirs, before.object().context())) {
             situations.happened(Situation.HINT_DELIVERED);
             if (copyToo) {
                 history.handedOver(key, process.name().toString(), owner.toString(), world.now());
@@ -331,6 +366,9 @@ final class Witness {
 
     /** A replica answered a peer. */
     void answered(SimProcess process, PeerRequest request, PeerReply reply) {
+        if (request instanceof PeerRequest.Keyed keyed && !sees(keyed.key())) {
+            return;
+        }
         if (reply instanceof PeerReply.Replicated && request instanceof PeerRequest.Replicate replicate) {
             acknowledged(process, replicate);
         }
@@ -376,9 +414,7 @@ final class Witness {
             return true;
         }
         StoredRecord theirs = machines[line.get(line.size() - 1).number()].held.get(storageKey(key));
-        CausalContext knows =
-                theirs == null ? CausalContext.EMPTY : theirs.object().context();
-        return knows.union(context).equals(knows)
+        return accountsFor(storageKey(key), theirs, context)
                 || line.stream().anyMatch(owner -> wasDestroyed(key.bytes().utf8(), owner) || ring.wasRemoved(owner));
     }
 
@@ -395,7 +431,7 @@ final class Witness {
 
     /** A node sends a request to a peer. */
     void sent(SimProcess process, PeerRequest request) {
-        if (request instanceof PeerRequest.Replicate replicate) {
+        if (request instanceof PeerRequest.Replicate replicate && sees(replicate.key())) {
             dots.genuine(process, replicate.key(), replicate.object());
         }
     }
@@ -415,6 +451,9 @@ final class Witness {
                     "I10", name, dot + " was acknowledged with " + nodes + " although " + w + " were required");
         }
         CausalContext own = CausalContext.EMPTY.withInterval(dot.actor(), dot.sequence(), dot.sequence(), 0);
+        if (accountsFor(storageKey(key), null, own)) {
+            return;
+        }
         for (NodeId node : nodes) {
             StoredRecord record = machines[node.number()].held.get(storageKey(key));
             Cleared cleared = machines[node.number()].cleared.get(storageKey(key));
@@ -484,6 +523,7 @@ final class Witness {
         machine.held.clear();
         machine.cleared.clear();
         disk.table(Table.DATA).forEach((at, bytes) -> machine.held.put(at, codec.decode(bytes)));
+        machine.held.values().removeIf(record -> !sees(record.key()));
     }
 
     /** I10: a machine starts with the data on its disk. */
@@ -494,7 +534,7 @@ final class Witness {
             StoredRecord record = machine.held.get(at);
             CausalContext knows =
                     record == null ? CausalContext.EMPTY : record.object().context();
-            if (!knows.union(promised).equals(knows)) {
+            if (!accountsFor(at, record, promised)) {
                 findings.violated(
                         "I10",
                         record == null ? at.hex() : record.key().bytes().utf8(),

@@ -16,6 +16,7 @@ import dev.quorate.simulation.LinkSimulation.LinkReport;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -61,13 +62,13 @@ class LifecycleSimulationTest {
 
     static Stream<Arguments> mistakes() {
         return Stream.of(
-                arguments("G6 objects below the floor are stored", "I18", 12, with(new LifecycleRules() {
+                arguments("G6 objects below the floor are stored", "I18", 20, with(new LifecycleRules() {
                     @Override
                     public boolean isBelowFloor(long asOf, long floor) {
                         return false;
                     }
                 })),
-                arguments("G10 an old copy of a disk serves", "I18", 74, new Subject() {
+                arguments("G10 an old copy of a disk serves", "I18", 219, new Subject() {
                     @Override
                     public RegisterRules registerRules() {
                         return new RegisterRules() {
@@ -78,25 +79,25 @@ class LifecycleSimulationTest {
                         };
                     }
                 }),
-                arguments("L10 a cluster collects alone", "I18", 2, with(new LifecycleRules() {
+                arguments("L10 a cluster collects alone", "I18", 19, with(new LifecycleRules() {
                     @Override
                     public List<Integer> linksToAsk(List<Integer> links) {
                         return List.of();
                     }
                 })),
-                arguments("L10 two clusters of a chain collect", "I18", 848, with(new LifecycleRules() {
+                arguments("L10 two clusters of a chain collect", "I18", 894, with(new LifecycleRules() {
                     @Override
                     public boolean asksAllOf(List<Integer> theirLinks, List<Integer> asked) {
                         return true;
                     }
                 })),
-                arguments("E1 expired values are shown", "I20", 4, with(new LifecycleRules() {
+                arguments("E1 expired values are shown", "I20", 5, with(new LifecycleRules() {
                     @Override
                     public boolean isShown(Sibling sibling, int nowSeconds) {
                         return sibling.isValue();
                     }
                 })),
-                arguments("E2 the earlier expiry stays", "I20", 3, new Subject() {
+                arguments("E2 the earlier expiry stays", "I20", 7, new Subject() {
                     @Override
                     public SafetyRules rules(Metrics metrics) {
                         return new SafetyRules(new VersionRules((kept, dropped) -> {}) {
@@ -107,7 +108,7 @@ class LifecycleSimulationTest {
                         });
                     }
                 }),
-                arguments("E3 a touch is a write", "I18", 66, with(new MintingTouch())),
+                arguments("E3 a touch is a write", "I18", 69, with(new MintingTouch())),
                 arguments("E7 what is forgettable is exchanged", "I19", 1, with(new LifecycleRules() {
                     @Override
                     public boolean exchangesForgettable() {
@@ -132,6 +133,32 @@ class LifecycleSimulationTest {
                         return false;
                     }
                 })));
+    }
+
+    /** The general simulation and that of links have the same checks, in the seeds that run a {@link LifecycleWorkload}. */
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("commonMistakes")
+    void theOtherSimulationsCatchAPlantedMistakeToo(String mistake, String invariant, int unused, Subject subject) {
+        Predicate<List<Violation>> caught = found ->
+                found.stream().anyMatch(violation -> violation.invariant().equals(invariant));
+        assertThat(LongStream.rangeClosed(1, MOST_SEEDS_FOR_A_MISTAKE)
+                        .mapToObj(PlanGenerator::plan)
+                        .filter(plan -> plan.deployment().expires())
+                        .anyMatch(plan ->
+                                caught.test(Simulation.run(plan, subject).violations())))
+                .as("sim")
+                .isTrue();
+        assertThat(LongStream.rangeClosed(1, MOST_SEEDS_FOR_A_MISTAKE)
+                        .filter(LinkSimulation::collects)
+                        .anyMatch(seed -> caught.test(
+                                new LinkSimulation(seed, subject).run().violations())))
+                .as("sim links")
+                .isTrue();
+    }
+
+    /** One for each invariant. */
+    static Stream<Arguments> commonMistakes() {
+        return mistakes().filter(each -> each.get()[0].toString().matches("(E3|E7|E1|W3) .*"));
     }
 
     private static final class MintingTouch extends LifecycleRules {

@@ -48,6 +48,9 @@ class LinkSimulationTest {
                 "link_refused_total",
                 "link_marks_evicted_total",
                 "link_differed_keys_total",
+                "tombstones_collected_total",
+                "sim_touches_total",
+                "sim_conditional_writes_alone_total",
                 "transfers_handed_over_total")) {
             assertThat(totals.get(counter)).as(counter).isPositive();
         }
@@ -150,7 +153,7 @@ class LinkSimulationTest {
         assertCaught(mistake, invariant, seed -> new LinkSimulation(seed, subject).run());
     }
 
-    /** Nodes keep all tombstones, so the mistake is a collector that asks only the owners in its own cluster. */
+    /** The mistake is a collector that asks only the owners in its own cluster. */
     @Test
     void aClusterThatCollectsTombstonesAloneIsCaught() {
         assertCaught(
