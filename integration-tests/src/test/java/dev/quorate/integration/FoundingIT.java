@@ -91,18 +91,16 @@ class FoundingIT {
         SeededNode first = nodes.get(0);
         SeededNode second = nodes.get(1);
         String ca = secretFile("ca.pem", Authority.create(Instant.now()).pem());
-        String[] words = {
-            "--ca", ca, "--seeds", nodes.stream().map(node -> node.host).collect(Collectors.joining(","))
-        };
+        String[] words = {"--ca", ca, "--seeds", second.host};
         for (SeededNode node : nodes) {
             node.start(Map.of(), words);
         }
-        nodes.forEach(node -> node.awaitLine("kvctl cluster init"));
-        assertThat(kvctl(first, "get k").err()).contains("belongs to no cluster yet", "kvctl cluster init");
+        nodes.forEach(node -> node.awaitLine("JoinClient"));
+assertThat(kvctl(first, "get k").err()).contains("belongs to no cluster yet", "kvctl cluster init");
 
-        FutureTask<Ended> other = new FutureTask<>(() -> kvctl(second, "cluster init --slots 16"));
+        FutureTask<Ended> other = new FutureTask<>(() -> kvctl(second, "cluster init --slots 16 --nodes 3 --wait 10s"));
         new Thread(other).start();
-        List<Ended> both = List.of(kvctl(first, "cluster init --slots 16 --nodes 3 --wait 5s"), other.get());
+        List<Ended> both = List.of(kvctl(first, "cluster init --slots 16 --nodes 3 --wait 10s"), other.get());
 
         assertThat(both)
                 .filteredOn(init -> init.exitCode() == 0)
@@ -118,7 +116,7 @@ class FoundingIT {
         assertThat(kvctl(first, "--ca ca.pem cluster init").err()).contains("ALREADY_FOUNDED");
         succeeds(first, "--ca ca.pem put k v --w 3");
 
-        // All three vote.
+        // It votes, and it is the only seed.
         second.kill();
         Path formerDisk = Files.move(second.data(), folder.resolve("former"));
         second.start(Map.of(), words);

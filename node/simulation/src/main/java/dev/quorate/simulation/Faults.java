@@ -288,7 +288,7 @@ final class Faults {
         if (room.replaceDisk(machine, disk, empty ? consultedWhenEmpty : 0)) {
             situations.happened(Situation.OLD_DISK_CAME_BACK);
         }
-        if (fault.kind() == Fault.Kind.WIPED_DISK && newDisks.joins(fault)) {
+        if (fault.kind() == Fault.Kind.WIPED_DISK && newDisks.joins(fault, setup.w())) {
             room.end(machine, 1, fault.pick() % 5 == 0);
             calendar.later(fault, () -> newDisks.join(machine, fault));
         } else {

@@ -32,8 +32,8 @@ final class NewDisks {
     }
 
     /** Whether the machine of this fault joins, and does not start as a founder. */
-    boolean joins(Fault fault) {
-        return ring.latest().allows(Feature.DISKS) && fault.pick() % 4 != 0;
+    boolean joins(Fault fault, int writeQuorum) {
+        return ring.latest().allows(Feature.DISKS) && writeQuorum > 1 && fault.pick() % 4 != 0;
     }
 
     /** The machine runs no process, and has an empty disk. */

@@ -98,7 +98,7 @@ public final class Founder {
     private void enact(Bytes charter) {
         askAll((seed, reply) -> around.seeds.enact(seed, charter, reply), replies -> {
             boolean served = replies.values().stream().anyMatch(SeedReply.Serving.class::isInstance);
-            done.accept(served ? new FoundingOutcome.Enacted(charter, charter.equals(own)) : failed(replies));
+            done.accept(served ? new FoundingOutcome.Enacted(charter) : failed(replies));
         });
     }
 
@@ -138,7 +138,7 @@ public final class Founder {
     private FoundingOutcome exists(String seed, String clusterId) {
         Bytes drawn = own;
         return drawn != null && charters.clusterId(drawn).equals(clusterId)
-                ? new FoundingOutcome.Enacted(drawn, true)
+                ? new FoundingOutcome.Enacted(drawn)
                 : new FoundingOutcome.Exists(seed, clusterId);
     }
 

@@ -5,12 +5,8 @@ import java.util.SortedMap;
 
 /** How an attempt to found a cluster ended. */
 public sealed interface FoundingOutcome {
-    /**
-     * The charter is in force.
-     *
-     * @param own false if an earlier attempt drew it
-     */
-    record Enacted(Bytes charter, boolean own) implements FoundingOutcome {}
+    /** The charter is in force; an earlier attempt may have drawn it. */
+    record Enacted(Bytes charter) implements FoundingOutcome {}
 
     /** That seed is a member of a cluster, which another attempt or founding files have made. */
     record Exists(String seed, String clusterId) implements FoundingOutcome {}

@@ -23,8 +23,8 @@ public final class Keyspace {
     private final Bytes hashSeed;
     private final KeyHasher hasher;
     private BucketCatalog catalog = BucketCatalog.NONE;
-// An operation asks several times, and the next one is mostly for the same bucket.
-private @Nullable Bucket lastFound;
+    // An operation asks several times, and the next one is mostly for the same bucket.
+    private @Nullable Bucket lastFound;
     private SortedMap<Integer, Long> digests = Collections.emptySortedMap();
 
     /** Create it before other listeners of the ring that look at buckets. */
@@ -43,7 +43,7 @@ private @Nullable Bucket lastFound;
     private void follow(RingState ring) {
         catalog = ring.buckets().or(configured);
         lastFound = null;
-byId.clear();
+        byId.clear();
         byName.clear();
         catalog.buckets().forEach(bucket -> byId.put(bucket.id(), bucket));
         configured.forEach(
@@ -63,9 +63,9 @@ byId.clear();
     /** Null if it was dropped, or is not known yet. */
     public @Nullable Bucket bucketOf(Key key) {
         if (lastFound == null || lastFound.id() != key.bucketId()) {
-    lastFound = byId.get(key.bucketId());
-}
-return lastFound;
+            lastFound = byId.get(key.bucketId());
+        }
+        return lastFound;
     }
 
     public boolean isDropped(Key key) {

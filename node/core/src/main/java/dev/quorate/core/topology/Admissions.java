@@ -11,6 +11,8 @@ import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.StagedChange;
 import dev.quorate.core.topology.Change.Step;
 import dev.quorate.core.topology.Rejection.Reason;
+import java.util.Comparator;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -31,22 +33,54 @@ final class Admissions {
                 return again(ring, known, newcomer);
             }
             NodeEntry former = ring.allows(Feature.DISKS) ? at(ring, newcomer.peerAddress()) : null;
-            if (former == null) {
+            if (former == null || former.status().mayOwn() && hasSingleCopies(ring)) {
                 return add(ring, newcomer);
             }
             // A second machine that advertises the address of a member by mistake must not throw that member out.
-            return isDown.test(former.id())
+            if (!isDown.test(former.id())) {
+                return inUse(former, former.id() + " is not DOWN");
+            }
+            NodeId other = otherOwnerThatIsDown(ring, former.id(), isDown);
+            return other == null
                     ? replaceDisk(ring, former, newcomer)
-                    : new Step.Not(Rejection.of(Reason.ADDRESS_IN_USE)
-                            .with("node", former.id())
-                            .with("address", former.peerAddress()));
+                    : inUse(former, other + " shares slots with it and is DOWN too");
         };
+    }
+
+    /**
+     * Whether acknowledged writes may be on one disk alone. Only an operator may give that disk up: an empty directory may as well be a volume that was not
+     * mounted, and the former disk is refused for good.
+     */
+    private static boolean hasSingleCopies(RingState ring) {
+        return ring.table().width() == 1 || ring.buckets().buckets().stream().anyMatch(bucket -> bucket.w() == 1);
+    }
+
+    private static @Nullable NodeId otherOwnerThatIsDown(RingState ring, NodeId lost, Predicate<NodeId> isDown) {
+        List<NodeId> down = ring.active().stream()
+                .map(NodeEntry::id)
+                .filter(id -> !id.equals(lost) && isDown.test(id))
+                .toList();
+        for (int slot = 0; slot < ring.table().slots(); slot++) {
+            for (NodeId other : down) {
+                if (ring.table().owns(lost, slot) && ring.table().owns(other, slot)) {
+                    return other;
+                }
+            }
+        }
+        return null;
+    }
+
+    private static Step inUse(NodeEntry member, String because) {
+        return new Step.Not(Rejection.of(Reason.ADDRESS_IN_USE)
+                .with("node", member.id())
+                .with("address", member.peerAddress())
+                .with("because", because));
     }
 
     private static @Nullable NodeEntry at(RingState ring, String peerAddress) {
         return ring.active().stream()
                 .filter(member -> member.peerAddress().equalsIgnoreCase(peerAddress))
-                .findFirst()
+                .min(Comparator.comparing(member -> !member.status().mayOwn()))
                 .orElse(null);
     }
 

@@ -60,7 +60,7 @@ public record Rejection(Reason reason, SortedMap<String, String> details) {
         MEMBERS_NOT_UPGRADED,
         /** The node that wants to join does not support the level of the ring. */
         RELEASE_TOO_OLD,
-        /** The node that wants to join has the peer address of a member that is not known to be down. */
+        /** The node that wants to join has the peer address of a member whose place it may not take now; "because" says why. */
         ADDRESS_IN_USE,
         /** The link cannot be added or removed; the detail "because" has the cause and the next step. */
         LINK_REFUSED,

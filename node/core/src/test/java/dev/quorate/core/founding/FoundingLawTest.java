@@ -30,7 +30,7 @@ class FoundingLawTest {
     }
 
     @Test
-    void ofTwoAttemptsAtOnceExactlyOneFoundsTheCluster() {
+    void twoAttemptsAtOnceBothEndWithTheSameCluster() {
         forEachSeed(2_000, seed -> {
             FoundingWorld world = new FoundingWorld(seed, new FoundingRules());
             world.nodes.get(0).init();
@@ -40,8 +40,10 @@ class FoundingLawTest {
             assertThat(world.everServed).hasSize(1);
             assertThat(world.outcomes)
                     .hasSize(2)
-                    .filteredOn(outcome -> outcome instanceof FoundingOutcome.Enacted enacted && enacted.own())
-                    .hasSize(1);
+                    .map(outcome -> outcome instanceof FoundingOutcome.Enacted enacted
+                            ? enacted.charter().utf8()
+                            : ((FoundingOutcome.Exists) outcome).clusterId())
+                    .containsOnly(world.everServed.first());
         });
     }
 

@@ -75,7 +75,7 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
                 .onOldCopy(floor ->
                         stopServing(ClusterIdentity.oldCopy(identity.self().toString(), floor)));
         transport.carryAnswersOf(service);
-transport.start(identity, this, addressBook.peers(), addressBook.seeds());
+        transport.start(identity, this, addressBook.peers(), addressBook.seeds());
         links.follow(linkPort, identity.ring().state().links());
     }
 

@@ -234,7 +234,9 @@ public final class ConfigFile {
                         sent, sent + " comes from the cluster that the node joins: remove it here, or remove 'join'");
             }
         }
-        String token = tls && !section.has("token") ? NO_TOKEN : secret(section, "token", NO_TOKEN, ConfigFile::token);
+        String token = tls && !section.has("token") && !section.isOverridden("token")
+                ? NO_TOKEN
+                : secret(section, "token", NO_TOKEN, ConfigFile::token);
         double weight = section.decimal("weight", 1, 0.001, 1_000_000);
         String datacenter = section.value("datacenter", "dc1", ConfigFile::label);
         String rack = section.value("rack", "rack1", ConfigFile::label);
@@ -249,8 +251,9 @@ public final class ConfigFile {
                     "client",
                     "a node that joins sends its addresses to the cluster before it listens: no port may be 0");
         }
-        requireReachable(section, "client", client, seeds);
-        requireReachable(section, "peer", peer, seeds);
+        boolean named = root.has("advertise") || root.isOverridden("advertise");
+        requireReachable(section, "client", client, seeds, named);
+        requireReachable(section, "peer", peer, seeds, named);
         NodeSettings.Addresses own = new NodeSettings.Addresses(client, peer, admin);
         return new NodeSettings.Joining(
                 seeds,
@@ -262,11 +265,12 @@ public final class ConfigFile {
     }
 
     /** The address at which a node listens is of no use to others if it is a wildcard, or one that only this machine can reach. */
-    private static void requireReachable(YamlSection section, String key, Address own, List<Address> seeds) {
+    private static void requireReachable(
+            YamlSection section, String key, Address own, List<Address> seeds, boolean named) {
         boolean everywhere = own.hostPort().isEverywhere();
         boolean elsewhere = seeds.stream().noneMatch(Address::isLoopback) && !seeds.isEmpty();
 
-        if (everywhere || elsewhere && own.isLoopback()) {
+        if (everywhere || elsewhere && (named ? JoinAddresses.isWrittenAsLoopback(own) : own.isLoopback())) {
             section.problem(
                     key,
                     "other nodes cannot reach this one at " + own + ": set join." + key

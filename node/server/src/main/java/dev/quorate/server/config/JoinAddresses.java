@@ -42,42 +42,48 @@ final class JoinAddresses {
     }
 
     /** Many systems resolve their own host name to loopback, and other machines reach them under it all the same. */
-    private static boolean isWrittenAsLoopback(Address address) {
+    static boolean isWrittenAsLoopback(Address address) {
         return (address.hostPort().isLiteral() || address.host().equalsIgnoreCase("localhost")) && address.isLoopback();
     }
 
-    /** The seed that names this machine, else its full host name; empty if other machines may not find it under that, or all seeds are on loopback. */
-    static Optional<String> ownName(List<Address> seeds) {
-        if (seeds.stream().allMatch(JoinAddresses::isWrittenAsLoopback)) {
-    return Optional.empty();
+    /**
+ * The seed that names this machine, else its full host name, else one of its addresses; empty if all seeds are on loopback. Seeds are not resolved: a
+ * node with a new disk must come to the same name as before, whatever DNS knows at the moment.
+ */
+static Optional<String> ownName(List<Address> seeds) {
+    if (seeds.stream().allMatch(JoinAddresses::isWrittenAsLoopback)) {
+        return Optional.empty();
+    }
+    Optional<InetAddress> machine = machine();
+    String shortName = firstLabel(machine.map(InetAddress::getHostName).orElse(""));
+    List<String> own = seeds.stream()
+        .filter(seed -> !isWrittenAsLoopback(seed))
+        .filter(seed -> seed.hostPort().isLiteral() ? isOwnAddress(seed) : firstLabel(seed.host()).equalsIgnoreCase(shortName))
+        .map(Address::host)
+        .distinct()
+        .toList();
+    return Optional.of(own.size() == 1
+        ? own.get(0)
+        : machine.filter(address -> !address.isLoopbackAddress()).map(InetAddress::getCanonicalHostName).orElseGet(() -> new Address("0.0.0.0", PEER_PORT).advertised().host()));
 }
-        return seeds.stream()
-                .filter(seed -> !isWrittenAsLoopback(seed))
-                .map(Address::host)
-                .filter(JoinAddresses::isThisMachine)
-                .findFirst()
-                .or(() -> machine().filter(address -> !address.isLoopbackAddress()).map(InetAddress::getCanonicalHostName));
-    }
 
-    private static Optional<InetAddress> machine() {
-        try {
-            return Optional.of(InetAddress.getLocalHost());
-        } catch (UnknownHostException nameless) {
-            return Optional.empty();
-        }
-    }
+private static String firstLabel(String name) {
+    return name.split("\\.", -1)[0];
+}
 
-    /** A name for several machines, as that of a Kubernetes service, does not count. */
-    private static boolean isThisMachine(String host) {
-        try {
-            for (InetAddress address : InetAddress.getAllByName(host)) {
-                if (!address.isLoopbackAddress() && NetworkInterface.getByInetAddress(address) == null) {
-                    return false;
-                }
-            }
-            return true;
-        } catch (IOException unknown) {
-            return false;
-        }
+private static Optional<InetAddress> machine() {
+    try {
+        return Optional.of(InetAddress.getLocalHost());
+    } catch (UnknownHostException nameless) {
+        return Optional.empty();
     }
+}
+
+private static boolean isOwnAddress(Address literal) {
+    try {
+        return NetworkInterface.getByInetAddress(InetAddress.getByName(literal.host())) != null;
+    } catch (IOException unknown) {
+        return false;
+    }
+}
 }

@@ -1,6 +1,5 @@
 package dev.quorate.server.grpc;
 
-import org.jspecify.annotations.Nullable;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.proto.peer.v1.PeerGreeting;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** What a {@link PeerConnector} connects to: a member of this cluster, or any node of another one. Its text names it in the log. */
 interface Counterpart {
@@ -56,11 +56,11 @@ interface Counterpart {
     default void heardOfRing(long version) {}
 
     /** The stream that the other node has opened to this one, if their answers may travel with each other's requests. */
-default @Nullable PeerStream oppositeStream() {
-    return null;
-}
+    default @Nullable PeerStream oppositeStream() {
+        return null;
+    }
 
-void answered(long connection, long operationId, PeerReply reply);
+    void answered(long connection, long operationId, PeerReply reply);
 
     void lost(long connection);
 }

@@ -74,7 +74,7 @@ final class InitGrpcService extends FoundingServiceGrpc.FoundingServiceImplBase 
         if (outcome instanceof FoundingOutcome.Enacted enacted) {
             String id = charter.clusterId(enacted.charter());
             LOG.info("founded cluster {}", id);
-            if (enacted.own()) {
+            if (charter.isOwn(enacted.charter())) {
                 Answers.send(observer, charter.response(enacted.charter()));
             } else {
                 Answers.fail(
@@ -88,8 +88,8 @@ final class InitGrpcService extends FoundingServiceGrpc.FoundingServiceImplBase 
             Answers.fail(
                     observer,
                     StatusMapping.alreadyFounded(
-                            "The seed " + exists.seed() + " is a member of cluster " + exists.clusterId()
-                                    + ". Nothing was changed: nodes that wait join that cluster.",
+                            "The seed " + exists.seed() + " belongs to cluster " + exists.clusterId()
+                                    + ". Nothing was changed: nodes that wait join that cluster. For a new one, stop all its members first.",
                             false));
         } else if (outcome instanceof FoundingOutcome.SeedsFailed failed) {
             Answers.fail(

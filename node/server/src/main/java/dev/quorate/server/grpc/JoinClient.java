@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,9 +48,10 @@ public final class JoinClient {
     private final List<String> seeds;
     private final SeedCalls calls;
     private final NewMembership membership;
+    private final CallingMembers callers = new CallingMembers();
     private final Map<String, String> said = new LinkedHashMap<>();
 
-    /** Whether a seed has answered in the last round that it has no cluster either. */
+    /** Whether a seed has answered in the last round that it has no cluster either, and no member has answered. */
     private boolean awaitsFounding;
 
     /** Call with the data directory locked. */
@@ -93,9 +95,10 @@ public final class JoinClient {
 
     private ClusterSettings await(Duration patience, Consumer<ServerBuilder<?>> guard)
             throws IOException, IdentityException, InterruptedException {
-        var votes = new SeedGrpcService(self, directory, membership);
+        var votes = new SeedGrpcService(self, directory, membership, callers);
         var init = new InitGrpcService(settings, seeds, calls, loop, security);
-        WaitingListeners listeners = new WaitingListeners(settings.listen(), loop, security, guard, votes, init);
+        WaitingListeners listeners =
+                new WaitingListeners(settings.listen(), loop, security, guard, List.of(votes, callers), init);
         try {
             long giveUpAtNanos = System.nanoTime() + patience.toNanos();
             long nextLineAtNanos = System.nanoTime();
@@ -132,9 +135,12 @@ public final class JoinClient {
     }
 
     private Optional<ClusterSettings> askSeeds() throws IOException {
-        awaitsFounding = false;
+        boolean seedWaits = false;
+        boolean memberAnswers = false;
         int refusals = 0;
-        for (String seed : seeds) {
+        for (String seed : Stream.concat(seeds.stream(), callers.addresses().stream())
+                .distinct()
+                .toList()) {
             try {
                 return Optional.of(membership.begin(calls.join(seed)));
             } catch (StatusRuntimeException failure) {
@@ -143,8 +149,12 @@ public final class JoinClient {
                     // All members would give this answer.
                     case FAILED_PRECONDITION, INVALID_ARGUMENT -> throw refused(failure);
                     // This depends on the configuration of the member.
-                    case PERMISSION_DENIED, UNIMPLEMENTED -> refusals++;
-                    default -> awaitsFounding |= StatusMapping.isNotFounded(failure);
+                    case PERMISSION_DENIED, UNIMPLEMENTED -> refusals += seeds.contains(seed) ? 1 : 0;
+                    default -> {
+                        seedWaits |= StatusMapping.isNotFounded(failure);
+                        memberAnswers |= !StatusMapping.isNotFounded(failure)
+                                && !StatusMapping.reasonOf(failure).isEmpty();
+                    }
                 }
                 if (StatusMapping.notFounded()
                         .getMessage()
@@ -158,6 +168,7 @@ public final class JoinClient {
                 said.put(seed, "its answer cannot be read: " + malformed.getMessage());
             }
         }
+        awaitsFounding = seedWaits && !memberAnswers;
         return Optional.empty();
     }
 

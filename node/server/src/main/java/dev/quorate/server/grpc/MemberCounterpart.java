@@ -1,6 +1,5 @@
 package dev.quorate.server.grpc;
 
-import org.jspecify.annotations.Nullable;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
@@ -9,6 +8,7 @@ import dev.quorate.server.tls.Handshakes;
 import io.grpc.ChannelCredentials;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Another member of this cluster, as the connector to it sees it. */
 record MemberCounterpart(NodeId peer, ClusterIdentity identity, PeerEvents events, PeerGrpcTransport transport)
@@ -64,11 +64,11 @@ record MemberCounterpart(NodeId peer, ClusterIdentity identity, PeerEvents event
     }
 
     @Override
-public @Nullable PeerStream oppositeStream() {
-    return transport.streamFrom(peer);
-}
+    public @Nullable PeerStream oppositeStream() {
+        return transport.streamFrom(peer);
+    }
 
-@Override
+    @Override
     public void answered(long connection, long operationId, PeerReply reply) {
         events.onPeerReply(peer, connection, operationId, reply);
     }

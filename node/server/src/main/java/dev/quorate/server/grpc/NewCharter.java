@@ -49,6 +49,7 @@ final class NewCharter implements Founder.Charters {
     private final Optional<ClusterSettings> family;
     private final int replicas;
     private final int slots;
+    private final String clusterId;
     private List<Newcomer> founders = List.of();
 
     /**
@@ -58,6 +59,11 @@ final class NewCharter implements Founder.Charters {
     NewCharter(InitClusterRequest request, ReplicationConfig replication, TransportSecurity security) {
         this.request = request;
         this.security = security;
+        // The same for a repeated request, which so recognises the charter of its first attempt, and with it its token.
+        this.clusterId = (request.getAdminTokenSha256().isEmpty()
+                        ? UUID.randomUUID()
+                        : UUID.nameUUIDFromBytes(request.getAdminTokenSha256().toByteArray()))
+                .toString();
         this.family = request.getFamily().isEmpty()
                 ? Optional.empty()
                 : Optional.of(ClusterSettings.decode(request.getFamily().toByteArray()));
@@ -139,7 +145,7 @@ final class NewCharter implements Founder.Charters {
         ClusterSettings charter = new ClusterSettings(
                 new NodeId(1),
                 ring.build(),
-                UUID.randomUUID().toString(),
+                clusterId,
                 number(),
                 request.getName().isEmpty() ? "quorate" : request.getName(),
                 family.map(ClusterSettings::hashSeed).orElse(random(SEED_BYTES)),
@@ -202,7 +208,12 @@ final class NewCharter implements Founder.Charters {
         return ClusterSettings.decode(charter.unsafeArray()).clusterId();
     }
 
-    /** @param drawn the charter that {@link #draw} returned last */
+    /** Whether this request, or the same one before, has drawn the charter. */
+    boolean isOwn(Bytes charter) {
+        return clusterId(charter).equals(clusterId);
+    }
+
+    /** @param drawn a charter of this request */
     InitClusterResponse response(Bytes drawn) {
         ClusterSettings cluster = ClusterSettings.decode(drawn.unsafeArray());
         RingState ring = cluster.ring();
@@ -222,7 +233,11 @@ final class NewCharter implements Founder.Charters {
                     .setClientAddress(node.clientAddress())
                     .setDatacenter(node.placement().datacenter())
                     .setRack(node.placement().rack())
-                    .setRelease(founders.get(node.id().number() - 1).release()));
+                    .setRelease(founders.stream()
+                            .filter(founder -> founder.uuid().equals(node.uuid()))
+                            .map(Newcomer::release)
+                            .findFirst()
+                            .orElse("")));
         }
         return response.build();
     }

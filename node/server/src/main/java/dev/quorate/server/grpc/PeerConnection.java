@@ -1,6 +1,5 @@
 package dev.quorate.server.grpc;
 
-import java.util.List;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.peer.PeerReply;
@@ -30,6 +29,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -50,13 +50,13 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
     private static final Duration GREETING_LIMIT = Duration.ofSeconds(5);
     private static final int MESSAGE_OPERATIONS = 1024;
 
-/** Answers do not travel behind more requests than this, or to a peer that is so busy that it may stop reading requests. */
-private static final int CARRYING_BYTES = 64 << 10;
+    /** Answers do not travel behind more requests than this, or to a peer that is so busy that it may stop reading requests. */
+    private static final int CARRYING_BYTES = 64 << 10;
 
-private static final int CARRYING_LOAD = 50;
+    private static final int CARRYING_LOAD = 50;
 
-/** Nor later than this after the peer's last answer: a path that has begun to drop everything takes few of them. */
-private static final long CARRYING_NANOS = Duration.ofMillis(20).toNanos();
+    /** Nor later than this after the peer's last answer: a path that has begun to drop everything takes few of them. */
+    private static final long CARRYING_NANOS = Duration.ofMillis(20).toNanos();
 
     private final long number;
     private final Counterpart peer;
@@ -68,7 +68,7 @@ private static final long CARRYING_NANOS = Duration.ofMillis(20).toNanos();
     private final ByteString challenge = PeerProof.newChallenge();
 
     private final long streamId = challenge.asReadOnlyByteBuffer().getLong() | 1;
-private final PeerGrpcTransport transport;
+    private final PeerGrpcTransport transport;
     private final ConnectionLiveness liveness;
     private final NettyEventLoop loop;
     private final PeerConnector connector;
@@ -86,9 +86,9 @@ private final PeerGrpcTransport transport;
     private boolean ended;
     private boolean mayLackTls;
     private int largestOperation;
-private long peerBoot;
-private int peerLoad;
-private long answeredAtNanos;
+    private long peerBoot;
+    private int peerLoad;
+    private long answeredAtNanos;
 
     PeerConnection(
             long number, String address, InetSocketAddress socketAddress, boolean encrypted, PeerConnector connector) {
@@ -211,13 +211,13 @@ private long answeredAtNanos;
     }
 
     /** Sends now what would leave at the end of this pass, so that it can carry answers. */
-void drainEarly() {
-    if (!queue.isEmpty()) {
-        guarded(this::drain);
+    void drainEarly() {
+        if (!queue.isEmpty()) {
+            guarded(this::drain);
+        }
     }
-}
 
-/** Sends waiting requests while the peer reads them. */
+    /** Sends waiting requests while the peer reads them. */
     private void drain() {
         ClientCallStreamObserver<ExchangeRequest> out = stream;
         while (out != null && established && !ended && !queue.isEmpty() && out.isReady()) {
@@ -235,13 +235,13 @@ void drainEarly() {
             transport.messagesSent.increment();
             transport.requestsSent.add(message.getOperationsCount());
             PeerStream opposite = bytes <= CARRYING_BYTES && peerLoad < CARRYING_LOAD ? peer.oppositeStream() : null;
-if (opposite != null && transport.context.clock().nanos() - answeredAtNanos < CARRYING_NANOS) {
-    opposite.moveAnswersTo(message, peerBoot, CARRYING_BYTES);
-    transport.answersCarried.add(message.getAnswersCount());
-}
-out.onNext(message.build());
-}
-}
+            if (opposite != null && transport.context.clock().nanos() - answeredAtNanos < CARRYING_NANOS) {
+                opposite.moveAnswersTo(message, peerBoot, CARRYING_BYTES);
+                transport.answersCarried.add(message.getAnswersCount());
+            }
+            out.onNext(message.build());
+        }
+    }
 
     @Override
     public void onNext(ExchangeResponse response) {
@@ -269,21 +269,21 @@ out.onNext(message.build());
             peer.heardOfRing(response.getRingVersion());
         }
         peerLoad = response.getLoad();
-answered(response.getAnswersList());
-}
-
-/** Answers that came with the peer's requests. They are dropped if they are for an earlier connection. */
-void carried(long answeredStream, List<PeerAnswer> answers) {
-    if (answeredStream == streamId && established && !ended) {
-        liveness.heard();
-stalled = false;
-guarded(() -> answered(answers));
+        answered(response.getAnswersList());
     }
-}
 
-private void answered(List<PeerAnswer> answers) {
-answeredAtNanos = transport.context.clock().nanos();
-for (PeerAnswer answer : answers) {
+    /** Answers that came with the peer's requests. They are dropped if they are for an earlier connection. */
+    void carried(long answeredStream, List<PeerAnswer> answers) {
+        if (answeredStream == streamId && established && !ended) {
+            liveness.heard();
+            stalled = false;
+            guarded(() -> answered(answers));
+        }
+    }
+
+    private void answered(List<PeerAnswer> answers) {
+        answeredAtNanos = transport.context.clock().nanos();
+        for (PeerAnswer answer : answers) {
             PeerReply reply;
             try {
                 reply = PeerCodec.reply(answer);
@@ -301,7 +301,7 @@ for (PeerAnswer answer : answers) {
     private void establish(PeerGreeting greeting) {
         established = true;
         largestOperation = PeerLimits.largestOperation(greeting);
-peerBoot = greeting.getBoot();
+        peerBoot = greeting.getBoot();
         connector.established(greeting);
         watch();
         peer.greeted(greeting, challenge);

@@ -162,11 +162,12 @@ final class PeerConnector {
         next.open();
     }
 
-    @Nullable PeerConnection connection() {
-    return connection;
-}
+    @Nullable
+    PeerConnection connection() {
+        return connection;
+    }
 
-boolean tried() {
+    boolean tried() {
         return tried;
     }
 

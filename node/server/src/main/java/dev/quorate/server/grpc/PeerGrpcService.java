@@ -53,9 +53,10 @@ public final class PeerGrpcService extends ReplicaServiceGrpc.ReplicaServiceImpl
     final Metrics.Counter malformed;
 
     /** Set by {@link PeerGrpcTransport#carryAnswersOf}. */
-@Nullable PeerGrpcTransport transport;
+    @Nullable
+    PeerGrpcTransport transport;
 
-private final SortedMap<NodeId, PeerStream> greeted = new TreeMap<>();
+    private final SortedMap<NodeId, PeerStream> greeted = new TreeMap<>();
     private final Set<PeerStream> open = new LinkedHashSet<>();
 
     public PeerGrpcService(

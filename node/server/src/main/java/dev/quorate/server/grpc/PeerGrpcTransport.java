@@ -22,7 +22,7 @@ public final class PeerGrpcTransport implements PeerTransport {
     final LogRateLimits logLimits;
     final Metrics.Counter messagesSent;
     final Metrics.Counter requestsSent;
-final Metrics.Counter answersCarried;
+    final Metrics.Counter answersCarried;
     final Metrics.Counter connectionsEstablished;
     final Metrics.Counter connectionsLost;
     final Metrics.Counter queueFull;
@@ -30,7 +30,7 @@ final Metrics.Counter answersCarried;
 
     private final SortedMap<NodeId, PeerConnector> connectors = new TreeMap<>();
     private List<String> seeds = List.of();
-private @Nullable PeerGrpcService service;
+    private @Nullable PeerGrpcService service;
     /** Null unless the transport runs. */
     private @Nullable BiFunction<NodeId, PeerRoute, PeerConnector> newConnector;
 
@@ -43,7 +43,7 @@ private @Nullable PeerGrpcService service;
         this.messagesSent = metrics.counter("peer_messages_sent_total", "Messages sent");
         this.requestsSent = metrics.counter("peer_requests_sent_total", "Requests sent");
         this.answersCarried = metrics.counter("peer_answers_carried_total", "Answers sent in messages of requests");
-this.connectionsEstablished = metrics.counter("peer_links_established_total", "Connections established");
+        this.connectionsEstablished = metrics.counter("peer_links_established_total", "Connections established");
         this.connectionsLost = metrics.counter("peer_links_lost_total", "Connections lost");
         this.queueFull =
                 metrics.counter("peer_requests_refused_total", "Requests not sent: queue full (limits.peerQueue)");
@@ -70,21 +70,23 @@ this.connectionsEstablished = metrics.counter("peer_links_established_total", "C
     }
 
     /** From now on, the answers of that service travel with the requests to the same peer. Call on the loop. */
-public void carryAnswersOf(PeerGrpcService own) {
-    service = own;
-    own.transport = this;
-}
+    public void carryAnswersOf(PeerGrpcService own) {
+        service = own;
+        own.transport = this;
+    }
 
-@Nullable PeerStream streamFrom(NodeId peer) {
-    return service == null ? null : service.streamOf(peer);
-}
+    @Nullable
+    PeerStream streamFrom(NodeId peer) {
+        return service == null ? null : service.streamOf(peer);
+    }
 
-@Nullable PeerConnection connectionTo(NodeId peer) {
-    PeerConnector connector = connectors.get(peer);
-    return connector == null ? null : connector.connection();
-}
+    @Nullable
+    PeerConnection connectionTo(NodeId peer) {
+        PeerConnector connector = connectors.get(peer);
+        return connector == null ? null : connector.connection();
+    }
 
-/** Empty while any peer is reachable. */
+    /** Empty while any peer is reachable. */
     List<String> seedsToTry() {
         return connectors.values().stream().anyMatch(PeerConnector::reachable) ? List.of() : seeds;
     }

@@ -64,8 +64,8 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
 
     private int largestOperation;
 
-/** By which the peer recognises answers that come with this node's requests; 0 if it takes none there. */
-private long streamId;
+    /** By which the peer recognises answers that come with this node's requests; 0 if it takes none there. */
+    private long streamId;
 
     private boolean drainScheduled;
     private boolean mayReceive;
@@ -121,34 +121,34 @@ private long streamId;
             begin(sink, operation);
         }
         PeerConnection opposite = message.getAnswersCount() == 0 ? null : oppositeConnection();
-if (opposite != null) {
-    opposite.carried(message.getAnsweredStream(), message.getAnswersList());
-}
-mayReceive = true;
-receive();
-}
-
-private @Nullable PeerConnection oppositeConnection() {
-    return peer == null || service.transport == null ? null : service.transport.connectionTo(peer);
-}
-
-/** Adds waiting small answers to a message of requests, if that goes to the process which has asked. */
-void moveAnswersTo(ExchangeRequest.Builder message, long receiverBoot, int mostBytes) {
-    if (streamId == 0 || receiverBoot != boot || answers.isEmpty()) {
-        return;
+        if (opposite != null) {
+            opposite.carried(message.getAnsweredStream(), message.getAnswersList());
+        }
+        mayReceive = true;
+        receive();
     }
-    long bytes = 0;
-    while (!answers.isEmpty() && bytes < mostBytes) {
-        PeerAnswer answer = answers.remove();
-        bytes += answer.getSerializedSize();
-        message.addAnswers(answer);
+
+    private @Nullable PeerConnection oppositeConnection() {
+        return peer == null || service.transport == null ? null : service.transport.connectionTo(peer);
     }
-    message.setAnsweredStream(streamId);
-    heldBytes -= bytes;
-    owe(-bytes);
-    // There may be room for the peer's next message now.
-    scheduleDrain();
-}
+
+    /** Adds waiting small answers to a message of requests, if that goes to the process which has asked. */
+    void moveAnswersTo(ExchangeRequest.Builder message, long receiverBoot, int mostBytes) {
+        if (streamId == 0 || receiverBoot != boot || answers.isEmpty()) {
+            return;
+        }
+        long bytes = 0;
+        while (!answers.isEmpty() && bytes < mostBytes) {
+            PeerAnswer answer = answers.remove();
+            bytes += answer.getSerializedSize();
+            message.addAnswers(answer);
+        }
+        message.setAnsweredStream(streamId);
+        heldBytes -= bytes;
+        owe(-bytes);
+        // There may be room for the peer's next message now.
+        scheduleDrain();
+    }
 
     private @Nullable RequestSink greet(ExchangeRequest message) {
         if (!message.hasGreeting()) {
@@ -176,8 +176,8 @@ void moveAnswersTo(ExchangeRequest.Builder message, long receiverBoot, int mostB
         peer = from;
         sender = "peer " + from;
         boot = greeting.getBoot();
-streamId = greeting.getStream();
-address = greeting.getWhereabouts().getPeerAddress();
+        streamId = greeting.getStream();
+        address = greeting.getWhereabouts().getPeerAddress();
 
         service.greeted(from, this);
         service.greetings.onRingVersion(from, greeting.getRingVersion());
@@ -293,11 +293,11 @@ address = greeting.getWhereabouts().getPeerAddress();
     }
 
     private void drainAsScheduled() {
-PeerConnection opposite = answers.isEmpty() ? null : oppositeConnection();
-if (opposite != null) {
-    opposite.drainEarly();
-}
-drainScheduled = false;
+        PeerConnection opposite = answers.isEmpty() ? null : oppositeConnection();
+        if (opposite != null) {
+            opposite.drainEarly();
+        }
+        drainScheduled = false;
         context.defects().confine("answers to " + sender, this::drain, () -> end("Sending answers failed."));
     }
 

@@ -6,6 +6,7 @@ import dev.quorate.core.founding.SeedTransport;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.HostPort;
 import dev.quorate.proto.peer.v1.FoundRequest;
+import dev.quorate.proto.peer.v1.FoundResponse;
 import dev.quorate.proto.peer.v1.JoinRequest;
 import dev.quorate.proto.peer.v1.MembershipServiceGrpc;
 import dev.quorate.proto.peer.v1.MembershipServiceGrpc.MembershipServiceBlockingStub;
@@ -19,6 +20,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -43,7 +46,7 @@ final class SeedCalls implements SeedTransport {
 
     /** @throws IllegalArgumentException if the answer cannot be read */
     ClusterSettings join(String seed) {
-        return ClusterSettings.of(call(seed, stub -> stub.join(self)));
+        return ClusterSettings.of(call(seed, stub -> stub.join(self), false).get(0));
     }
 
     @Override
@@ -78,7 +81,21 @@ final class SeedCalls implements SeedTransport {
 
     private SeedReply replyTo(String seed, FoundRequest request) {
         try {
-            return JoinCodec.reply(call(seed, stub -> stub.found(request)));
+            List<FoundResponse> answers = call(seed, stub -> stub.found(request), true);
+            FoundResponse first = answers.stream()
+                    .filter(answer -> !answer.getClusterId().isEmpty())
+                    .findFirst()
+                    .orElse(answers.get(0));
+            boolean oneNode = answers.stream()
+                            .map(answer -> answer.getSelf().getUuid())
+                            .distinct()
+                            .count()
+                    == 1;
+            // Each founder might ask another node under that name.
+            return oneNode || !first.getClusterId().isEmpty()
+                    ? JoinCodec.reply(first)
+                    : new SeedReply.NoVote(
+                            "this name leads to several nodes: until there is a cluster, each seed must be one machine");
         } catch (StatusRuntimeException failure) {
             return new SeedReply.NoVote(words(failure));
         } catch (IllegalArgumentException malformed) {
@@ -86,28 +103,41 @@ final class SeedCalls implements SeedTransport {
         }
     }
 
-    /** Tries the addresses of the seed's name until a node answers at one. */
-    private <T> T call(String seed, Function<MembershipServiceBlockingStub, T> call) {
+    /**
+     * Calls the addresses of the seed's name, which may be those of several nodes.
+     *
+     * @param all false to end with the first answer
+     * @return at least one answer
+     */
+    private <T> List<T> call(String seed, Function<MembershipServiceBlockingStub, T> call, boolean all) {
         HostLookup.Answer found = HostLookup.findNow(HostPort.parse(seed));
-        StatusRuntimeException last =
+        StatusRuntimeException worst =
                 Status.UNAVAILABLE.withDescription(found.problem()).asRuntimeException();
+        List<T> answers = new ArrayList<>();
         for (InetSocketAddress address : found.addresses()) {
             ManagedChannel channel = DirectChannel.to(address, security.toMember(), loop)
                     .maxInboundMessageSize(MESSAGE_BYTES)
                     .build();
             try {
-                return call.apply(MembershipServiceGrpc.newBlockingStub(channel)
-                        .withDeadlineAfter(ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS));
+                answers.add(call.apply(MembershipServiceGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(ANSWER_LIMIT.toMillis(), TimeUnit.MILLISECONDS)));
+                if (!all) {
+                    break;
+                }
             } catch (StatusRuntimeException failure) {
-                if (failure.getStatus().getCode() != Status.Code.UNAVAILABLE || StatusMapping.isNotFounded(failure)) {
+                if (failure.getStatus().getCode() != Status.Code.UNAVAILABLE) {
                     throw failure;
                 }
-                last = failure;
+                // The words of a node say more than a connection that failed.
+                worst = StatusMapping.reasonOf(worst).isEmpty() ? failure : worst;
             } finally {
                 channel.shutdownNow();
             }
         }
-        throw last;
+        if (answers.isEmpty()) {
+            throw worst;
+        }
+        return answers;
     }
 
     /** Why a call failed, to follow the address of the seed. */

@@ -23,11 +23,14 @@ import java.util.Optional;
 final class SeedGrpcService extends MembershipServiceGrpc.MembershipServiceImplBase {
     private final JoinRequest self;
     private final NewMembership membership;
+    private final CallingMembers callers;
     private final JoinCheck check;
     private final Seed seed;
 
     /** @throws IdentityException if the votes in the directory are damaged */
-    SeedGrpcService(JoinRequest self, Path directory, NewMembership membership) throws IdentityException {
+    SeedGrpcService(JoinRequest self, Path directory, NewMembership membership, CallingMembers callers)
+            throws IdentityException {
+        this.callers = callers;
         this.self = self;
         this.membership = membership;
         Optional<String> token = Optional.of(self.getToken()).filter(text -> !text.isEmpty());
@@ -76,9 +79,10 @@ final class SeedGrpcService extends MembershipServiceGrpc.MembershipServiceImplB
         if (!check.passes(request.getFounder(), observer)) {
             return;
         }
-        Optional<ClusterSettings> member = membership.settings();
-        if (member.isPresent()) {
-            Answers.send(observer, JoinCodec.serving(member.get().clusterId()));
+        Optional<String> cluster =
+                membership.settings().map(ClusterSettings::clusterId).or(callers::clusterId);
+        if (cluster.isPresent()) {
+            Answers.send(observer, JoinCodec.serving(cluster.get()));
         } else if (hasOtherSeeds(request.getFounder())) {
             Answers.fail(observer, StatusMapping.clusterMismatch(otherSeeds(request.getFounder())));
         } else {

@@ -252,7 +252,7 @@ final class StatusMapping {
                 unavailable(
                         1000,
                         "A member has this peer address" + why
-                                + ". A node with a new disk takes its place as soon as it is DOWN; another machine needs another address.");
+                                + ". A node with a new disk takes its place once it is DOWN, and no other owner of its slots is. Under another address the node joins as a new one.");
             case RELEASE_TOO_OLD ->
                 refused("The cluster was upgraded to a level that the release of this node does not support" + why
                         + ": install the release of the other nodes.");

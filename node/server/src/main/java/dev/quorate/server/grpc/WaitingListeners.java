@@ -8,6 +8,7 @@ import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.tls.Port;
 import dev.quorate.server.tls.TransportSecurity;
+import io.grpc.BindableService;
 import io.grpc.HandlerRegistry;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -50,7 +51,7 @@ final class WaitingListeners {
             NettyEventLoop loop,
             TransportSecurity security,
             Consumer<ServerBuilder<?>> guard,
-            SeedGrpcService votes,
+            List<BindableService> forNodes,
             InitGrpcService init)
             throws IOException, InterruptedException {
         this.loop = loop;
@@ -63,7 +64,8 @@ final class WaitingListeners {
             open(
                     Port.PEER,
                     listen.peer(),
-                    builder -> builder.addService(ServerInterceptors.intercept(votes, new PeerPortGuard())));
+                    builder -> forNodes.forEach(
+                            service -> builder.addService(ServerInterceptors.intercept(service, new PeerPortGuard()))));
             Consumer<ServerBuilder<?>> forOperators = builder -> {
                 guard.accept(builder);
                 // The last one runs first. There are no users yet, and clients do not retry a refusal of their token.

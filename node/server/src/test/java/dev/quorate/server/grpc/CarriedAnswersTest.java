@@ -10,9 +10,9 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.Clock;
+import dev.quorate.server.config.Address;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.NettyEventLoop;
-import dev.quorate.server.config.Address;
 import dev.quorate.server.tls.Port;
 import io.grpc.Server;
 import java.io.IOException;
@@ -54,8 +54,17 @@ class CarriedAnswersTest implements Clock {
             ServerContext context = TestContext.of(loop, CarriedAnswersTest.this, capacity, metrics);
             transport = new PeerGrpcTransport(context, LIMITS);
             service = new PeerGrpcService(
-                    context, LIMITS, PeerFixture.identity(id), (from, request, timeout, answer) -> asked.add(answer), (from, ring) -> {}, () -> 0, Optional.empty());
-            server = Listening.builder(Port.PEER, new Address("127.0.0.1", 0), loop, context.security()).addService(service).build().start();
+                    context,
+                    LIMITS,
+                    PeerFixture.identity(id),
+                    (from, request, timeout, answer) -> asked.add(answer),
+                    (from, ring) -> {},
+                    () -> 0,
+                    Optional.empty());
+            server = Listening.builder(Port.PEER, new Address("127.0.0.1", 0), loop, context.security())
+                    .addService(service)
+                    .build()
+                    .start();
         }
 
         void connectTo(End other) throws Exception {
@@ -120,7 +129,9 @@ class CarriedAnswersTest implements Clock {
 
     @Test
     void answersForAnEarlierConnectionAreDropped() throws Exception {
-        onLoop(() -> asker.transport.connectionTo(N2).carried(2, List.of(PeerCodec.answer(7, PeerReply.Replicated.INSTANCE))));
+        onLoop(() -> asker.transport
+                .connectionTo(N2)
+                .carried(2, List.of(PeerCodec.answer(7, PeerReply.Replicated.INSTANCE))));
 
         assertThat(asker.told.events).isEmpty();
     }

@@ -331,7 +331,8 @@ class PeerGrpcTransportTest {
                         observer.onError(refusal);
                     } else if (received.size() == 1) {
                         assertThat(message.getGreeting().toBuilder()
-                                        .clearChallenge().clearStream()
+                                        .clearChallenge()
+                                        .clearStream()
                                         .build())
                                 .isEqualTo(LIMITS.addTo(PeerFixture.identity(N1).greetingTo(N2)));
                         observer.onNext(ExchangeResponse.newBuilder()

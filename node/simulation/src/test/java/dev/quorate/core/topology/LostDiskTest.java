@@ -4,6 +4,7 @@ import static dev.quorate.core.topology.TopologyWorld.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
@@ -34,7 +35,8 @@ class LostDiskTest {
     private final TopologyWorld world = cluster(Feature.DISKS.level());
 
     private static ChangeOutcome admit(TopologyWorld world, boolean down) {
-        return world.await(done -> world.node(1).topology().admit(at(3, "new"), id -> down, TIMEOUT, done));
+        return world.await(
+                done -> world.node(1).topology().admit(at(3, "new"), id -> down && id.equals(LOST), TIMEOUT, done));
     }
 
     @Test
@@ -64,6 +66,28 @@ class LostDiskTest {
                         ChangeOutcome.Rejected.class,
                         rejected ->
                                 assertThat(rejected.rejection().reason()).isEqualTo(Rejection.Reason.ADDRESS_IN_USE));
+    }
+
+    /** Both may only lack their volumes, and have writes that the third owner has not. */
+    @Test
+    void noDiskIsGivenUpWhileAnotherOwnerIsDown() {
+        assertThat(world.await(
+                        done -> world.node(1).topology().admit(at(3, "new"), id -> id.number() >= 3, TIMEOUT, done)))
+                .isInstanceOfSatisfying(
+                        ChangeOutcome.Rejected.class,
+                        rejected -> assertThat(rejected.rejection().details().get("because"))
+                                .startsWith("n4 shares slots"));
+    }
+
+    @Test
+    void aDiskThatMayHaveTheOnlyCopyOfAWriteIsLeftToTheOperator() {
+        Bucket single = new Bucket("single", 7, 3, 2, 1, Bucket.BlindWrites.OVERWRITE_SEEN);
+        world.await(done -> world.node(1).topology().createBucket(single, true, TIMEOUT, done));
+
+        RingState ring = ((ChangeOutcome.Committed) admit(world, true)).ring();
+
+        assertThat(ring.withDisk("new")).extracting(NodeEntry::id).isEqualTo(new NodeId(5));
+        assertThat(ring.hasReplaced(LOST, "first disk of 3")).isFalse();
     }
 
     @Test
