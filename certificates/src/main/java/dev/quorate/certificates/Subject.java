@@ -76,9 +76,9 @@ public record Subject(Role role, String name, List<String> hosts) {
         return hosts.stream().anyMatch(own -> matches(own, host));
     }
 
-    /** Whether one of its hosts, or its name if it has none, matches the pattern. */
+    /** Whether one of its hosts matches the pattern. */
     public boolean isNamed(String pattern) {
-        return (hosts.isEmpty() ? List.of(name) : hosts).stream().anyMatch(own -> matches(pattern, own));
+        return hosts.stream().anyMatch(own -> matches(pattern, own));
     }
 
     /** A leading {@code *.} stands for exactly one label, as in TLS. */

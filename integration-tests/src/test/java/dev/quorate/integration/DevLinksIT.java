@@ -43,21 +43,23 @@ final class DevLinksIT {
     }
 
     @Test
-void secureClustersTakeOnlyTheirTokenAndAreLinkedOverTls() throws Exception {
-    assertThat(succeeds("dev up --secure --clusters east,west --nodes 1")).contains("qt_", "linked: east, west");
-    String asUser = "--cluster east --ca .quorate/dev/ca.crt --token-file .quorate/dev/east/token ";
+    void secureClustersTakeOnlyTheirTokenAndAreLinkedOverTls() throws Exception {
+        assertThat(succeeds("dev up --secure --clusters east,west --nodes 1")).contains("qt_", "linked: east, west");
+        String asUser = "--cluster east --ca .quorate/dev/ca.crt --token-file .quorate/dev/east/token ";
 
-    succeeds(asUser + "put alice book");
-    assertThat(kvctl(asUser + "cluster status").exitCode()).as("no admin").isEqualTo(7);
-    assertThat(kvctl("--cluster east --ca .quorate/dev/ca.crt get alice").exitCode()).as("no token").isEqualTo(7);
-    succeeds("link wait --cluster east --for 90s");
-    assertThat(succeeds("get alice --cluster west")).contains("book");
+        succeeds(asUser + "put alice book");
+        assertThat(kvctl(asUser + "cluster status").exitCode()).as("no admin").isEqualTo(7);
+        assertThat(kvctl("--cluster east --ca .quorate/dev/ca.crt get alice").exitCode())
+                .as("no token")
+                .isEqualTo(7);
+        succeeds("link wait --cluster east --for 90s");
+        assertThat(succeeds("get alice --cluster west")).contains("book");
 
-    succeeds("dev down --wipe");
-    assertThat(folder.resolve(".quorate/dev")).doesNotExist();
-}
+        succeeds("dev down --wipe");
+        assertThat(folder.resolve(".quorate/dev")).doesNotExist();
+    }
 
-@Test
+    @Test
     void clustersAreCutApartHealedAndFoundedAnew() throws Exception {
         assertThat(succeeds("dev up --clusters east,west --nodes 1 --bucket carts"))
                 .contains("linked: east, west");

@@ -33,7 +33,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -96,7 +95,7 @@ class FoundingIT {
             node.start(Map.of(), words);
         }
         nodes.forEach(node -> node.awaitLine("JoinClient"));
-assertThat(kvctl(first, "get k").err()).contains("belongs to no cluster yet", "kvctl cluster init");
+        assertThat(kvctl(first, "get k").err()).contains("belongs to no cluster yet", "kvctl cluster init");
 
         FutureTask<Ended> other = new FutureTask<>(() -> kvctl(second, "cluster init --slots 16 --nodes 3 --wait 10s"));
         new Thread(other).start();

@@ -1,12 +1,5 @@
 package dev.quorate.integration;
 
-import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.stream.Collectors;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.nio.file.attribute.PosixFilePermissions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.integration.Programs.Ended;
@@ -14,14 +7,21 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The tar.gz, unpacked: its programs need nothing of the checkout. */
@@ -34,8 +34,9 @@ final class PackageIT {
 
     private Ended run(String... command) throws IOException, InterruptedException {
         // To record class archives would take longer than all the rest.
-        Map<String, String> environment = Map.of("KVCTL_BUILD", "never", "KVNODE_HEAP", "192m", "XDG_CACHE_HOME", folder.toString());
-return Programs.run(List.of(command), environment, folder, Duration.ofMinutes(1));
+        Map<String, String> environment =
+                Map.of("KVCTL_BUILD", "never", "KVNODE_HEAP", "192m", "XDG_CACHE_HOME", folder.toString());
+        return Programs.run(List.of(command), environment, folder, Duration.ofMinutes(1));
     }
 
     private String kvctl(String... arguments) throws IOException, InterruptedException {
@@ -52,7 +53,7 @@ return Programs.run(List.of(command), environment, folder, Duration.ofMinutes(1)
     }
 
     @BeforeEach
-void unpack() throws Exception {
+    void unpack() throws Exception {
         List<Path> packages = new ArrayList<>();
         try (DirectoryStream<Path> found = Files.newDirectoryStream(BUILT, "quorate-*.tar.gz")) {
             found.forEach(packages::add);
@@ -60,38 +61,45 @@ void unpack() throws Exception {
         assertThat(packages).hasSize(1);
         Ended unpacked = run("tar", "-xzf", packages.get(0).toString(), "--strip-components=1");
         assertThat(unpacked.exitCode()).as("%s", unpacked).isZero();
-
-        }
-
-/** As docs/install.md says, with one file for all. The nodes share a machine here, so each is given its address and folder. */
-@Test
-@EnabledOnOs(OS.LINUX)
-void foundsAClusterWithOneFileForAllMachines() throws Exception {
-    List<SeededNode> nodes = List.of(new SeededNode(folder), new SeededNode(folder), new SeededNode(folder));
-    Matcher documented = Pattern.compile("(?s)```yaml\n(.*?)```").matcher(Files.readString(BUILT.resolve("../../docs/install.md")));
-    assertThat(documented.find()).isTrue();
-    String seeds = nodes.stream().map(node -> node.host).collect(Collectors.joining(", "));
-    Path file = Files.writeString(folder.resolve("kvnode.yaml"), documented.group(1).replace("a, b, c", seeds));
-    Files.setPosixFilePermissions(Files.writeString(folder.resolve("ca.pem"), kvctl("cert", "ca")), PosixFilePermissions.fromString("rw-------"));
-    try {
-        for (SeededNode node : nodes) {
-            node.start(
-                List.of(folder.resolve("bin/kvnode").toString()),
-                Map.of("KVNODE_BUILD", "never", "KVNODE_HEAP", "192m"),
-                "--config", file.toString(), "--dir", node.data().toString());
-        }
-        String first = nodes.get(0).host;
-        assertThat(kvctl("-e", first, "--ca", "ca.pem", "cluster", "init", "--nodes", "3")).contains("n1", "n2", "n3");
-        nodes.forEach(SeededNode::awaitReady);
-        kvctl("-e", first, "--ca", "ca.pem", "put", "hello", "world");
-    } finally {
-        nodes.forEach(SeededNode::kill);
     }
-}
 
-@Test
-void runsAClusterWithoutTheCheckout() throws Exception {
-kvctl("dev", "up", "--nodes", "1");
+    /** As docs/install.md says, with one file for all. The nodes share a machine here, so each is given its address and folder. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void foundsAClusterWithOneFileForAllMachines() throws Exception {
+        List<SeededNode> nodes = List.of(new SeededNode(folder), new SeededNode(folder), new SeededNode(folder));
+        Matcher documented = Pattern.compile("(?s)```yaml\n(.*?)```")
+                .matcher(Files.readString(BUILT.resolve("../../docs/install.md")));
+        assertThat(documented.find()).isTrue();
+        String seeds = nodes.stream().map(node -> node.host).collect(Collectors.joining(", "));
+        Path file = Files.writeString(
+                folder.resolve("kvnode.yaml"), documented.group(1).replace("a, b, c", seeds));
+        Files.setPosixFilePermissions(
+                Files.writeString(folder.resolve("ca.pem"), kvctl("cert", "ca")),
+                PosixFilePermissions.fromString("rw-------"));
+        try {
+            for (SeededNode node : nodes) {
+                node.start(
+                        List.of(folder.resolve("bin/kvnode").toString()),
+                        Map.of("KVNODE_BUILD", "never", "KVNODE_HEAP", "192m"),
+                        "--config",
+                        file.toString(),
+                        "--dir",
+                        node.data().toString());
+            }
+            String first = nodes.get(0).host;
+            assertThat(kvctl("-e", first, "--ca", "ca.pem", "cluster", "init", "--nodes", "3"))
+                    .contains("n1", "n2", "n3");
+            nodes.forEach(SeededNode::awaitReady);
+            kvctl("-e", first, "--ca", "ca.pem", "put", "hello", "world");
+        } finally {
+            nodes.forEach(SeededNode::kill);
+        }
+    }
+
+    @Test
+    void runsAClusterWithoutTheCheckout() throws Exception {
+        kvctl("dev", "up", "--nodes", "1");
         kvctl("put", "hello", "world");
         assertThat(kvctl("get", "hello")).isEqualTo("world\n");
         assertThat(kvctl("bench", "--key-count", "10", "--warm-up", "1ms", "--duration", "2s"))

@@ -1,6 +1,5 @@
 package dev.quorate.integration;
 
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -39,17 +39,17 @@ final class SeededNode {
 
     /** With a new log. */
     void start(Map<String, String> environment, String... options) throws IOException {
-    start(Programs.kvnode(), environment, options);
-}
+        start(Programs.kvnode(), environment, options);
+    }
 
-void start(List<String> kvnode, Map<String, String> environment, String... options) throws IOException {
-ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(kvnode))
+    void start(List<String> kvnode, Map<String, String> environment, String... options) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(kvnode))
                 .directory(folder.toFile())
                 .redirectInput(Path.of("/dev/null").toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("log").toFile());
         builder.command().addAll(List.of("run", "--advertise", host));
-builder.command().addAll(List.of(options));
+        builder.command().addAll(List.of(options));
         builder.environment()
                 .putAll(Map.of(
                         "QUORATE_STORAGE_LOG_SEGMENT", "8MiB",

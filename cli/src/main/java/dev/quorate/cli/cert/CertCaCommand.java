@@ -59,7 +59,8 @@ final class CertCaCommand extends CertCommand {
                     .filter(certificate -> !certificate.equals(all.issuer()))
                     .forEach(certificate -> say("removed " + describe(certificate)));
             say("kept " + describe(all.issuer()));
-            say("next: copy " + removeOld + " to all nodes");
+            say("next: copy " + removeOld
+                    + " to all nodes, and give clients and linked clusters the output of kvctl cert show again");
         } else {
             printSecret(Authority.create(Instant.now()).pem());
         }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
         description = "Print a certificate and its private key for a user.",
         footer = {
             "",
-            "It has the rights of that user, and ends with kvctl user rm.",
+            "It has the rights of that user, until kvctl user rm; then those of anonymous, if any.",
             "",
             "Example:",
             "  kvctl cert client shop --ca ca.pem > shop.pem"

@@ -6,10 +6,8 @@ import dev.quorate.certificates.PemException;
 import dev.quorate.cli.connect.Credentials;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.KvctlCommand;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -17,7 +15,6 @@ import java.time.ZoneOffset;
 
 /** What the commands of {@code cert} share. */
 abstract class CertCommand extends KvctlCommand {
-    private static final Path STANDARD_OUTPUT = Path.of("/dev/fd/1");
 
     /** The file of {@code --ca}, else that of an installed node. */
     final Path authorityFile() {
@@ -63,17 +60,8 @@ abstract class CertCommand extends KvctlCommand {
         }
     }
 
-    /** A shell creates the target of {@code >} readable by all, so this restricts it to its owner before the key is in it. */
     final void printSecret(String pem) {
-        boolean ownProcess = terminal().in() == System.in;
-        if (ownProcess && Files.isRegularFile(STANDARD_OUTPUT)) {
-            try {
-                Files.setPosixFilePermissions(STANDARD_OUTPUT, PosixFilePermissions.fromString("rw-------"));
-            } catch (IOException | UnsupportedOperationException refused) {
-                say(
-                        "warning: other users may be able to read the file, which holds a private key: run chmod 600 on it");
-            }
-        }
+        protectOutput();
         printPem(pem);
     }
 }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
         footer = {
             "",
             "Example:",
-            "  (umask 077; kvctl cluster family > east.family)",
+            "  kvctl cluster family > east.family",
             "  kvctl -e west1 cluster init --like east.family --name west"
         })
 public final class ClusterFamilyCommand extends KvctlCommand {
@@ -26,6 +26,7 @@ public final class ClusterFamilyCommand extends KvctlCommand {
                 options(),
                 admin -> admin.call(stubs -> stubs.founding().getFamily(GetFamilyRequest.getDefaultInstance()))
                         .getFamily());
+        protectOutput();
         if (options().json()) {
             JsonObject json = new JsonObject();
             json.addProperty("family", FamilyFile.text(family));

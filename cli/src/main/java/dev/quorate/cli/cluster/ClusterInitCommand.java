@@ -211,6 +211,7 @@ public final class ClusterInitCommand extends KvctlCommand {
         json.addProperty("slots", cluster.getSlots());
         json.add("nodes", members);
         if (cluster.getAdminCreated()) {
+            protectOutput();
             json.addProperty("adminToken", token.text());
         }
         result(json, table + (cluster.getAdminCreated() ? token.text() + "\n" : ""));

@@ -65,7 +65,7 @@ public final class Credentials {
     }
 
     private final @Nullable Path ca;
-    /** Whether the authority is a default, which says nothing about this cluster: then a node without TLS is asked in plaintext. */
+    /** Whether the authority is a default, which says nothing about this cluster: then a node on loopback without TLS is asked in plaintext. */
     private final boolean guessed;
 
     private final User user;
@@ -97,7 +97,7 @@ public final class Credentials {
 
     static Credentials of(GlobalOptions options, Path defaultCa) {
         Path named = options.ca().orElse(null);
-        Path ca = named == null && Files.isReadable(defaultCa) ? defaultCa : named;
+        Path ca = named == null && !options.refusesTls() && Files.isReadable(defaultCa) ? defaultCa : named;
         Path cache = ca == null ? null : UserFolders.cache(options.terminal());
         return new Credentials(ca, named == null, User.of(options), cache);
     }
@@ -202,7 +202,8 @@ public final class Credentials {
 
     /** @return whether the endpoint, which does not speak TLS, is asked in plaintext from now on, and was not before */
     boolean fallBackToPlaintext(Endpoint endpoint) {
-        boolean harmless = !user.isNamed() || (user.certificate == null && Token.maySendInPlaintext(endpoint.host()));
+        // Between machines, anybody on the path could answer in plaintext.
+        boolean harmless = user.certificate == null && Token.maySendInPlaintext(endpoint.host());
         return isGuessed() && harmless && withoutTls.add(endpoint.toString());
     }
 

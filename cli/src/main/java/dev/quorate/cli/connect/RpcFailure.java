@@ -245,7 +245,8 @@ final class RpcFailure extends Exception {
             case TLS_REQUIRED ->
                 "name the cluster's authority with --ca FILE or KVCTL_CA; on a node, sudo lets kvctl read "
                         + Credentials.DEFAULT_CA;
-            case NODE_WITHOUT_TLS -> "leave out --ca, KVCTL_CA, token and certificate; or give the node a tls setting";
+            case NODE_WITHOUT_TLS ->
+                "accept plaintext with --ca none, and no token or certificate; or give the node a tls setting";
             case NODE_CERTIFICATE ->
                 "check that --ca is this cluster's authority, and use an address that the node advertises";
             case REFUSED -> "check that --ca and --certificate belong to this cluster; the node's log has the cause";

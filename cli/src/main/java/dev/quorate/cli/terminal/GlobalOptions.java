@@ -38,7 +38,7 @@ public final class GlobalOptions {
             description =
                     "Connect with TLS to nodes of this certificate authority; as an administrator, if the file has its key and"
                             + " neither token nor certificate is given. Environment: KVCTL_CA. Default: ca.pem of the local cluster, else"
-                            + " /etc/quorate/ca.pem if it is readable.")
+                            + " /etc/quorate/ca.pem if it is readable; 'none' for plaintext.")
     private @Nullable Path ca;
 
     @Option(
@@ -125,7 +125,12 @@ public final class GlobalOptions {
 
     /** As given by flag or variable; empty when the default applies. */
     public Optional<Path> ca() {
-        return file(ca, "KVCTL_CA");
+        return refusesTls() ? Optional.empty() : file(ca, "KVCTL_CA");
+    }
+
+    /** Whether the authority is given as {@code none}. */
+    public boolean refusesTls() {
+        return "none".equals(ca == null ? terminal.environment().get("KVCTL_CA") : ca.toString());
     }
 
     /** Whether {@link #ca} was named for this very command, not by a variable that may be meant for another cluster. */

@@ -1,6 +1,10 @@
 package dev.quorate.cli.terminal;
 
 import com.google.gson.JsonElement;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -56,5 +60,18 @@ public abstract class KvctlCommand implements Callable<Integer> {
     /** Prints a message, to standard error. */
     protected final void say(String line) {
         terminal().err().println(line);
+    }
+
+    /** Call before a secret is printed. A shell creates the target of {@code >} readable by all; this restricts it to its owner. */
+    protected final void protectOutput() {
+        Path output = Path.of("/dev/fd/1");
+        boolean ownProcess = terminal().in() == System.in;
+        if (ownProcess && Files.isRegularFile(output)) {
+            try {
+                Files.setPosixFilePermissions(output, PosixFilePermissions.fromString("rw-------"));
+            } catch (IOException | UnsupportedOperationException refused) {
+                say("warning: other users may be able to read the file, which holds a secret: run chmod 600 on it");
+            }
+        }
     }
 }

@@ -122,6 +122,9 @@ abstract class UserCommand extends KvctlCommand {
     /** @param token shown instead of the table; null if there is no new one */
     final void finish(AdminConnection admin, long ringVersion, User user, @Nullable NewToken token)
             throws InterruptedException {
+        if (token != null) {
+            protectOutput();
+        }
         if (options().json()) {
             JsonObject json = UserText.json(user);
             if (token != null) {

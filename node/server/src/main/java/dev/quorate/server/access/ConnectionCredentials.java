@@ -7,14 +7,24 @@ public final class ConnectionCredentials {
     private static final String SCHEME = "Bearer ";
 
     private final Access access;
+    private final boolean trusted;
     private final Credential ofConnection;
     private String lastHeader = "";
     private @Nullable Credential lastToken;
 
-    /** @param ofConnection its certificate, or none */
-    public ConnectionCredentials(Access access, Credential ofConnection) {
+    /**
+     * @param ofConnection its certificate, or none
+     * @param trusted whether the caller is on this machine, or the node has {@code insecure: true}. Only then is {@code anonymous} an admin, as it is in every
+     *     ring from founding files at first
+     */
+    public ConnectionCredentials(Access access, Credential ofConnection, boolean trusted) {
         this.access = access;
-        this.ofConnection = ofConnection;
+        this.trusted = trusted;
+        this.ofConnection = limited(ofConnection);
+    }
+
+    private Credential limited(Credential credential) {
+        return trusted ? credential : credential.neverAnonymousAdmin();
     }
 
     /**
@@ -32,7 +42,8 @@ public final class ConnectionCredentials {
         if (!authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
             return ofConnection;
         }
-        Credential token = access.token(authorization.substring(SCHEME.length()).strip());
+        Credential token =
+                limited(access.token(authorization.substring(SCHEME.length()).strip()));
         if (token.user() != null) {
             lastHeader = authorization;
             lastToken = token;

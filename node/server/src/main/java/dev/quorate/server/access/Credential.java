@@ -28,6 +28,17 @@ public final class Credential {
         this.ifUnknown = ifUnknown;
     }
 
+    /** The same, except that it never makes an admin of a caller who has shown nothing. */
+    Credential neverAnonymousAdmin() {
+        return new Credential(
+                access,
+                users -> {
+                    User found = lookUp.apply(users);
+                    return found != null && found.admin() && found.name().equals(User.ANONYMOUS) ? null : found;
+                },
+                ifUnknown);
+    }
+
     /** Null if it belongs to none now. */
     public @Nullable User user() {
         UserIndex users = access.users();

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
  * @param words for the caller, with the next step
  */
 public record Denial(String user, String words, Map<String, String> details) {
-    static final Denial NO_CREDENTIALS = unknown(
-            "The call has no credentials, and this cluster has no user anonymous. Nothing was done: send a token"
+    static final Denial NO_CREDENTIALS =
+            unknown("The call has no credentials, which this node requires. Nothing was done: send a token"
                     + " (KVCTL_TOKEN, or the header 'authorization: Bearer TOKEN'); 'kvctl user add' creates one.");
 
     static final Denial UNKNOWN_TOKEN =

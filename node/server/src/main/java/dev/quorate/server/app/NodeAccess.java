@@ -20,6 +20,7 @@ final class NodeAccess implements AutoCloseable {
     private final @Nullable AuditFile file;
     private final AuditLog audit;
     private final Access access;
+    private final boolean insecure;
 
     /** @throws IOException if {@code logging.audit} cannot be written */
     NodeAccess(NodeSettings settings, TransportSecurity security, EventLoop loop, Metrics metrics) throws IOException {
@@ -29,6 +30,7 @@ final class NodeAccess implements AutoCloseable {
         this.file = opened;
         this.audit = new AuditLog(new SystemClock(), loop, opened == null ? AuditLog.IN_THE_LOG : opened);
         this.access = new Access(metrics);
+        this.insecure = settings.insecure();
         security.onRefusal(audit::rejectedConnection);
         metrics.gauge(
                 "audit_lines_diverted",
@@ -38,7 +40,7 @@ final class NodeAccess implements AutoCloseable {
 
     /** For each listener of clients or operators. */
     void guard(ServerBuilder<?> listener) {
-        new AccessInterceptor(access, audit).install(listener);
+        new AccessInterceptor(access, audit, insecure).install(listener);
     }
 
     /** Call on the loop, once the ring of the disk is loaded. */

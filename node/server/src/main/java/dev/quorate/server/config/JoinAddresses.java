@@ -47,43 +47,50 @@ final class JoinAddresses {
     }
 
     /**
- * The seed that names this machine, else its full host name, else one of its addresses; empty if all seeds are on loopback. Seeds are not resolved: a
- * node with a new disk must come to the same name as before, whatever DNS knows at the moment.
- */
-static Optional<String> ownName(List<Address> seeds) {
-    if (seeds.stream().allMatch(JoinAddresses::isWrittenAsLoopback)) {
-        return Optional.empty();
+     * The seed that names this machine, else its full host name, else one of its addresses; empty if all seeds are on loopback. Seeds are not resolved: a
+     * node with a new disk must come to the same name as before, whatever DNS knows at the moment.
+     */
+    static Optional<String> ownName(List<Address> seeds) {
+        if (seeds.stream().allMatch(JoinAddresses::isWrittenAsLoopback)) {
+            return Optional.empty();
+        }
+        Optional<InetAddress> machine = machine();
+        String shortName = firstLabel(machine.map(InetAddress::getHostName).orElse(""));
+        List<String> own = seeds.stream()
+                .filter(seed -> !isWrittenAsLoopback(seed))
+                .filter(seed -> seed.hostPort().isLiteral()
+                        ? isOwnAddress(seed)
+                        : firstLabel(seed.host()).equalsIgnoreCase(shortName))
+                .map(Address::host)
+                .distinct()
+                .toList();
+        return Optional.of(
+                own.size() == 1
+                        ? own.get(0)
+                        : machine.filter(address -> !address.isLoopbackAddress())
+                                .map(InetAddress::getCanonicalHostName)
+                                .orElseGet(() -> new Address("0.0.0.0", PEER_PORT)
+                                        .advertised()
+                                        .host()));
     }
-    Optional<InetAddress> machine = machine();
-    String shortName = firstLabel(machine.map(InetAddress::getHostName).orElse(""));
-    List<String> own = seeds.stream()
-        .filter(seed -> !isWrittenAsLoopback(seed))
-        .filter(seed -> seed.hostPort().isLiteral() ? isOwnAddress(seed) : firstLabel(seed.host()).equalsIgnoreCase(shortName))
-        .map(Address::host)
-        .distinct()
-        .toList();
-    return Optional.of(own.size() == 1
-        ? own.get(0)
-        : machine.filter(address -> !address.isLoopbackAddress()).map(InetAddress::getCanonicalHostName).orElseGet(() -> new Address("0.0.0.0", PEER_PORT).advertised().host()));
-}
 
-private static String firstLabel(String name) {
-    return name.split("\\.", -1)[0];
-}
-
-private static Optional<InetAddress> machine() {
-    try {
-        return Optional.of(InetAddress.getLocalHost());
-    } catch (UnknownHostException nameless) {
-        return Optional.empty();
+    private static String firstLabel(String name) {
+        return name.split("\\.", -1)[0];
     }
-}
 
-private static boolean isOwnAddress(Address literal) {
-    try {
-        return NetworkInterface.getByInetAddress(InetAddress.getByName(literal.host())) != null;
-    } catch (IOException unknown) {
-        return false;
+    private static Optional<InetAddress> machine() {
+        try {
+            return Optional.of(InetAddress.getLocalHost());
+        } catch (UnknownHostException nameless) {
+            return Optional.empty();
+        }
     }
-}
+
+    private static boolean isOwnAddress(Address literal) {
+        try {
+            return NetworkInterface.getByInetAddress(InetAddress.getByName(literal.host())) != null;
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
 }

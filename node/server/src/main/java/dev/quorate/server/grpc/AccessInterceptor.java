@@ -47,11 +47,14 @@ public final class AccessInterceptor implements ServerInterceptor {
 
     private final Access access;
     private final AuditLog audit;
+    private final boolean insecure;
 
     /** For the few denials of unknown callers: a refusal must be cheap. */
     private final Map<Denial, StatusRuntimeException> refusals = new HashMap<>();
 
-    public AccessInterceptor(Access access, AuditLog audit) {
+    /** @param insecure the setting of that name */
+    public AccessInterceptor(Access access, AuditLog audit, boolean insecure) {
+        this.insecure = insecure;
         this.access = access;
         this.audit = audit;
     }
@@ -129,13 +132,7 @@ public final class AccessInterceptor implements ServerInterceptor {
 
         Remote(Attributes transport) {
             this.caller = Caller.of(transport);
-            this.credentials = new ConnectionCredentials(
-                    access,
-                    switch (caller.kind()) {
-                        case ADMIN, NODE -> access.adminCertificate();
-                        case CLIENT -> access.clientCertificate(caller.name());
-                        case NONE, LINKED -> access.none();
-                    });
+
             if (transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress socket) {
                 String host = socket.getAddress().getHostAddress();
                 this.address = (host.contains(":") ? "[" + host + "]" : host) + ":" + socket.getPort();
@@ -144,6 +141,12 @@ public final class AccessInterceptor implements ServerInterceptor {
                 this.address = "unknown";
                 this.local = false;
             }
+            Credential shown = switch (caller.kind()) {
+                case ADMIN, NODE -> access.adminCertificate();
+                case CLIENT -> access.clientCertificate(caller.name());
+                case NONE, LINKED -> access.none();
+            };
+            this.credentials = new ConnectionCredentials(access, shown, local || insecure);
         }
 
         Map<String, String> describe(Credential credential) {

@@ -36,6 +36,11 @@ final class CertificateFiles {
         return !contents().equals(inUse);
     }
 
+    /** What was loaded last could not be used, so the files count as changed. */
+    void notInUse() {
+        inUse = List.of();
+    }
+
     NodeCertificate load(Instant now) throws IOException {
         List<Bytes> contents = contents();
         Authority authority = Authority.of(tls.ca().toString(), parse(tls.ca(), contents.get(0)));

@@ -75,6 +75,9 @@ final class CurrentTls {
             }
             problem = "";
         } catch (IOException | RuntimeException unusable) {
+            if (unusable instanceof RuntimeException) {
+                files.notInUse();
+            }
             String words = "the node keeps its former certificates: " + unusable.getMessage();
             if (!words.equals(problem) && !Thread.currentThread().isInterrupted()) {
                 LOG.warn("{}", words);

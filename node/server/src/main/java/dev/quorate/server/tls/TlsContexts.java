@@ -55,9 +55,9 @@ final class TlsContexts {
                 if (!link.authority().isEmpty()) {
                     Authority theirs = authorityOf(link);
                     all = all.before(theirs);
-                    // Any of its nodes may call, not only those of the link's addresses.
-                    linked.put(link.number(), new Trust(theirs, subject -> true));
-                    toLinked.put(link.number(), client(nodesOf(link, theirs), true));
+                    Trust nodes = nodesOf(link, theirs);
+                    linked.put(link.number(), nodes);
+                    toLinked.put(link.number(), client(nodes, true));
                 }
             } catch (PemException unreadable) {
                 LOG.error("{}: add the link again with --link-ca", unreadable.getMessage());
@@ -111,7 +111,12 @@ final class TlsContexts {
         }
         Subject subject = Subject.of(chain[0]);
         if (port != Port.PEER) {
-            return new Caller(true, own.kindOf(subject), subject.name());
+            Caller.Kind kind = own.kindOf(subject);
+            // A node is an admin, and a client may have been given the name of one.
+            return new Caller(
+                    true,
+                    kind == Caller.Kind.NODE && !members.accepts(chain) ? Caller.Kind.CLIENT : kind,
+                    subject.name());
         }
         // The handshake does not say which of the authorities has accepted it.
         if (members.accepts(chain)) {

@@ -41,11 +41,33 @@ class CredentialTest {
         assertThat(access.none().objectionTo("Found", Need.FOUNDING, true)).isNotNull();
     }
 
+    /** A founding file with {@code tls} opens the ports to other machines, and its ring has no users yet. */
+    @Test
+    void anonymousIsNoAdminOnOtherMachines() {
+        CurrentRing ring = ring(UserCatalog.OPEN);
+        access.follow(ring);
+        Credential remote = new ConnectionCredentials(access, access.none(), false).of(null);
+
+        assertThat(remote.user()).isNull();
+        assertThat(new ConnectionCredentials(access, access.clientCertificate("nobody"), false)
+                        .of(null)
+                        .user())
+                .isNull();
+        assertThat(new ConnectionCredentials(access, access.none(), true)
+                        .of(null)
+                        .user())
+                .isNotNull();
+
+        User reader = User.of(User.ANONYMOUS);
+        ring.adopt(ring.state().edit().users(UserCatalog.NONE.with(reader)).build());
+        assertThat(remote.user()).isEqualTo(reader);
+    }
+
     @Test
     void aConnectionKeepsOnlyAVerifiedTokenAndOnlyForCallsThatSendIt() {
         User root = User.admin("root").withTokens(List.of(new TokenHash(1, Access.sha256("qt_a"), 0)));
         access.follow(ring(UserCatalog.NONE.with(root)));
-        ConnectionCredentials connection = new ConnectionCredentials(access, access.none());
+        ConnectionCredentials connection = new ConnectionCredentials(access, access.none(), true);
         Credential first = connection.of("Bearer qt_a");
 
         for (String header : new String[] {"Bearer qt_b", "Bearer ", "Bearer", "", "qt_a", "Basic qt_a", null}) {
