@@ -55,8 +55,8 @@ final class ScanUnderLoadIT {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         try (Cluster cluster = ProductionNodes.start(
                         folder, ClusterPlan.of(3, Trial.SEED).withSlots(1024));
-                QuorateClient loading = cluster.client();
-                QuorateClient scanning = cluster.client();
+                QuorateClient loading = patientClient(cluster);
+                QuorateClient scanning = patientClient(cluster);
                 Machine machine = Machine.watch()) {
             List<String> keys = Filling.write(TEST, cluster, KEYS, VALUE);
             Bucket<String> bucket = loading.bucket("default", Codec.utf8());
@@ -96,6 +96,13 @@ final class ScanUnderLoadIT {
         assertThat(median(rounds, Round::p99Ratio))
                 .as("p99 with a scan, to p99 without")
                 .isLessThanOrEqualTo(1.25);
+    }
+
+    private static QuorateClient patientClient(Cluster cluster) {
+        return QuorateClient.builder()
+                .seeds(cluster.seeds())
+                .requestTimeout(Trial.TIMEOUT)
+                .build();
     }
 
     private static void scan(QuorateClient client) {
