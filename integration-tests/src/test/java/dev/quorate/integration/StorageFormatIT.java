@@ -11,6 +11,7 @@ import dev.quorate.sdk.ReadOptions;
 import dev.quorate.sdk.Sibling;
 import dev.quorate.sdk.Versioned;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -114,6 +115,18 @@ final class StorageFormatIT {
         assertThat(run(KVCTL, "bucket", "create", "gone"))
                 .as("1001 was dropped")
                 .containsPattern("gone +1002 ");
+    }
+
+    /** Commit 384207b5 wrote one node, and a user who may read the keys that begin with "ke". */
+    @Test
+    void keepsTheUsersOfFormat4() throws Exception {
+        run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-4.tar.gz");
+        run(KVCTL, "dev", "up");
+        Files.writeString(folder.resolve("shop.token"), "qt_a_3JYobBINovDmaShkLXMF9AJqlcdJlrpvUQ-Rk8Haw");
+
+        assertThat(run(KVCTL, "user", "ls")).containsPattern("shop +read default/ke +1 ");
+        assertThat(run(KVCTL, "get", "kept", "--token-file", "shop.token")).isEqualTo("forever\n");
+        assertThat(run(KVCTL, "get", "other")).isEqualTo("key\n");
     }
 
     private String run(String... command) throws IOException, InterruptedException {
