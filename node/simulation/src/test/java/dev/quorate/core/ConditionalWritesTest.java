@@ -181,7 +181,7 @@ class ConditionalWritesTest {
 
     private static List<Contest> afterAnOwnerOfTheFirstWriteWasWiped(LifecycleRules rules) {
         ManualCluster three = new ManualCluster(3, 3, Bucket.BlindWrites.SIBLING, AntiEntropyConfig.DEFAULTS);
-        three.commit(edit -> edit.level(Feature.LATEST_LEVEL));
+        three.commit(edit -> edit.level(Feature.CONDITIONS.level()));
         three.allAdoptTheRing();
         three.restartWith(LifecycleWorld.QUICK, rules);
         three.pass(Duration.ofSeconds(30));
