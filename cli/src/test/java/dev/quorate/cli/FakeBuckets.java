@@ -168,7 +168,11 @@ final class FakeBuckets implements AutoCloseable {
         return "127.0.0.1:" + server.getPort();
     }
 
-    void add(String bucket) {
+    void deleteAllKeys() {
+    keys.clear();
+}
+
+void add(String bucket) {
         create(Bucket.newBuilder().setName(bucket).build());
     }
 
@@ -221,7 +225,7 @@ final class FakeBuckets implements AutoCloseable {
         Topology.Builder topology =
                 Topology.newBuilder().setClusterId(endpoint()).setLevel(level).setRowWidth(3);
         topology.addNodesBuilder().setId("n1").setAdminAddress(endpoint()).setReachable(true);
-        buckets.keySet().forEach(name -> topology.addBucketsBuilder().setName(name));
+        buckets.forEach((name, bucket) -> topology.addBucketsBuilder().setName(name).setId(bucket.getId()));
         return GetTopologyResponse.newBuilder()
                 .setTopology(topology)
                 .setLimits(Limits.newBuilder().setMaxRecordBytes(maxRecordBytes))

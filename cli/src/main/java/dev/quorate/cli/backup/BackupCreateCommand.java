@@ -90,16 +90,16 @@ final class BackupCreateCommand extends KvctlCommand {
                 say("continuing the backup that began at " + before.start() + ", after "
                         + Backup.count(before.keys(), "key"));
             }
-            try {
+            requireSameBuckets(before.manifest(), fresh.getBucketsList());
+Catalog atEnd;
+try {
                 workers.run(
                         unfinished.openRanges(),
                         () -> "so far: " + Backup.count(keys.get(), "key") + ", "
                                 + (HashRange.COUNT - unfinished.openRanges().size()) + " of " + HashRange.COUNT
                                 + " ranges" + pace.remark(),
                         range -> read(range, endpoints, unfinished));
-                backup = unfinished.finish(completed(
-                        unfinished.soFar().manifest(),
-                        pace.patiently(() -> Catalog.read(endpoints, options().timeout()))));
+                atEnd = pace.patiently(() -> asCompleteAsAtStart(before.manifest(), endpoints));
             } catch (CommandFailure failure) {
                 throw new CommandFailure(
                         failure.exitCode(),
@@ -107,6 +107,8 @@ final class BackupCreateCommand extends KvctlCommand {
                         "the backup is unfinished; the same command continues it",
                         failure);
             }
+requireSameBuckets(before.manifest(), atEnd.buckets());
+backup = unfinished.finish(completed(unfinished.soFar().manifest(), atEnd));
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
@@ -126,7 +128,27 @@ final class BackupCreateCommand extends KvctlCommand {
         return ExitCode.OK;
     }
 
-    private Manifest describe(List<Endpoint> endpoints) {
+    /** A port that is down for a moment must not cost the backup its users and settings. */
+private Catalog asCompleteAsAtStart(Manifest begun, List<Endpoint> endpoints) {
+    Catalog now = Catalog.read(endpoints, options().timeout());
+    if (begun.getByAdmin() && now.withheld() != null) {
+        throw new CommandFailure(ExitCode.UNAVAILABLE, "cannot read users and settings of buckets: " + now.withheld(), null);
+    }
+    return now;
+}
+
+/** Entries name their bucket, so the keys of two buckets with one name could not be told apart. */
+private static void requireSameBuckets(Manifest begun, List<Bucket> now) {
+    for (Bucket first : begun.getBucketsList()) {
+        if (now.stream().anyMatch(bucket -> bucket.getName().equals(first.getName()) && bucket.getId() != first.getId())) {
+            throw CommandFailure.precondition(
+                first.getName() + " was dropped and created again since this backup began, so it cannot be finished",
+                "delete its folder, and begin again");
+        }
+    }
+}
+
+private Manifest describe(List<Endpoint> endpoints) {
         Timestamp start = now();
         Topology topology;
         try (ClusterConnection cluster =
@@ -134,7 +156,8 @@ final class BackupCreateCommand extends KvctlCommand {
             topology = cluster.topology();
         }
         Levels.requireLifecycle(topology, "backup create");
-        List<Bucket> buckets = Catalog.read(endpoints, options().timeout()).buckets();
+        Catalog catalog = Catalog.read(endpoints, options().timeout());
+List<Bucket> buckets = catalog.buckets();
         for (Bucket bucket : buckets) {
             BucketSettings settings = bucket.getSettings();
             if (!allReplicas && settings.getR() + settings.getW() <= bucket.getN()) {
@@ -149,7 +172,7 @@ final class BackupCreateCommand extends KvctlCommand {
                 .setRelease(
                         Objects.requireNonNullElse(getClass().getPackage().getImplementationVersion(), "unpackaged"))
                 .setClusterId(topology.getClusterId())
-                .setStartTime(start)
+                .setStartTime(start).setByAdmin(catalog.withheld() == null)
                 .addAllBuckets(buckets)
                 .build();
     }

@@ -72,7 +72,7 @@ final class BackupRestoreCommand extends KvctlCommand {
     @Option(
             names = "--resume",
             description =
-                    "Accept buckets that have keys, to continue a restore of another machine or user. Keys that are there stay as they are; keys that were deleted come back.")
+                    "Accept buckets that have keys, to continue a restore of another machine or user. Keys with other values stay as they are; keys and siblings that were deleted come back.")
     private boolean resume;
 
     @Mixin
@@ -181,9 +181,16 @@ final class BackupRestoreCommand extends KvctlCommand {
                     .getLimits());
             for (RestoreTarget target : targets.values()) {
                 target.requireFit(demands.longestLifeSeconds(target.saved().getName()));
-                if (target.present() != null && !resume && journal.earlier(target.present()) == null) {
-                    target.requireEmpty(cluster);
-                }
+                Bucket present = target.present();
+if (present != null && journal.continues(present)) {
+    boolean written = parts.stream().filter(journal::isDone).flatMap(part -> part.getCountsList().stream())
+        .anyMatch(count -> count.getBucket().equals(target.saved().getName()));
+    if (written && target.isEmpty(cluster)) {
+        journal.forgetParts();
+    }
+} else if (present != null && !resume) {
+    target.requireEmpty(cluster);
+}
             }
         }
     }

@@ -1,5 +1,7 @@
 package dev.quorate.cli.backup;
 
+import java.time.Instant;
+import java.time.Duration;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.backup.v1.Part;
 import dev.quorate.proto.backup.v1.RestoreProgress;
@@ -16,7 +18,11 @@ import org.jspecify.annotations.Nullable;
  * restore goes on without it if it cannot be written. Threads may share it.
  */
 final class RestoreJournal {
-    private final Consumer<String> messages;
+    /** After this, the bucket may be in use, and filling it further would bring back deleted keys. */
+private static final Duration GOOD_FOR = Duration.ofDays(1);
+
+private final Consumer<String> messages;
+private boolean recent;
     private @Nullable Path file;
     private final RestoreProgress.Builder progress = RestoreProgress.newBuilder();
 
@@ -29,6 +35,7 @@ final class RestoreJournal {
         try {
             if (file != null && Files.exists(file)) {
                 CheckedJson.read(file, progress);
+recent = Files.getLastModifiedTime(file).toInstant().isAfter(Instant.now().minus(GOOD_FOR));
             }
         } catch (IOException unusable) {
             progress.clear();
@@ -44,9 +51,19 @@ final class RestoreJournal {
                 .orElse(null);
     }
 
-    /** Parts stay done only if no bucket was dropped since. */
+    /** Whether a run of the last day has begun to fill this very bucket. */
+synchronized boolean continues(Bucket present) {
+    return recent && earlier(present) != null;
+}
+
+/** What was written may be gone: all parts are compared again. */
+synchronized void forgetParts() {
+    progress.clearDoneParts();
+}
+
+/** Parts stay done only if no bucket was dropped since. */
     synchronized void begin(List<Bucket> targets) {
-        if (!targets.stream().allMatch(target -> earlier(target) != null)) {
+        if (!targets.stream().allMatch(this::continues)) {
             progress.clearDoneParts();
         }
         progress.clearTargets().addAllTargets(targets);
