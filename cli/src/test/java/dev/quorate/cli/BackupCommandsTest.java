@@ -149,38 +149,38 @@ class BackupCommandsTest {
     }
 
     @Test
-void restoreBeginsAgainIfItsKeysWereDeletedMeanwhile() {
-    create();
-    target.putsLeft.set(50);
-    restore("--parallel", "1", "--retries", "0");
-    target.putsLeft.set(Integer.MAX_VALUE);
-    target.deleteAllKeys();
+    void restoreBeginsAgainIfItsKeysWereDeletedMeanwhile() {
+        create();
+        target.putsLeft.set(50);
+        restore("--parallel", "1", "--retries", "0");
+        target.putsLeft.set(Integer.MAX_VALUE);
+        target.deleteAllKeys();
 
-    assertThat(restore().exitCode()).isZero();
-    assertRestored("carts");
-}
+        assertThat(restore().exitCode()).isZero();
+        assertRestored("carts");
+    }
 
-@Test
-void backupThatAnAdminBeganIsNotFinishedWithoutUsersAndSettings() {
-    source.pagesLeft = 5;
-    create("--parallel", "1", "--retries", "0");
-    source.denies = true;
+    @Test
+    void backupThatAnAdminBeganIsNotFinishedWithoutUsersAndSettings() {
+        source.pagesLeft = 5;
+        create("--parallel", "1", "--retries", "0");
+        source.denies = true;
 
-    assertThat(create("--retries", "0").err()).contains("cannot read users and settings", "unfinished");
-    assertThat(backup.resolve("backup.json")).doesNotExist();
-}
+        assertThat(create("--retries", "0").err()).contains("cannot read users and settings", "unfinished");
+        assertThat(backup.resolve("backup.json")).doesNotExist();
+    }
 
-@Test
-void backupIsNotContinuedWithAnotherBucketOfTheSameName() {
-    source.pagesLeft = 5;
-    create("--parallel", "1", "--retries", "0");
-    source.buckets.remove("carts");
-    source.add("carts");
+    @Test
+    void backupIsNotContinuedWithAnotherBucketOfTheSameName() {
+        source.pagesLeft = 5;
+        create("--parallel", "1", "--retries", "0");
+        source.buckets.remove("carts");
+        source.add("carts");
 
-    assertThat(create().err()).contains("carts was dropped and created again");
-}
+        assertThat(create().err()).contains("carts was dropped and created again");
+    }
 
-@Test
+    @Test
     void damageIsFoundBeforeAnythingIsWritten() throws IOException {
         create();
         Path part = files().get(files().size() - 1);

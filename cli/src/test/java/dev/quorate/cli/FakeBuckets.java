@@ -169,10 +169,10 @@ final class FakeBuckets implements AutoCloseable {
     }
 
     void deleteAllKeys() {
-    keys.clear();
-}
+        keys.clear();
+    }
 
-void add(String bucket) {
+    void add(String bucket) {
         create(Bucket.newBuilder().setName(bucket).build());
     }
 
@@ -225,7 +225,8 @@ void add(String bucket) {
         Topology.Builder topology =
                 Topology.newBuilder().setClusterId(endpoint()).setLevel(level).setRowWidth(3);
         topology.addNodesBuilder().setId("n1").setAdminAddress(endpoint()).setReachable(true);
-        buckets.forEach((name, bucket) -> topology.addBucketsBuilder().setName(name).setId(bucket.getId()));
+        buckets.forEach(
+                (name, bucket) -> topology.addBucketsBuilder().setName(name).setId(bucket.getId()));
         return GetTopologyResponse.newBuilder()
                 .setTopology(topology)
                 .setLimits(Limits.newBuilder().setMaxRecordBytes(maxRecordBytes))

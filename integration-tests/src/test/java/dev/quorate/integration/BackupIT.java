@@ -85,7 +85,8 @@ final class BackupIT {
         if (shell(null, "command -v rclone").exitCode() == 0) {
             succeeds(
                     null,
-                    documented("mkdir -m", "rclone copy", "verify /backup/fetched").replace("remote:", "remote/")
+                    documented("mkdir -m", "rclone copy", "verify /backup/fetched")
+                                    .replace("remote:", "remote/")
                             + "\nrm -r backup/friday; mv backup/fetched backup/friday");
         } else {
             System.out.println(

@@ -91,8 +91,8 @@ final class BackupCreateCommand extends KvctlCommand {
                         + Backup.count(before.keys(), "key"));
             }
             requireSameBuckets(before.manifest(), fresh.getBucketsList());
-Catalog atEnd;
-try {
+            Catalog atEnd;
+            try {
                 workers.run(
                         unfinished.openRanges(),
                         () -> "so far: " + Backup.count(keys.get(), "key") + ", "
@@ -107,8 +107,8 @@ try {
                         "the backup is unfinished; the same command continues it",
                         failure);
             }
-requireSameBuckets(before.manifest(), atEnd.buckets());
-backup = unfinished.finish(completed(unfinished.soFar().manifest(), atEnd));
+            requireSameBuckets(before.manifest(), atEnd.buckets());
+            backup = unfinished.finish(completed(unfinished.soFar().manifest(), atEnd));
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
@@ -129,26 +129,29 @@ backup = unfinished.finish(completed(unfinished.soFar().manifest(), atEnd));
     }
 
     /** A port that is down for a moment must not cost the backup its users and settings. */
-private Catalog asCompleteAsAtStart(Manifest begun, List<Endpoint> endpoints) {
-    Catalog now = Catalog.read(endpoints, options().timeout());
-    if (begun.getByAdmin() && now.withheld() != null) {
-        throw new CommandFailure(ExitCode.UNAVAILABLE, "cannot read users and settings of buckets: " + now.withheld(), null);
+    private Catalog asCompleteAsAtStart(Manifest begun, List<Endpoint> endpoints) {
+        Catalog now = Catalog.read(endpoints, options().timeout());
+        if (begun.getByAdmin() && now.withheld() != null) {
+            throw new CommandFailure(
+                    ExitCode.UNAVAILABLE, "cannot read users and settings of buckets: " + now.withheld(), null);
+        }
+        return now;
     }
-    return now;
-}
 
-/** Entries name their bucket, so the keys of two buckets with one name could not be told apart. */
-private static void requireSameBuckets(Manifest begun, List<Bucket> now) {
-    for (Bucket first : begun.getBucketsList()) {
-        if (now.stream().anyMatch(bucket -> bucket.getName().equals(first.getName()) && bucket.getId() != first.getId())) {
-            throw CommandFailure.precondition(
-                first.getName() + " was dropped and created again since this backup began, so it cannot be finished",
-                "delete its folder, and begin again");
+    /** Entries name their bucket, so the keys of two buckets with one name could not be told apart. */
+    private static void requireSameBuckets(Manifest begun, List<Bucket> now) {
+        for (Bucket first : begun.getBucketsList()) {
+            if (now.stream()
+                    .anyMatch(bucket -> bucket.getName().equals(first.getName()) && bucket.getId() != first.getId())) {
+                throw CommandFailure.precondition(
+                        first.getName()
+                                + " was dropped and created again since this backup began, so it cannot be finished",
+                        "delete its folder, and begin again");
+            }
         }
     }
-}
 
-private Manifest describe(List<Endpoint> endpoints) {
+    private Manifest describe(List<Endpoint> endpoints) {
         Timestamp start = now();
         Topology topology;
         try (ClusterConnection cluster =
@@ -157,7 +160,7 @@ private Manifest describe(List<Endpoint> endpoints) {
         }
         Levels.requireLifecycle(topology, "backup create");
         Catalog catalog = Catalog.read(endpoints, options().timeout());
-List<Bucket> buckets = catalog.buckets();
+        List<Bucket> buckets = catalog.buckets();
         for (Bucket bucket : buckets) {
             BucketSettings settings = bucket.getSettings();
             if (!allReplicas && settings.getR() + settings.getW() <= bucket.getN()) {
@@ -172,7 +175,8 @@ List<Bucket> buckets = catalog.buckets();
                 .setRelease(
                         Objects.requireNonNullElse(getClass().getPackage().getImplementationVersion(), "unpackaged"))
                 .setClusterId(topology.getClusterId())
-                .setStartTime(start).setByAdmin(catalog.withheld() == null)
+                .setStartTime(start)
+                .setByAdmin(catalog.withheld() == null)
                 .addAllBuckets(buckets)
                 .build();
     }

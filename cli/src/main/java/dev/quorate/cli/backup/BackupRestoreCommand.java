@@ -182,15 +182,18 @@ final class BackupRestoreCommand extends KvctlCommand {
             for (RestoreTarget target : targets.values()) {
                 target.requireFit(demands.longestLifeSeconds(target.saved().getName()));
                 Bucket present = target.present();
-if (present != null && journal.continues(present)) {
-    boolean written = parts.stream().filter(journal::isDone).flatMap(part -> part.getCountsList().stream())
-        .anyMatch(count -> count.getBucket().equals(target.saved().getName()));
-    if (written && target.isEmpty(cluster)) {
-        journal.forgetParts();
-    }
-} else if (present != null && !resume) {
-    target.requireEmpty(cluster);
-}
+                if (present != null && journal.continues(present)) {
+                    boolean written = parts.stream()
+                            .filter(journal::isDone)
+                            .flatMap(part -> part.getCountsList().stream())
+                            .anyMatch(count ->
+                                    count.getBucket().equals(target.saved().getName()));
+                    if (written && target.isEmpty(cluster)) {
+                        journal.forgetParts();
+                    }
+                } else if (present != null && !resume) {
+                    target.requireEmpty(cluster);
+                }
             }
         }
     }

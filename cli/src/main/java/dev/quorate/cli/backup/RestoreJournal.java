@@ -1,13 +1,13 @@
 package dev.quorate.cli.backup;
 
-import java.time.Instant;
-import java.time.Duration;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.backup.v1.Part;
 import dev.quorate.proto.backup.v1.RestoreProgress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class RestoreJournal {
     /** After this, the bucket may be in use, and filling it further would bring back deleted keys. */
-private static final Duration GOOD_FOR = Duration.ofDays(1);
+    private static final Duration GOOD_FOR = Duration.ofDays(1);
 
-private final Consumer<String> messages;
-private boolean recent;
+    private final Consumer<String> messages;
+    private boolean recent;
     private @Nullable Path file;
     private final RestoreProgress.Builder progress = RestoreProgress.newBuilder();
 
@@ -35,7 +35,9 @@ private boolean recent;
         try {
             if (file != null && Files.exists(file)) {
                 CheckedJson.read(file, progress);
-recent = Files.getLastModifiedTime(file).toInstant().isAfter(Instant.now().minus(GOOD_FOR));
+                recent = Files.getLastModifiedTime(file)
+                        .toInstant()
+                        .isAfter(Instant.now().minus(GOOD_FOR));
             }
         } catch (IOException unusable) {
             progress.clear();
@@ -52,16 +54,16 @@ recent = Files.getLastModifiedTime(file).toInstant().isAfter(Instant.now().minus
     }
 
     /** Whether a run of the last day has begun to fill this very bucket. */
-synchronized boolean continues(Bucket present) {
-    return recent && earlier(present) != null;
-}
+    synchronized boolean continues(Bucket present) {
+        return recent && earlier(present) != null;
+    }
 
-/** What was written may be gone: all parts are compared again. */
-synchronized void forgetParts() {
-    progress.clearDoneParts();
-}
+    /** What was written may be gone: all parts are compared again. */
+    synchronized void forgetParts() {
+        progress.clearDoneParts();
+    }
 
-/** Parts stay done only if no bucket was dropped since. */
+    /** Parts stay done only if no bucket was dropped since. */
     synchronized void begin(List<Bucket> targets) {
         if (!targets.stream().allMatch(this::continues)) {
             progress.clearDoneParts();

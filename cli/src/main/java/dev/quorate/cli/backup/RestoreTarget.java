@@ -25,18 +25,18 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present) {
     private static final long COUNT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     boolean isEmpty(RotatingConnection cluster) throws InterruptedException {
-    ScanRequest.Builder request = ScanRequest.newBuilder().setBucket(name).setKeysOnly(true);
-    do {
-        ScanResponse page = cluster.scan(request.build());
-        if (page.getEntriesCount() > 0) {
-            return false;
-        }
-        request.setPageToken(page.getNextPageToken());
-    } while (!request.getPageToken().isEmpty());
-    return true;
-}
+        ScanRequest.Builder request = ScanRequest.newBuilder().setBucket(name).setKeysOnly(true);
+        do {
+            ScanResponse page = cluster.scan(request.build());
+            if (page.getEntriesCount() > 0) {
+                return false;
+            }
+            request.setPageToken(page.getNextPageToken());
+        } while (!request.getPageToken().isEmpty());
+        return true;
+    }
 
-void requireEmpty(RotatingConnection cluster) throws InterruptedException {
+    void requireEmpty(RotatingConnection cluster) throws InterruptedException {
         ScanRequest.Builder request = ScanRequest.newBuilder().setBucket(name).setKeysOnly(true);
         long startNanos = System.nanoTime();
         long keys = 0;
@@ -101,13 +101,14 @@ void requireEmpty(RotatingConnection cluster) throws InterruptedException {
 
     /** @param bucket from {@link #prepare} */
     static void open(AdminConnection admin, Bucket bucket, Duration patience) throws InterruptedException {
-        BucketSettings.Builder filling = BucketSettings.newBuilder().setExpireAfter(com.google.protobuf.Duration.getDefaultInstance());
-// The R that the bucket gets at the end may count on it.
-if (bucket.getSettings().getW() > bucket.getN() / 2 + 1) {
-    filling.setW(bucket.getSettings().getW());
-}
-        List<String> late =
-                BucketChanges.awaitNodes(admin, BucketChanges.update(admin, bucket.getName(), filling.build()), patience);
+        BucketSettings.Builder filling =
+                BucketSettings.newBuilder().setExpireAfter(com.google.protobuf.Duration.getDefaultInstance());
+        // The R that the bucket gets at the end may count on it.
+        if (bucket.getSettings().getW() > bucket.getN() / 2 + 1) {
+            filling.setW(bucket.getSettings().getW());
+        }
+        List<String> late = BucketChanges.awaitNodes(
+                admin, BucketChanges.update(admin, bucket.getName(), filling.build()), patience);
         if (!late.isEmpty()) {
             throw new CommandFailure(
                     ExitCode.UNAVAILABLE,

@@ -57,7 +57,8 @@ class DocsTest {
         for (Path page : pages()) {
             assertThat(found("(quorate_[a-z][a-z_]+)", page))
                     .as("%s", page)
-                    .filteredOn(name -> !metrics.contains(name))
+                    // kvctl writes that one.
+                    .filteredOn(name -> !metrics.contains(name) && !name.equals("quorate_backup_last_success_seconds"))
                     .isEmpty();
             assertThat(found("`((?:storage|replication|handoff|transfer|limits|listen|join)\\.[a-zA-Z]+)`", page))
                     .as("%s", page)

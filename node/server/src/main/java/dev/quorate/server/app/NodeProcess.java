@@ -239,7 +239,7 @@ public final class NodeProcess implements AutoCloseable {
             ExpectedCluster expected = new ExpectedCluster(cluster.clusterId(), self.toString());
             var topology =
                     new TopologyGrpcService(cluster, settings.replication().maxRecordBytes(), addressBook::nodes, core);
-            var founding = new FoundingGrpcService(cluster, core.whole().ring());
+            var founding = new FoundingGrpcService(cluster, core.whole().ring(), false);
             this.clients = listeners.clients(expected.before(kv, topology, founding, health.service()));
             undo.push(clients::shutdownNow);
             long transferBytesPerSecond = settings.transfer().bytesPerSecond();
@@ -250,7 +250,7 @@ public final class NodeProcess implements AutoCloseable {
                     new RepairGrpcService(self, core),
                     new BucketGrpcService(core),
                     new UserGrpcService(core.whole().topology(), context.clock(), security::knowsAdminCertificates),
-                    founding,
+                    new FoundingGrpcService(cluster, core.whole().ring(), true),
                     new LinkGrpcService(core, linkPort, links),
                     SecurityGrpcService.of(self, core, transport, links),
                     new HintGrpcService(self, core, context.defects()),

@@ -13,8 +13,11 @@ import io.grpc.stub.StreamObserver;
 public final class FoundingGrpcService extends FoundingServiceGrpc.FoundingServiceImplBase {
     private final ClusterSettings cluster;
     private final CurrentRing ring;
+    private final boolean forOperators;
 
-    public FoundingGrpcService(ClusterSettings cluster, CurrentRing ring) {
+    /** @param forOperators false on the port for clients, which a cluster without users opens to callers who must not have its secrets */
+    public FoundingGrpcService(ClusterSettings cluster, CurrentRing ring, boolean forOperators) {
+        this.forOperators = forOperators;
         this.cluster = cluster;
         this.ring = ring;
     }
@@ -33,6 +36,13 @@ public final class FoundingGrpcService extends FoundingServiceGrpc.FoundingServi
 
     @Override
     public void getFamily(GetFamilyRequest request, StreamObserver<GetFamilyResponse> observer) {
+        if (!forOperators) {
+            Answers.fail(
+                    observer,
+                    StatusMapping.unknownMethod(
+                            FoundingServiceGrpc.getGetFamilyMethod().getFullMethodName()));
+            return;
+        }
         ByteString family = ByteString.copyFrom(NewCharter.familyOf(cluster, ring.state()));
         Answers.send(observer, GetFamilyResponse.newBuilder().setFamily(family).build());
     }

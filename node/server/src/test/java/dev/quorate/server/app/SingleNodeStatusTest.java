@@ -1,10 +1,13 @@
 package dev.quorate.server.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
+import dev.quorate.proto.admin.v1.FoundingServiceGrpc;
 import dev.quorate.proto.admin.v1.GetClusterRequest;
 import dev.quorate.proto.admin.v1.GetConfigRequest;
+import dev.quorate.proto.admin.v1.GetFamilyRequest;
 import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
 import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
 import dev.quorate.proto.admin.v1.GetPlacementRequest;
@@ -119,6 +122,7 @@ class SingleNodeStatusTest extends SingleNodeFixture {
         assertThat(services(nodes.node(1).clientAddress()))
                 .contains(KvServiceGrpc.SERVICE_NAME, TopologyServiceGrpc.SERVICE_NAME, HealthGrpc.SERVICE_NAME)
                 .contains("grpc.reflection.v1.ServerReflection", "grpc.reflection.v1alpha.ServerReflection")
+                .filteredOn(service -> !service.equals(FoundingServiceGrpc.SERVICE_NAME))
                 .noneMatch(service -> service.contains("admin") || service.contains("channelz"));
         assertThat(services(nodes.node(1).adminAddress()))
                 .contains(ClusterServiceGrpc.SERVICE_NAME, NodeServiceGrpc.SERVICE_NAME, "grpc.channelz.v1.Channelz")
@@ -128,6 +132,19 @@ class SingleNodeStatusTest extends SingleNodeFixture {
                 .satisfies(event -> assertThat(
                                 Status.fromThrowable((Throwable) event).getCode())
                         .isEqualTo(Status.Code.UNIMPLEMENTED));
+    }
+
+    @Test
+    void onlyTheAdministrationPortTellsTheSecretsOfTheCluster() {
+        GetFamilyRequest request = GetFamilyRequest.getDefaultInstance();
+        var forClients =
+                FoundingServiceGrpc.newBlockingStub(nodes.channel(nodes.node(1).clientAddress()));
+
+        assertThat(FoundingServiceGrpc.newBlockingStub(nodes.admin(1))
+                        .getFamily(request)
+                        .getFamily())
+                .isNotEmpty();
+        assertThatThrownBy(() -> forClients.getFamily(request)).hasMessageContaining("UNIMPLEMENTED");
     }
 
     private List<String> services(Address address) {

@@ -79,7 +79,7 @@ class AddressWarningsTest {
     void aNodeCannotJoinWithAWildcardAddressButMayHaveOneForAdministration() throws Exception {
         read(JOIN.formatted("", "10.0.0.4:7400"));
         assertThat(warnings).singleElement().asString().contains("wildcard address 0.0.0.0:7402");
-        assertThatThrownBy(() -> read(JOIN.formatted("", "[0:0::0]:7400")))
+        assertThatThrownBy(() -> read(JOIN.formatted(", client: '[0:0::0]:7400'", "10.0.0.4:7400")))
                 .isInstanceOfSatisfying(
                         ConfigException.class,
                         refused -> assertThat(refused.problems())
