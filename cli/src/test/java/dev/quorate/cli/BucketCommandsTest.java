@@ -170,6 +170,18 @@ class BucketCommandsTest {
     }
 
     @Test
+    void copyPrintsCountsAsPlainDigitsForScripts() {
+        node.add("many");
+        node.add("to");
+        for (int key = 0; key < 1000; key++) {
+            node.store("many", "k" + key, "v");
+        }
+
+        assertThat(kvctl("bucket copy many to").out()).isEqualTo("1000 keys copied\n");
+        assertThat(kvctl("bucket copy many to").out()).isEqualTo("0 keys copied, 1000 already there\n");
+    }
+
+    @Test
     void copyCompletesHalfAKeyAndReplacesOtherValuesOnlyOnRequest() {
         node.add("to");
         node.store("to", "alice", "book");

@@ -3,7 +3,6 @@ package dev.quorate.cli.bucket;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.key.Key;
-import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -80,7 +79,9 @@ public final class CopyTally {
 
     /** @param verb says what was done with the keys, such as "copied" */
     public synchronized String line(String verb) {
-        return String.format(Locale.ROOT, "%,d %s %s", copied, copied == 1 ? "key" : "keys", verb)
+        return copied
+                + (copied == 1 ? " key " : " keys ")
+                + verb
                 + part(same, "already there")
                 + part(expired, "expired")
                 + part(different, "kept with other values")
@@ -88,7 +89,7 @@ public final class CopyTally {
     }
 
     private static String part(long keys, String what) {
-        return keys == 0 ? "" : String.format(Locale.ROOT, ", %,d %s", keys, what);
+        return keys == 0 ? "" : ", " + keys + " " + what;
     }
 
     public JsonObject json() {
