@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
                 "Found a cluster of the nodes that wait for one, or write configuration files that list its members.",
         footer = {
             "",
-            "All seeds must run. A second 'init' never makes a second cluster. Begin with at least as many hosts as replicas: the number of replicas cannot be changed later.",
+            "All seeds must run. A second 'init' makes no second cluster while one seed keeps its disk. Begin with at least as many hosts as replicas: the number of replicas cannot be changed later.",
             "",
             "With --founders, --out, --own-hosts or --insecure, or if no node waits, it writes founding files. They hold secrets. A node at HOST:PORT also uses PORT + 1 for other nodes and PORT + 2 for administration. Nodes that join later use kvnode-join.yaml.",
             "",
