@@ -9,10 +9,8 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.BucketSettings;
-import dev.quorate.proto.admin.v1.ListUsersRequest;
 import dev.quorate.proto.admin.v1.PutUserRequest;
 import dev.quorate.proto.admin.v1.User;
-import dev.quorate.proto.admin.v1.UserServiceGrpc;
 import dev.quorate.proto.kv.v1.Topology;
 import java.time.Duration;
 import java.util.List;
@@ -55,18 +53,13 @@ record Catalog(
 
     static List<User> users(AdminConnection admin) {
         return Levels.allowUsers(admin.topology())
-                ? admin.call(stubs -> userService(stubs).listUsers(ListUsersRequest.getDefaultInstance()))
-                        .getUsersList()
+                ? admin.call(Stubs::listUsers).getUsersList()
                 : List.of();
     }
 
     static User put(AdminConnection admin, User user) {
-        return admin.change(stubs -> userService(stubs)
+        return admin.change(stubs -> stubs.users()
                         .putUser(PutUserRequest.newBuilder().setUser(user).build()))
                 .getUser();
-    }
-
-    private static UserServiceGrpc.UserServiceBlockingStub userService(Stubs stubs) {
-        return UserServiceGrpc.newBlockingStub(stubs.channel()).withDeadline(stubs.deadline());
     }
 }

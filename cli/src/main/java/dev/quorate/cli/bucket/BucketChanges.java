@@ -110,18 +110,7 @@ public final class BucketChanges {
     }
 
     private static <T> T change(AdminConnection admin, ClusterConnection.Call<T> call) {
-        try {
-            return admin.change(call);
-        } catch (CommandFailure failure) {
-            if (failure.nothingDone()) {
-                throw failure;
-            }
-            throw new CommandFailure(
-                    failure.exitCode(),
-                    failure.text(),
-                    "the change may or may not have been made: see 'kvctl bucket ls'. It needs a majority of the"
-                            + " voters: see 'kvctl cluster status'",
-                    failure);
-        }
+        return admin.change(
+                call, "see 'kvctl bucket ls'. It needs a majority of the voters: see 'kvctl cluster status'");
     }
 }

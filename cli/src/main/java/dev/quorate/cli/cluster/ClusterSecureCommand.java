@@ -37,11 +37,11 @@ final class ClusterSecureCommand extends KvctlCommand {
             Levels.requireSecurity(ClusterChanges.cluster(admin), "requiring TLS");
             SecureClusterRequest check =
                     SecureClusterRequest.newBuilder().setValidateOnly(true).build();
-            secured = admin.call(stubs -> SecurityReport.service(stubs).secureCluster(check));
+            secured = admin.call(stubs -> stubs.security().secureCluster(check));
             if (!secured.getWasSecure()) {
                 confirm(admin);
-                secured = admin.change(stubs ->
-                        SecurityReport.service(stubs).secureCluster(SecureClusterRequest.getDefaultInstance()));
+                secured = admin.change(
+                        stubs -> stubs.security().secureCluster(SecureClusterRequest.getDefaultInstance()));
             }
         }
         say(secured.getWasSecure() ? "the cluster requires TLS already" : "the cluster requires TLS now");

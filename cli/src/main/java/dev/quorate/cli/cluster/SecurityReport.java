@@ -6,7 +6,6 @@ import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.proto.admin.v1.GetSecurityRequest;
 import dev.quorate.proto.admin.v1.GetSecurityResponse;
-import dev.quorate.proto.admin.v1.SecurityServiceGrpc;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
@@ -25,14 +24,10 @@ final class SecurityReport {
 
     private final Map<String, GetSecurityResponse> nodes = new LinkedHashMap<>();
 
-    static SecurityServiceGrpc.SecurityServiceBlockingStub service(Stubs stubs) {
-        return SecurityServiceGrpc.newBlockingStub(stubs.channel()).withDeadline(stubs.deadline());
-    }
-
     /** A node of an earlier release has no TLS. */
     static GetSecurityResponse ask(Stubs stubs) {
         try {
-            return service(stubs).getSecurity(GetSecurityRequest.getDefaultInstance());
+            return stubs.security().getSecurity(GetSecurityRequest.getDefaultInstance());
         } catch (StatusRuntimeException failure) {
             if (failure.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
                 return GetSecurityResponse.getDefaultInstance();

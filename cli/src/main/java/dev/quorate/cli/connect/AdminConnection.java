@@ -76,6 +76,22 @@ public final class AdminConnection implements AutoCloseable {
         return admin.call(Effect.CHANGES, call);
     }
 
+    /** @param whenUnknown the next step after a failure that leaves open whether the change was made */
+    public <T> T change(Call<T> call, String whenUnknown) {
+        try {
+            return change(call);
+        } catch (CommandFailure failure) {
+            if (failure.nothingDone()) {
+                throw failure;
+            }
+            throw new CommandFailure(
+                    failure.exitCode(),
+                    failure.text(),
+                    "the change may or may not have been made: " + whenUnknown,
+                    failure);
+        }
+    }
+
     /** As {@link #call}, to the member with this administration address only. */
     public <T> T callAt(String address, Call<T> call) {
         return admin.callAt(

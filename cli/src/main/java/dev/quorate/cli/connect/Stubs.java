@@ -12,8 +12,12 @@ import dev.quorate.proto.admin.v1.InspectServiceGrpc;
 import dev.quorate.proto.admin.v1.LinkServiceGrpc;
 import dev.quorate.proto.admin.v1.ListLinksRequest;
 import dev.quorate.proto.admin.v1.ListLinksResponse;
+import dev.quorate.proto.admin.v1.ListUsersRequest;
+import dev.quorate.proto.admin.v1.ListUsersResponse;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.proto.admin.v1.RepairServiceGrpc;
+import dev.quorate.proto.admin.v1.SecurityServiceGrpc;
+import dev.quorate.proto.admin.v1.UserServiceGrpc;
 import dev.quorate.proto.kv.v1.GetTopologyRequest;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
@@ -60,6 +64,18 @@ public record Stubs(ManagedChannel channel, Deadline deadline) {
 
     public FoundingServiceGrpc.FoundingServiceBlockingStub founding() {
         return FoundingServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
+    }
+
+    public UserServiceGrpc.UserServiceBlockingStub users() {
+        return UserServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
+    }
+
+    public SecurityServiceGrpc.SecurityServiceBlockingStub security() {
+        return SecurityServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
+    }
+
+    public ListUsersResponse listUsers() {
+        return users().listUsers(ListUsersRequest.getDefaultInstance());
     }
 
     public ListLinksResponse listLinks() {

@@ -11,15 +11,11 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.user.NewToken;
 import dev.quorate.proto.admin.v1.DeleteUserRequest;
-import dev.quorate.proto.admin.v1.ListUsersRequest;
-import dev.quorate.proto.admin.v1.ListUsersResponse;
 import dev.quorate.proto.admin.v1.PutUserRequest;
 import dev.quorate.proto.admin.v1.Right;
 import dev.quorate.proto.admin.v1.SecureClusterRequest;
-import dev.quorate.proto.admin.v1.SecurityServiceGrpc;
 import dev.quorate.proto.admin.v1.TokenHash;
 import dev.quorate.proto.admin.v1.User;
-import dev.quorate.proto.admin.v1.UserServiceGrpc;
 import dev.quorate.proto.kv.v1.Topology;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,19 +60,17 @@ final class LocalSecurity {
                         .addTokens(TokenHash.newBuilder().setNumber(1).setSha256(token.sha256())))
                 .build();
         Retries.within(patience, () -> {
-            admin.change(node -> SecurityServiceGrpc.newBlockingStub(node.channel())
-                    .withDeadline(node.deadline())
-                    .secureCluster(SecureClusterRequest.getDefaultInstance()));
-            if (admin.call(LocalSecurity::list).getUsersList().stream()
+            admin.change(node -> node.security().secureCluster(SecureClusterRequest.getDefaultInstance()));
+            if (admin.call(Stubs::listUsers).getUsersList().stream()
                     .anyMatch(each -> each.getName().equals("anonymous"))) {
-                admin.change(node -> users(node)
+                admin.change(node -> node.users()
                         .deleteUser(DeleteUserRequest.newBuilder()
                                 .setName("anonymous")
                                 .build()));
             }
-            long version = admin.change(node -> users(node).putUser(user)).getRingVersion();
+            long version = admin.change(node -> node.users().putUser(user)).getRingVersion();
             for (Topology.Node node : admin.topology().getNodesList()) {
-                if (admin.callAt(node.getAdminAddress(), LocalSecurity::list).getRingVersion() < version) {
+                if (admin.callAt(node.getAdminAddress(), Stubs::listUsers).getRingVersion() < version) {
                     throw new CommandFailure(
                             ExitCode.DEADLINE,
                             node.getId() + " does not know the user " + USER,
@@ -85,13 +79,5 @@ final class LocalSecurity {
             }
         });
         SecretFile.write(folder.token(), token.text() + "\n");
-    }
-
-    private static ListUsersResponse list(Stubs node) {
-        return users(node).listUsers(ListUsersRequest.getDefaultInstance());
-    }
-
-    private static UserServiceGrpc.UserServiceBlockingStub users(Stubs node) {
-        return UserServiceGrpc.newBlockingStub(node.channel()).withDeadline(node.deadline());
     }
 }

@@ -8,11 +8,8 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
-import dev.quorate.proto.admin.v1.ListUsersRequest;
-import dev.quorate.proto.admin.v1.ListUsersResponse;
 import dev.quorate.proto.admin.v1.Right;
 import dev.quorate.proto.admin.v1.User;
-import dev.quorate.proto.admin.v1.UserServiceGrpc;
 import dev.quorate.proto.admin.v1.UserServiceGrpc.UserServiceBlockingStub;
 import dev.quorate.proto.kv.v1.Topology;
 import java.util.ArrayList;
@@ -50,11 +47,7 @@ abstract class UserCommand extends KvctlCommand {
     }
 
     static List<User> list(AdminConnection admin) {
-        return admin.call(UserCommand::listAt).getUsersList();
-    }
-
-    private static ListUsersResponse listAt(Stubs node) {
-        return service(node).listUsers(ListUsersRequest.getDefaultInstance());
+        return admin.call(Stubs::listUsers).getUsersList();
     }
 
     final User existing(AdminConnection admin) {
@@ -67,24 +60,11 @@ abstract class UserCommand extends KvctlCommand {
                         "list the users: kvctl user ls"));
     }
 
-    private static UserServiceBlockingStub service(Stubs node) {
-        return UserServiceGrpc.newBlockingStub(node.channel()).withDeadline(node.deadline());
-    }
-
     static <T> T change(AdminConnection admin, Function<UserServiceBlockingStub, T> call) {
-        try {
-            return admin.change(node -> call.apply(service(node)));
-        } catch (CommandFailure failure) {
-            if (failure.nothingDone()) {
-                throw failure;
-            }
-            throw new CommandFailure(
-                    failure.exitCode(),
-                    failure.text(),
-                    "the change may or may not have been made: see 'kvctl user ls', and revoke a token that was not"
-                            + " shown. A change needs a majority of the voters: see 'kvctl cluster status'",
-                    failure);
-        }
+        return admin.change(
+                node -> call.apply(node.users()),
+                "see 'kvctl user ls', and revoke a token that was not shown. A change needs a majority of the voters:"
+                        + " see 'kvctl cluster status'");
     }
 
     /** Returns the nodes that have not confirmed the ring within the timeout, and warns of them. */
@@ -106,7 +86,7 @@ abstract class UserCommand extends KvctlCommand {
     private static boolean adopts(AdminConnection admin, Topology.Node node, long ringVersion, long deadlineNanos)
             throws InterruptedException {
         try {
-            while (admin.callAt(node.getAdminAddress(), UserCommand::listAt).getRingVersion() < ringVersion) {
+            while (admin.callAt(node.getAdminAddress(), Stubs::listUsers).getRingVersion() < ringVersion) {
                 if (System.nanoTime() - deadlineNanos > 0) {
                     return false;
                 }

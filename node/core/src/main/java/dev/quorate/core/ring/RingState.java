@@ -180,6 +180,11 @@ public final class RingState {
         return nodes.get(id);
     }
 
+    /** Whether founding files made this cluster: only their nodes have entries without a disk. */
+    public boolean isFoundedByFiles() {
+        return nodes.values().stream().anyMatch(node -> node.uuid().isEmpty());
+    }
+
     /** The entry of the node whose data directory has this uuid. */
     public @Nullable NodeEntry withDisk(String uuid) {
         for (NodeEntry entry : nodes.values()) {

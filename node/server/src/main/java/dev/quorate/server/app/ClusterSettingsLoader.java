@@ -151,8 +151,7 @@ final class ClusterSettingsLoader {
 
     /** The token with which this node admits others. In a cluster that seeds founded, all nodes have the same file, and that has only their own. */
     Optional<String> joinToken(ClusterSettings cluster) {
-        boolean byFiles = cluster.ring().nodes().values().stream()
-                .anyMatch(node -> node.uuid().isEmpty());
+        boolean byFiles = cluster.ring().isFoundedByFiles();
         String own = settings.origin().match(founding -> "", NodeSettings.Joining::token);
         return settings.joinToken().or(() -> byFiles || own.isEmpty() ? Optional.empty() : Optional.of(own));
     }

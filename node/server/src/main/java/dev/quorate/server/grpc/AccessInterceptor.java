@@ -10,7 +10,7 @@ import dev.quorate.server.access.Denial;
 import dev.quorate.server.access.MethodRights;
 import dev.quorate.server.access.MethodRights.Need;
 import dev.quorate.server.tls.Caller;
-import dev.quorate.server.tls.Callers;
+import dev.quorate.server.tls.OpenConnections;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -91,7 +91,7 @@ public final class AccessInterceptor implements ServerInterceptor {
         }
         if (need != Need.NOTHING && !remote.servedAnonymously && credential.isAnonymous()) {
             remote.servedAnonymously = true;
-            Callers.servedAnonymously(call.getAttributes());
+            OpenConnections.servedAnonymously(call.getAttributes());
         }
         if (need == Need.KEYS) {
             served.credential = credential;

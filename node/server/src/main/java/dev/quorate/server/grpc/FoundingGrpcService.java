@@ -24,14 +24,12 @@ public final class FoundingGrpcService extends FoundingServiceGrpc.FoundingServi
 
     @Override
     public void initCluster(InitClusterRequest request, StreamObserver<InitClusterResponse> observer) {
-        boolean byFiles = ring.state().nodes().values().stream()
-                .anyMatch(node -> node.uuid().isEmpty());
         Answers.fail(
                 observer,
                 StatusMapping.alreadyFounded(
                         "Node " + cluster.node() + " is a member of cluster " + cluster.clusterName() + " ("
                                 + cluster.clusterId() + "). Nothing was changed.",
-                        byFiles));
+                        ring.state().isFoundedByFiles()));
     }
 
     @Override

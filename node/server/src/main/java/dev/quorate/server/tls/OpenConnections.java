@@ -52,6 +52,14 @@ public final class OpenConnections {
         };
     }
 
+    /** Notes that a call on this connection had no credentials. */
+    public static void servedAnonymously(Attributes transport) {
+        AcceptedConnection connection = transport.get(AcceptedConnection.KEY);
+        if (connection != null) {
+            connection.anonymous = true;
+        }
+    }
+
     void close(Predicate<AcceptedConnection> which) {
         open.stream().filter(which).toList().forEach(AcceptedConnection::close);
     }
