@@ -35,6 +35,7 @@ import picocli.CommandLine.Option;
         subcommands = {
             BenchCommand.Echo.class,
             BenchSuiteCommand.class,
+            BenchVersusCommand.class,
             BenchOutageCommand.class,
             BenchOverloadCommand.class,
             BenchMemoryCommand.class,

@@ -2,17 +2,12 @@ package dev.quorate.benchmarks;
 
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
-import dev.quorate.benchmarks.EchoProcess.EchoTarget;
 import dev.quorate.benchmarks.SuiteCase.Subject;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.proto.kv.v1.ReadOptions;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +34,6 @@ import picocli.CommandLine.Option;
             "  kvctl bench suite --short --compare docs/figures-short.json"
         })
 final class BenchSuiteCommand extends OwnNodesCommand {
-    private static final long KEYS = 100_000;
     private static final int WARM_UP_USERS = 64;
 
     @Option(names = "--rounds", paramLabel = "NUMBER", description = "Number of rounds. Default: ${DEFAULT-VALUE}.")
@@ -130,8 +124,12 @@ final class BenchSuiteCommand extends OwnNodesCommand {
             result.startToReady(single.startToReady());
             result.memory(SuiteTable.IDLE, triple.processes().memory());
             for (int size : sizes) {
-                try (Targets targets = new Targets(
-                        echo, single, triple, LoadOptions.value(size), options().timeout())) {
+                try (SuiteTargets targets = new SuiteTargets(
+                                single,
+                                triple,
+                                LoadOptions.value(size),
+                                options().timeout())
+                        .with(echo)) {
                     measure(targets, size, wanted, result);
                 }
                 result.memory(SuiteTable.loadedWith(size), triple.processes().memory());
@@ -152,15 +150,14 @@ final class BenchSuiteCommand extends OwnNodesCommand {
         }
     }
 
-    private void measure(Targets targets, int size, @Nullable Pattern wanted, SuiteResult result)
+    private void measure(SuiteTargets targets, int size, @Nullable Pattern wanted, SuiteResult result)
             throws InterruptedException {
         List<List<SuiteCase>> groups = SuiteCase.groups(size, inFlight, wanted);
         if (groups.isEmpty()) {
             return;
         }
-        say("value size " + size + ": writing " + KEYS + " keys to each cluster");
-        Loads.fill(targets.target(Subject.ONE_PIPELINE), KEYS);
-        Loads.fill(targets.target(Subject.THREE_PIPELINE), KEYS);
+        say("value size " + size + ": writing " + SuiteTargets.KEYS + " keys to each cluster");
+        targets.fill();
         for (Subject subject : Subject.values()) {
             boolean used = subject == Subject.ECHO
                     || groups.stream().flatMap(List::stream).anyMatch(each -> each.subject() == subject);
@@ -188,42 +185,5 @@ final class BenchSuiteCommand extends OwnNodesCommand {
     private String progress(int round, SuiteCase what, Measurement measurement) {
         return "round " + round + "/" + rounds + ": " + what.name() + ": " + Math.round(measurement.throughput())
                 + " operations/s" + measurement.failureNote();
-    }
-
-    /** One client for each subject, all for values of one size. */
-    private static final class Targets implements AutoCloseable {
-        private final Map<Subject, Target> targets = new EnumMap<>(Subject.class);
-        private final Map<Subject, ServerProcesses> processes = new EnumMap<>(Subject.class);
-
-        Targets(EchoProcess echo, RunningCluster one, RunningCluster three, byte[] value, Duration timeout) {
-            ReadOptions reads = ReadOptions.getDefaultInstance();
-            add(Subject.ECHO, echo.processes(), new EchoTarget(echo.address(), timeout, value));
-            add(Subject.ONE_UNARY, one.processes(), UnaryTarget.plain(one.addresses(), timeout, value, reads));
-            add(Subject.ONE_PIPELINE, one.processes(), PipelineTarget.plain(one.addresses(), timeout, value, true));
-            add(Subject.THREE_UNARY, three.processes(), UnaryTarget.plain(three.addresses(), timeout, value, reads));
-            add(
-                    Subject.THREE_PIPELINE,
-                    three.processes(),
-                    PipelineTarget.plain(three.addresses(), timeout, value, true));
-        }
-
-        private void add(Subject subject, ServerProcesses servers, Target target) {
-            targets.put(subject, target);
-            processes.put(subject, servers);
-        }
-
-        Target target(Subject subject) {
-            return Objects.requireNonNull(targets.get(subject));
-        }
-
-        Measurement measure(SuiteCase what, Duration duration) throws InterruptedException {
-            Load load = Loads.uniform(target(what.subject()), what.inFlight(), what.mix(), KEYS);
-            return Loads.measured(load, Objects.requireNonNull(processes.get(what.subject())), duration);
-        }
-
-        @Override
-        public void close() {
-            targets.values().forEach(Target::close);
-        }
     }
 }

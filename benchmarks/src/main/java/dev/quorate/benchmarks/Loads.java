@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class Loads {
     private static final int LOADERS = 128;
 
-    private static final Duration SETTLE = Duration.ofMillis(700);
+    static final Duration SETTLE = Duration.ofMillis(700);
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final long RETRY_MILLIS = 100;
 

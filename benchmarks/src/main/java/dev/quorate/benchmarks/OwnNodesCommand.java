@@ -41,8 +41,12 @@ abstract class OwnNodesCommand extends KvctlCommand {
     }
 
     final RunningCluster start(Path folder, int nodes) throws IOException, InterruptedException {
+        return start(folder, nodes, launcher());
+    }
+
+    final RunningCluster start(Path folder, int nodes, Path launcher) throws IOException, InterruptedException {
         LocalCluster.Shape shape = new LocalCluster.Shape(nodes, heap, false);
-        return RunningCluster.start(new ClusterFolder(folder), shape, launcher(), this::say);
+        return RunningCluster.start(new ClusterFolder(folder), shape, launcher, this::say);
     }
 
     final Path launcher() {
