@@ -1,5 +1,6 @@
 package dev.quorate.cli;
 
+import dev.quorate.cli.autoscale.AutoscaleGroup;
 import dev.quorate.cli.backup.BackupGroup;
 import dev.quorate.cli.bucket.BucketGroup;
 import dev.quorate.cli.cert.CertGroup;
@@ -90,7 +91,7 @@ public final class Kvctl {
 
     /** The commands that help lists after those of the annotation: see {@link #lateCommand}. */
     private static final List<String> LATE_COMMANDS =
-            List.of("scan", "bucket", "backup", "cert", "user", "bench", "sim", "completion", "version");
+            List.of("scan", "bucket", "backup", "cert", "user", "autoscale", "bench", "sim", "completion", "version");
 
     static {
         // Picocli looks for converters to these by reflection, for each command it builds.
@@ -169,6 +170,7 @@ public final class Kvctl {
             case "cert" -> CertGroup.class;
             case "user" -> UserGroup.class;
             case "backup" -> BackupGroup.class;
+            case "autoscale" -> AutoscaleGroup.class;
             case "bench" -> tool("dev.quorate.benchmarks.BenchCommand");
             case "sim" -> tool("dev.quorate.simulation.SimCommand");
             case "completion" -> CompletionCommand.class;

@@ -102,7 +102,7 @@ final class RollingUpgradeIT {
         int logged = node.logText().length();
         node.start();
         assertThat(node.awaitEnd()).isNotZero();
-        assertThat(node.logText().substring(logged)).contains("storage format 4");
+        assertThat(node.logText().substring(logged)).contains("storage format 5");
 
         ClusterPlan plan = cluster.plan();
         cluster.configure(
@@ -111,7 +111,7 @@ final class RollingUpgradeIT {
         await("the refusal")
                 .atMost(Duration.ofSeconds(30))
                 .untilAsserted(
-                        () -> assertThat(node.logText().substring(logged)).contains("level 4", "install"));
+                        () -> assertThat(node.logText().substring(logged)).contains("level 5", "install"));
         assertThat(cluster.node(1).unreachableBecause(node.id())).isPresent();
         node.kill();
 

@@ -76,13 +76,14 @@ public final class ClusterCommitCommand extends KvctlCommand {
 
     private GetPlanResponse current(AdminConnection admin) {
         GetPlanResponse plan = ClusterChanges.plan(admin, "");
+        plan.getWarningsList().forEach(warning -> say("warning: " + warning));
         if (plan.getPlanId().isEmpty()) {
             throw new CommandFailure(
                     ExitCode.NOT_FOUND,
-                    "nothing is staged",
+                    (plan.getWarningsCount() == 0 ? "nothing" : "nothing else") + " is staged",
                     "stage a change first: kvctl cluster join, leave, replace, weight or relabel");
         }
-        plan.getWarningsList().forEach(warning -> say("warning: " + warning));
+
         say(ClusterChanges.summary(plan));
         return plan;
     }

@@ -42,7 +42,9 @@ public final class ClusterPlanCommand extends KvctlCommand {
             return ExitCode.OK;
         }
         if (plan.getPlanId().isEmpty()) {
-            say("nothing is staged in ring " + ClusterChanges.ring(plan.getRingVersion())
+            plan.getWarningsList().forEach(warning -> say("warning: " + warning));
+            say((plan.getWarningsCount() == 0 ? "nothing" : "nothing else") + " is staged in ring "
+                    + ClusterChanges.ring(plan.getRingVersion())
                     + "; next: kvctl cluster join, leave, replace, weight or relabel");
             return ExitCode.OK;
         }

@@ -21,6 +21,9 @@ public final class Levels {
     /** Users, required TLS, and disks that are known by their uuid. */
     static final int USERS = 4;
 
+    /** Autoscaling. */
+    static final int SCALING = 5;
+
     private Levels() {}
 
     static int of(GetClusterResponse cluster) {
@@ -53,6 +56,11 @@ public final class Levels {
     /** As {@link #requireLifecycle}. */
     public static void requireUsers(Topology topology, String feature) {
         require(USERS, topology, feature);
+    }
+
+    /** As {@link #requireLifecycle}. */
+    public static void requireScaling(Topology topology) {
+        require(SCALING, topology, "autoscaling");
     }
 
     private static void require(int level, Topology topology, String feature) {

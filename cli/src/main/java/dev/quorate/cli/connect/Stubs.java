@@ -1,8 +1,11 @@
 package dev.quorate.cli.connect;
 
+import dev.quorate.proto.admin.v1.AutoscaleServiceGrpc;
 import dev.quorate.proto.admin.v1.BucketServiceGrpc;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
 import dev.quorate.proto.admin.v1.FoundingServiceGrpc;
+import dev.quorate.proto.admin.v1.GetAutoscaleRequest;
+import dev.quorate.proto.admin.v1.GetAutoscaleResponse;
 import dev.quorate.proto.admin.v1.GetClusterRequest;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
@@ -72,6 +75,14 @@ public record Stubs(ManagedChannel channel, Deadline deadline) {
 
     public SecurityServiceGrpc.SecurityServiceBlockingStub security() {
         return SecurityServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
+    }
+
+    public AutoscaleServiceGrpc.AutoscaleServiceBlockingStub autoscale() {
+        return AutoscaleServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
+    }
+
+    public GetAutoscaleResponse getAutoscale() {
+        return autoscale().getAutoscale(GetAutoscaleRequest.getDefaultInstance());
     }
 
     public ListUsersResponse listUsers() {

@@ -33,6 +33,8 @@ import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.LoopLag;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.runtime.Punctuality;
+import dev.quorate.core.scaling.WorkSample;
 import dev.quorate.core.storage.HybridClockMark;
 import dev.quorate.core.storage.LeafRebuild;
 import dev.quorate.core.storage.ShardEntries;
@@ -153,6 +155,16 @@ public final class Shard {
     /** Whether it has no hints, and no slots to send or to purge. */
     boolean isDrained() {
         return replica.records().hints().isEmpty() && transfers.isIdle();
+    }
+
+    /** The work since the call before. */
+    WorkSample sampleWork() {
+        Punctuality.Count clients = capacity.punctuality().take();
+        return new WorkSample(
+                replica.work().take(),
+                clients.operations(),
+                clients.late(),
+                !replica.records().hints().isEmpty());
     }
 
     /** 0 to 100: how full the fullest queue of an operation is. */

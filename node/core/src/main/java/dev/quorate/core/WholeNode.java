@@ -1,7 +1,6 @@
 package dev.quorate.core;
 
 import dev.quorate.core.membership.MemberView;
-import dev.quorate.core.membership.MemberView.Verdict;
 import dev.quorate.core.membership.Membership;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.NodeId;
@@ -19,10 +18,12 @@ import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingVersion;
+import dev.quorate.core.ring.StagedChange;
 import dev.quorate.core.runtime.BootSource;
 import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.topology.ChangeOutcome;
 import dev.quorate.core.topology.Newcomer;
+import dev.quorate.core.topology.PlanScope;
 import dev.quorate.core.topology.RegisterRules;
 import dev.quorate.core.topology.Topology;
 import java.time.Duration;
@@ -44,6 +45,9 @@ public final class WholeNode implements NodeServices {
     /** How often other loops get what has changed about the members. */
     private static final Duration FACTS_INTERVAL = Duration.ofMillis(250);
 
+    /** Long enough for operators and controllers to see that a node has left. */
+    private static final Duration LEFT_NODES_KEPT = Duration.ofDays(1);
+
     private final NodeContext node;
     private final Loops loops;
     private final LoopRules rules;
@@ -52,6 +56,7 @@ public final class WholeNode implements NodeServices {
     private final Membership membership;
     private final Topology topology;
     private final RingChores chores;
+    private final Autoscaling autoscaling;
     private final LifecycleConfig lifecycle;
     private final PermitQueue outgoing;
     private final PermitQueue incoming;
@@ -86,6 +91,7 @@ public final class WholeNode implements NodeServices {
         this.topology = new Topology(node, config.buckets(), registerRules);
         topology.onOldCopy(floor -> withdraw());
         this.chores = new RingChores(node, topology, membership, shards, rules);
+        this.autoscaling = new Autoscaling(node, membership, shards);
         this.outgoing = new PermitQueue(config.transfer().outgoing());
         this.incoming = new PermitQueue(config.transfer().incoming());
     }
@@ -105,12 +111,17 @@ public final class WholeNode implements NodeServices {
         topology.admit(newcomer, this::isDown, timeout, done);
     }
 
-    private boolean isDown(NodeId id) {
-        return membership.members().stream().anyMatch(member -> member.node().equals(id) && !lives(member));
+    /** The staged changes and these, with what gossip says about the nodes that join. */
+    public PlanScope planScope(SortedMap<NodeId, StagedChange> beside) {
+        return new PlanScope(beside, this::isDown);
     }
 
-    private static boolean lives(MemberView member) {
-        return member.verdict() != Verdict.DOWN && member.verdict() != Verdict.SHUTDOWN;
+    private boolean isDown(NodeId id) {
+        return membership.members().stream().anyMatch(member -> member.node().equals(id) && member.isDown());
+    }
+
+    public Autoscaling autoscaling() {
+        return autoscaling;
     }
 
     public Membership membership() {
@@ -155,9 +166,11 @@ public final class WholeNode implements NodeServices {
             membership.start();
             topology.start();
             topology.keepFloor(lifecycle, this::ringOf);
+            topology.forgetLeftNodesAfter(LEFT_NODES_KEPT);
             keepPublishingFacts();
             shards.tell(Shard::serve);
             chores.start();
+            autoscaling.start();
         }
     }
 
@@ -252,7 +265,7 @@ public final class WholeNode implements NodeServices {
     public long oldestRingInUse() {
         long oldest = Long.MAX_VALUE;
         for (MemberView member : membership.members()) {
-            if (lives(member)
+            if (!member.isDown()
                     && !member.node().equals(node.self())
                     && node.ring().state().isActive(member.node())) {
                 oldest = Math.min(oldest, ringOf(member.node()));

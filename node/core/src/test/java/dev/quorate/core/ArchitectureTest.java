@@ -39,6 +39,7 @@ class ArchitectureTest {
             Map.entry("storage", 3),
             Map.entry("peer", 3),
             Map.entry("node", 4),
+            Map.entry("scaling", 4),
             Map.entry("replica", 5),
             Map.entry("membership", 5),
             Map.entry("topology", 5),

@@ -1,11 +1,14 @@
 package dev.quorate.simulation;
 
+import dev.quorate.core.peer.GossipNews;
+import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -28,6 +31,10 @@ final class LevelWitness {
 
     void sent(SimMessage message) {
         PeerRequest request = message.request();
+        if (carriesWork(message) && !ring.latest().allows(Feature.SCALING)) {
+            violated(
+                    message.from() + " announced work at level " + ring.latest().level());
+        }
         if (!message.isRequest()) {
             return;
         }
@@ -49,6 +56,18 @@ final class LevelWitness {
             violated(message.from() + " forwarded a local quorum at level "
                     + ring.latest().level());
         }
+    }
+
+    private static boolean carriesWork(SimMessage message) {
+        List<GossipNews.Item> items = List.of();
+        if (message.reply() instanceof PeerReply.GossipReply reply) {
+            items = reply.news().items();
+        } else if (message.request() instanceof PeerRequest.GossipDelta delta) {
+            items = delta.news().items();
+        }
+        return items.stream()
+                .map(GossipNews.Item::announcement)
+                .anyMatch(announcement -> announcement != null && announcement.work() != null);
     }
 
     void committing(int machine, WriteBatch batch) {

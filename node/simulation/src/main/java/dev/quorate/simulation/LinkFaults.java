@@ -4,6 +4,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.StagedChange;
 import dev.quorate.core.storage.Storage;
+import dev.quorate.core.topology.PlanScope;
 import dev.quorate.core.topology.Topology;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,10 +93,10 @@ final class LinkFaults {
                 node,
                 change,
                 PATIENCE,
-                staged -> topology.plan(slot -> 1, 1)
+                staged -> topology.plan(PlanScope.STAGED, slot -> 1, 1)
                         .match(
                                 plan -> {
-                                    topology.commit(plan.planId(), PATIENCE, outcome -> {});
+                                    topology.commit(plan.planId(), PlanScope.STAGED, PATIENCE, outcome -> {});
                                     return true;
                                 },
                                 rejected -> false));

@@ -9,8 +9,10 @@ import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.StagedChange;
 import dev.quorate.core.topology.ChangeOutcome;
+import dev.quorate.core.topology.PlanScope;
 import dev.quorate.core.topology.Topology;
 import java.time.Duration;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Changes the ring as planned, by requests to nodes, and checks whether all changes are complete. */
@@ -87,10 +89,11 @@ final class SimOperator {
     }
 
     private void commit(Topology topology) {
-        topology.plan(slot -> 1, 1)
+        PlanScope scope = new PlanScope(new TreeMap<>(), node -> room.process(node.number()) == null);
+        topology.plan(scope, slot -> 1, 1)
                 .match(
                         plan -> {
-                            topology.commit(plan.planId(), PATIENCE, this::happened);
+                            topology.commit(plan.planId(), scope, PATIENCE, this::happened);
                             return true;
                         },
                         rejected -> true);

@@ -232,7 +232,7 @@ final class MoveWorld extends Testbed<MoveWorld.Node> {
         if (!oldest.equals(announced)) {
             announced = oldest;
             Announcement announcement = new Announcement(
-                    Heartbeat.of(1, ++announcements), 1, Announcement.Status.UP, oldest.packed(), 0, List.of());
+                    Heartbeat.of(1, ++announcements), 1, Announcement.Status.UP, oldest.packed(), 0, List.of(), null);
             nodes().forEach(to -> nodes().forEach(from -> to.hear(from.id, announcement)));
         }
     }

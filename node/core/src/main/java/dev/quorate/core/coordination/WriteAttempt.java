@@ -271,6 +271,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         if (entry != null) {
             entry.minted(dot, effective);
         }
+        local.work().written(hash, record.object().valueBytes(), 1);
         replicate(record, dot, effective, local.marks().commitMarked(hash, held, record));
     }
 

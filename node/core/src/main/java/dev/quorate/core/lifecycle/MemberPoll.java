@@ -10,7 +10,6 @@ import dev.quorate.core.peer.Testimony;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.Feature;
-import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -99,10 +98,7 @@ public record MemberPoll(LocalReplica local, OwnNode own) {
     }
 
     static PeerReply vouched(List<Testimony> testimonies, long floor, RingState ring) {
-        int admitted = (int) ring.nodes().values().stream()
-                .filter(entry -> entry.status() != NodeStatus.JOINING)
-                .count();
-        return new PeerReply.Vouched(testimonies, floor, admitted, linksOf(ring));
+        return new PeerReply.Vouched(testimonies, floor, ring.admitted(), linksOf(ring));
     }
 
     static List<Integer> linksOf(RingState ring) {

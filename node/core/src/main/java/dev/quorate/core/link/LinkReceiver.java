@@ -62,6 +62,8 @@ public final class LinkReceiver {
                 .underRow(local.ownership().rowEpoch(hash));
         Delivery delivery =
                 new Delivery(key, hash, owners.size(), local.rules().links().ownersFor(bucket), answer);
+        // The other owners cannot tell it from a repair, which is no demand, so this node counts for all.
+        local.work().written(hash, object.valueBytes(), owners.size());
         // This node first, so that a hint finds the merged record.
         side.replicate(merge, hash, delivery::count);
         for (NodeId owner : owners) {

@@ -1,6 +1,7 @@
 package dev.quorate.core.membership;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.Work;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param age since the heartbeat last grew; null if none was received
  * @param accusers members whose accusation of it is valid, perhaps with this node among them
  * @param load 0 to 100, as the member announced it
+ * @param work as the member announced it; null if it has not
  */
 public record MemberView(
         NodeId node,
@@ -19,7 +21,13 @@ public record MemberView(
         long heartbeat,
         @Nullable Duration age,
         List<NodeId> accusers,
-        int load) {
+        int load,
+        @Nullable Work work) {
+
+    /** Whether the members agree that it does not run. */
+    public boolean isDown() {
+        return verdict == Verdict.DOWN || verdict == Verdict.SHUTDOWN;
+    }
     /** The state of a member as one node sees it. Only {@code ALIVE} members are sent requests. */
     public enum Verdict {
         ALIVE,

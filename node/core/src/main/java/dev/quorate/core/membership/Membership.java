@@ -8,6 +8,7 @@ import dev.quorate.core.peer.Heartbeat;
 import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.peer.Work;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
@@ -115,6 +116,11 @@ public final class Membership implements PeerCalls.Verdicts {
             own.usesRing(host.ringInUse());
             spread();
         }
+    }
+
+    /** Only from level 5 on: earlier releases cannot read it. */
+    public void announce(Work work) {
+        own.does(work);
     }
 
     /** The latest ring that the node is known to have made durable; 0 if nothing is known. As a packed version. */
@@ -247,7 +253,8 @@ public final class Membership implements PeerCalls.Verdicts {
                     view.heartbeat(i),
                     self ? Duration.ZERO : heardOf ? Duration.ofNanos(detector.ageNanos(i)) : null,
                     detector.standingAccusers(i),
-                    view.announcement(i).load()));
+                    view.announcement(i).load(),
+                    view.announcement(i).work()));
         }
         return views;
     }

@@ -5,12 +5,14 @@ import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.Announcement;
 import dev.quorate.core.peer.Announcement.Accusation;
 import dev.quorate.core.peer.Heartbeat;
+import dev.quorate.core.peer.Work;
 import dev.quorate.core.runtime.BootSource;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Watched;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The announcements of this node about itself. No other node makes them: what others know of this node is only compared
@@ -41,6 +43,7 @@ final class SelfAnnouncement {
     private final int self;
     private final BootSource boots;
     private long ring;
+    private @Nullable Work work;
     private final Membership.Host host;
     private final MembershipListener listener;
     private final Metrics.Counter rolledBack;
@@ -86,7 +89,7 @@ final class SelfAnnouncement {
 
     private Announcement announcement(
             long since, Announcement.Status status, int roughLoad, List<Accusation> accusations) {
-        return new Announcement(since, boots.current(), status, ring, roughLoad, accusations);
+        return new Announcement(since, boots.current(), status, ring, roughLoad, accusations, work);
     }
 
     /** Runs once a round. */
@@ -116,6 +119,13 @@ final class SelfAnnouncement {
     void usesRing(long version) {
         ring = version;
         say(announcement().status(), announcement().load(), announcement().accusations());
+    }
+
+    void does(Work measured) {
+        if (!measured.equals(work)) {
+            work = measured;
+            say(announcement().status(), announcement().load(), announcement().accusations());
+        }
     }
 
     /** Announces that this node stops, so that others send it no more requests. */

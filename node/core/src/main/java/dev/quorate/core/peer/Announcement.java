@@ -4,6 +4,7 @@ import dev.quorate.core.model.Check;
 import dev.quorate.core.model.NodeId;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a member announces about itself besides its heartbeat. Only the member itself makes announcements; others pass
@@ -15,8 +16,16 @@ import java.util.List;
  * @param ring version of the ring that the member uses and has on disk, as {@code RingVersion.packed}
  * @param load 0 to 100: roughly how full its queues are
  * @param accusations at most {@link #MAX_ACCUSATIONS}, ordered by the accused
+ * @param work null below level 5, and until the member has measured it
  */
-public record Announcement(long since, long boot, Status status, long ring, int load, List<Accusation> accusations) {
+public record Announcement(
+        long since,
+        long boot,
+        Status status,
+        long ring,
+        int load,
+        List<Accusation> accusations,
+        @Nullable Work work) {
     /** With more, one node with a broken network would fill the gossip of all. */
     public static final int MAX_ACCUSATIONS = 32;
 
@@ -28,7 +37,7 @@ public record Announcement(long since, long boot, Status status, long ring, int 
     }
 
     /** For a member whose announcement has not arrived yet. */
-    public static final Announcement NONE = new Announcement(Heartbeat.NEVER, 0, Status.UP, 0, 0, List.of());
+    public static final Announcement NONE = new Announcement(Heartbeat.NEVER, 0, Status.UP, 0, 0, List.of(), null);
 
     /**
      * Orders any two announcements the same way on all nodes, even if two starts of the member made them at one
@@ -43,7 +52,8 @@ public record Announcement(long since, long boot, Status status, long ring, int 
             .thenComparing(Announcement::status)
             .thenComparingLong(Announcement::ring)
             .thenComparingInt(Announcement::load)
-            .thenComparing(announcement -> announcement.accusations().toString());
+            .thenComparing(announcement -> announcement.accusations().toString())
+            .thenComparing(announcement -> String.valueOf(announcement.work()));
 
     public Announcement {
         accusations = List.copyOf(accusations);

@@ -18,6 +18,9 @@ public final class GossipCodec {
     /** Limit for the members in a message. */
     static final int MAX_MEMBERS = 65_536;
 
+    /** An announcement begins with its kind: 0 for none, then one for each status, then the same with the member's work at the end. */
+    private static final int STATUSES = Announcement.Status.values().length;
+
     private GossipCodec() {}
 
     public static Bytes encode(GossipDigest digest) {
@@ -64,7 +67,8 @@ public final class GossipCodec {
                 out.varint(0);
                 continue;
             }
-            out.varint(1 + announcement.status().ordinal());
+            Work work = announcement.work();
+            out.varint(1 + announcement.status().ordinal() + (work == null ? 0 : STATUSES));
             out.varint(item.heartbeat() - announcement.since());
             out.varint(announcement.boot());
             out.varint(announcement.ring());
@@ -76,6 +80,9 @@ public final class GossipCodec {
                 out.varint(accused - accusedBefore);
                 accusedBefore = accused;
                 putHeartbeat(out, accusation.heartbeat());
+            }
+            if (work != null) {
+                putWork(out, work);
             }
         }
         return out.bytes();
@@ -97,7 +104,7 @@ public final class GossipCodec {
     }
 
     private static @Nullable Announcement announcement(ByteReader in, long heartbeat) {
-        int kind = in.intBetween(0, Announcement.Status.values().length, "status");
+        int kind = in.intBetween(0, 2 * STATUSES, "kind of announcement");
         if (kind == 0) {
             return null;
         }
@@ -112,7 +119,35 @@ public final class GossipCodec {
             before = nodeAfter(in, before);
             accusations.add(new Accusation(new NodeId(before), heartbeat(in)));
         }
-        return new Announcement(since, boot, Announcement.Status.values()[kind - 1], ring, load, accusations);
+        Announcement.Status status = Announcement.Status.values()[(kind - 1) % STATUSES];
+        return new Announcement(since, boot, status, ring, load, accusations, kind > STATUSES ? work(in) : null);
+    }
+
+    private static void putWork(ByteWriter out, Work work) {
+        out.varint(work.demand());
+        out.varint(work.low());
+        out.varint(work.peak() - Work.NO_PEAK);
+        out.varint(work.steadySinceSeconds());
+        out.varint(work.usedMiB());
+        out.varint(work.diskMiB());
+        out.varint(work.latePercent());
+        out.varint(work.busiestSlot());
+        out.varint(work.busiestPercent());
+        out.varint(work.hintsWait() ? 1 : 0);
+    }
+
+    private static Work work(ByteReader in) {
+        return new Work(
+                in.varint(),
+                in.varint(),
+                in.between(0, Work.MAX - Work.NO_PEAK, "peak") + Work.NO_PEAK,
+                in.varint(),
+                in.varint(),
+                in.varint(),
+                in.intBetween(0, 100, "late operations"),
+                in.intBetween(0, Integer.MAX_VALUE, "slot"),
+                in.intBetween(0, 100, "part of a slot"),
+                in.between(0, 1, "flags") == 1);
     }
 
     private static void putHeartbeat(ByteWriter out, long heartbeat) {

@@ -10,6 +10,7 @@ import dev.quorate.core.peer.Compared.LeafHash;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.scaling.WorkMeter;
 import dev.quorate.core.storage.LeafRebuild;
 import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.storage.MerkleTree;
@@ -51,6 +52,7 @@ public final class LocalReplica {
     private final RecoveringSlots recovering;
     private final MovingSlots moving;
     private final Ownership ownership;
+    private final WorkMeter work;
 
     /** @param recovers false if no anti-entropy runs: then an empty disk is trusted */
     public LocalReplica(
@@ -88,6 +90,7 @@ public final class LocalReplica {
         this.recovering = new RecoveringSlots(node, whole, range, fenceSize, recovers);
         this.moving = new MovingSlots(node, rules.transfers());
         this.ownership = new Ownership(node, range, keyspace, moving);
+        this.work = new WorkMeter(node.ring(), node.metrics());
     }
 
     /** Reads what a former process has stored. */
@@ -220,6 +223,10 @@ public final class LocalReplica {
 
     public MovingSlots moving() {
         return moving;
+    }
+
+    public WorkMeter work() {
+        return work;
     }
 
     public Ownership ownership() {

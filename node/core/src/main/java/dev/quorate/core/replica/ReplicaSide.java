@@ -98,6 +98,9 @@ public final class ReplicaSide {
         for (Sibling sibling : request.object().siblings()) {
             hybridClock.observe(sibling.hybridTime());
         }
+        if (request.cause() == PeerRequest.Cause.CLIENT && request.moveAttempt() == null) {
+            local.work().written(hash, request.object().valueBytes(), 1);
+        }
         merge(request, hash, fallbackFor, kindOf(request), answer);
     }
 
@@ -261,6 +264,8 @@ public final class ReplicaSide {
                             && !local.lifetimes().isWithheld(key, found.record().object())
                     ? found.record().object()
                     : null;
+            long bytes = object == null ? 0 : object.valueBytes();
+            local.work().read(hash, bytes);
             PeerReply reply = new PeerReply.ReadReply(object);
             Bucket bucket = local.keyspace().bucketOf(key);
             boolean reliedOn = bucket != null && bucket.readRepair() == Bucket.Repair.BLOCKING
@@ -273,7 +278,6 @@ public final class ReplicaSide {
                 answer.accept(new PeerReply.Refused(PeerReply.Refusal.OVERLOADED));
                 return;
             }
-            long bytes = object == null ? 0 : object.valueBytes();
             capacity.holdForPeer(bytes);
             // Later reads have to show whatever this one shows, so it waits until no crash can undo that.
             Watched.whenComplete(local.records().barrier(hash), node.loop(), (durable, failure) -> {

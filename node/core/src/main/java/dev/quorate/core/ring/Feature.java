@@ -28,13 +28,15 @@ public enum Feature {
     /** Callers are users with rights. */
     USERS(4),
     /** The ring can require TLS, and holds the authorities of linked clusters. */
-    SECURITY(4);
+    SECURITY(4),
+    /** Nodes announce their work, the ring has settings for autoscaling, and it forgets nodes that have left. */
+    SCALING(5);
 
     /** Of every first ring, and of releases that know no levels. */
     public static final int FIRST_LEVEL = 1;
 
     /** The highest level that this release supports. */
-    public static final int LATEST_LEVEL = 4;
+    public static final int LATEST_LEVEL = 5;
 
     private final int level;
 

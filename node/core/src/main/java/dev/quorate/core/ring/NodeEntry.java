@@ -4,7 +4,7 @@ import dev.quorate.core.model.NodeId;
 
 /**
  * A node as the ring knows it. Entries of removed nodes stay, so that their ids and data directories are never taken
- * for new ones.
+ * for new ones. Those of nodes that left may go: such a node has no data.
  *
  * @param uuid of its data directory, so that a repeated join request finds the id that it received; empty for members
  *     with a founding file

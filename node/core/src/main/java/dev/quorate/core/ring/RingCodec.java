@@ -123,13 +123,15 @@ public final class RingCodec {
     }
 
     /**
-     * The difference from one state to a later one; null if every row differs, so that only the whole later state can
+     * The difference from one state to a later one; null if every row differs or nodes were forgotten, so that only the whole later state can
      * be sent.
      */
     public static @Nullable RingDelta between(RingState base, RingState later) {
         SlotTable before = base.table();
         SlotTable now = later.table();
-        if (before.log2Slots() != now.log2Slots() || before.width() != now.width()) {
+        if (before.log2Slots() != now.log2Slots()
+                || before.width() != now.width()
+                || !later.nodes().keySet().containsAll(base.nodes().keySet())) {
             return null;
         }
         ByteWriter out = new ByteWriter(256);

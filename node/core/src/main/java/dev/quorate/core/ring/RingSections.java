@@ -4,6 +4,7 @@ import dev.quorate.core.model.ByteReader;
 import dev.quorate.core.model.ByteWriter;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -19,6 +20,7 @@ final class RingSections {
     private static final int BUCKETS = 3;
     private static final int USERS = 4;
     private static final int SECURITY = 5;
+    private static final int SCALING = 6;
     private static final int MAX_TEXT = 1024;
 
     private RingSections() {}
@@ -49,12 +51,16 @@ final class RingSections {
             out.varint(SECURITY);
             out.sized(security.bytes());
         }
+        if (!state.scaling().equals(base == null ? ScalingSettings.DEFAULTS : base.scaling())) {
+            out.varint(SCALING);
+            out.sized(scaling(state.scaling()));
+        }
     }
 
     /** Reads to the end of the input. */
     static void read(ByteReader in, RingEdit edit) {
         for (int tag = 0; in.left() > 0; ) {
-            tag = in.intBetween(tag + 1, SECURITY, "section");
+            tag = in.intBetween(tag + 1, SCALING, "section");
             ByteReader section = new ByteReader(in.sized("bytes of a section"));
             List<Object> before = contents(edit);
             switch (tag) {
@@ -62,7 +68,8 @@ final class RingSections {
                 case FLOOR -> edit.floor(section.fixed64());
                 case BUCKETS -> edit.buckets(buckets(section));
                 case USERS -> edit.users(UserCodec.decode(section));
-                default -> edit.security(constant(section, Security.values()));
+                case SECURITY -> edit.security(constant(section, Security.values()));
+                default -> edit.scaling(scaling(section));
             }
             section.end();
             if (before.equals(contents(edit))) {
@@ -72,7 +79,32 @@ final class RingSections {
     }
 
     private static List<Object> contents(RingEdit edit) {
-        return List.of(edit.links, edit.floor, edit.buckets, edit.users, edit.security);
+        return List.of(edit.links, edit.floor, edit.buckets, edit.users, edit.security, edit.scaling);
+    }
+
+    private static Bytes scaling(ScalingSettings settings) {
+        ByteWriter out = new ByteWriter(32);
+        out.varint(settings.least());
+        out.varint(settings.most());
+        out.varint(settings.capacity());
+        out.varint(settings.targetPercent());
+        out.varint(settings.joinAfter().toSeconds());
+        out.varint(settings.leaveAfter().toSeconds());
+        out.varint(settings.reservedNodes());
+        out.varint(settings.reservedUntilSeconds());
+        return out.bytes();
+    }
+
+    private static ScalingSettings scaling(ByteReader in) {
+        return new ScalingSettings(
+                number(in),
+                number(in),
+                in.varint(),
+                number(in),
+                Duration.ofSeconds(number(in)),
+                Duration.ofSeconds(number(in)),
+                number(in),
+                in.varint());
     }
 
     /** Constants of enums are stored as their ordinals. */
@@ -131,7 +163,7 @@ final class RingSections {
     }
 
     private static int number(ByteReader in) {
-        return in.intBetween(0, Integer.MAX_VALUE, "setting of a bucket");
+        return in.intBetween(0, Integer.MAX_VALUE, "setting");
     }
 
     private static <E> E constant(ByteReader in, E[] all) {

@@ -39,6 +39,7 @@ public final class RingState {
     private final BucketCatalog buckets;
     private final UserCatalog users;
     private final Security security;
+    private final ScalingSettings scaling;
     // By slot: the first of its unfinished moves, which is the only one that may run.
     private final SortedMap<Integer, Move> firstMoves = new TreeMap<>();
     private final SortedMap<Integer, List<Move>> movesBySlot = new TreeMap<>();
@@ -79,6 +80,11 @@ public final class RingState {
                                 && linksEver.stream()
                                         .allMatch(link -> link.authority().isEmpty())),
                 "a ring of level %d requires TLS, or has the authority of a link",
+                level);
+        this.scaling = edit.scaling;
+        Check.argument(
+                scaling.equals(ScalingSettings.DEFAULTS) || allows(Feature.SCALING),
+                "a ring of level %d has settings for autoscaling",
                 level);
         for (Bucket bucket : buckets.buckets()) {
             Check.argument(
@@ -171,13 +177,37 @@ public final class RingState {
         return rowEpochs;
     }
 
-    /** All nodes that were ever in the ring, by number. */
+    /** All nodes that were ever in the ring, by number, except those that left and were forgotten. */
     public SortedMap<NodeId, NodeEntry> nodes() {
         return nodes;
     }
 
     public @Nullable NodeEntry node(NodeId id) {
         return nodes.get(id);
+    }
+
+    /** Null for a node that only a later ring can know. A number that was given out and has no entry is that of a node that left and was forgotten. */
+    public @Nullable NodeStatus statusOf(NodeId id) {
+        NodeEntry entry = nodes.get(id);
+        if (entry != null) {
+            return entry.status();
+        }
+        return allows(Feature.SCALING) && id.number() < nextNodeNumber ? NodeStatus.LEFT : null;
+    }
+
+    /** Whether the node has left, or was removed. */
+    public boolean isGone(NodeId id) {
+        NodeStatus status = statusOf(id);
+        return status != null && !status.isActive();
+    }
+
+    /** A number that grows whenever a node stops being JOINING, and never falls. */
+    public int admitted() {
+        int ever = allows(Feature.SCALING) ? nextNodeNumber - 1 : nodes.size();
+        return ever
+                - (int) nodes.values().stream()
+                        .filter(entry -> entry.status() == NodeStatus.JOINING)
+                        .count();
     }
 
     /** Whether founding files made this cluster: only their nodes have entries without a disk. */
@@ -317,6 +347,10 @@ public final class RingState {
         return security;
     }
 
+    public ScalingSettings scaling() {
+        return scaling;
+    }
+
     /** The clusters to which this one replicates. */
     public List<ClusterLink> links() {
         return links;
@@ -350,6 +384,7 @@ public final class RingState {
                 && buckets.equals(state.buckets)
                 && users.equals(state.users)
                 && security == state.security
+                && scaling.equals(state.scaling)
                 && linksEver.equals(state.linksEver)
                 && table.equals(state.table)
                 && Arrays.equals(rowEpochs, state.rowEpochs)

@@ -14,6 +14,8 @@ public final class Capacity {
 
     public static final long DEFAULT_BYTES = 64L << 20;
 
+    private final Punctuality punctuality = new Punctuality();
+
     private static final int PEER_SHARE = 2;
     private static final int ARRIVING_SHARE = 2;
     /** Answers under way to a client that reads them: normal in almost every pass of the loop. */
@@ -131,6 +133,10 @@ public final class Capacity {
     private static long add(long held, long size) {
         Check.state(held + size >= 0, "more bytes were released than were held");
         return held + size;
+    }
+
+    public Punctuality punctuality() {
+        return punctuality;
     }
 
     public int operations() {

@@ -65,6 +65,14 @@ public interface Storage {
         return false;
     }
 
+    /** How much the node stores, and how much it could. */
+    default Space space() {
+        return new Space(0, 0);
+    }
+
+    /** @param limitBytes the most that {@code usedBytes} can become before puts are refused; 0 if unknown */
+    record Space(long usedBytes, long limitBytes) {}
+
     /** 0 to 100: how full the queues of a write are. */
     int load();
 

@@ -44,7 +44,7 @@ final class AddressChanges {
      */
     @Nullable
     Change due(RingState ring, ToIntFunction<NodeId> votersBefore) {
-        found.keySet().removeIf(node -> ring.node(node) != null && !ring.isActive(node));
+        found.keySet().removeIf(ring::isGone);
         ticks.keySet().retainAll(found.keySet());
         SortedMap<NodeId, Sighting> moved = new TreeMap<>();
         found.forEach((node, now) -> {

@@ -1,5 +1,6 @@
 package dev.quorate.core.topology;
 
+import dev.quorate.core.model.Check;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
@@ -9,15 +10,18 @@ import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingEdit;
 import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.ScalingSettings;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.ring.StagedChange;
 import dev.quorate.core.topology.Change.Step;
 import dev.quorate.core.topology.Rejection.Reason;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The single changes that operators and nodes request. Pure functions. */
@@ -29,17 +33,11 @@ final class Changes {
 
     static Change stage(NodeId node, StagedChange change) {
         return ring -> {
-            NodeEntry entry = ring.node(node);
-            if (entry == null) {
-                return new Step.Not(Rejection.of(Reason.NODE_UNKNOWN).with("node", node));
-            }
-            if (!entry.status().isActive()) {
-                return new Step.Not(gone(entry));
-            }
-            Rejection why = notApplicable(ring, entry, change);
+            Rejection why = objection(ring, node, change);
             if (why != null) {
                 return new Step.Not(why);
             }
+            NodeEntry entry = Objects.requireNonNull(ring.node(node));
             NodeEntry placed = entry.status() == NodeStatus.JOINING ? relabelled(entry, change) : null;
             if (placed != null) {
                 // The node is not in the ring yet, so there is nothing to plan: it will join with these labels and this
@@ -52,6 +50,17 @@ final class Changes {
                     ? Step.Done.INSTANCE
                     : new Step.To(ring.edit().stage(node, change).build());
         };
+    }
+
+    /** Why the change cannot be made to the node; null if it can. */
+    static @Nullable Rejection objection(RingState ring, NodeId node, StagedChange change) {
+        NodeEntry entry = ring.node(node);
+        if (ring.isGone(node)) {
+            return entry == null ? gone(node, NodeStatus.LEFT) : gone(entry);
+        }
+        return entry == null
+                ? Rejection.of(Reason.NODE_UNKNOWN).with("node", node)
+                : notApplicable(ring, entry, change);
     }
 
     /** The entry with another weight or other labels; null if the change is of another kind. */
@@ -112,7 +121,11 @@ final class Changes {
     }
 
     static Rejection gone(NodeEntry entry) {
-        return Rejection.of(Reason.NODE_GONE).with("node", entry.id()).with("status", entry.status());
+        return gone(entry.id(), entry.status());
+    }
+
+    private static Rejection gone(NodeId node, NodeStatus status) {
+        return Rejection.of(Reason.NODE_GONE).with("node", node).with("status", status);
     }
 
     static Change unstage(NodeId node) {
@@ -168,6 +181,30 @@ final class Changes {
                     : new Step.Not(Rejection.of(Reason.MEMBERS_NOT_UPGRADED)
                             .with("older", older)
                             .with("unreachable", unreachable));
+        };
+    }
+
+    /** @param settings an {@link IllegalArgumentException} refuses the change */
+    static Change scaling(UnaryOperator<ScalingSettings> settings) {
+        return ring -> {
+            if (!ring.allows(Feature.SCALING)) {
+                return new Step.Not(Rejection.levelTooLow("Autoscaling", Feature.SCALING, ring));
+            }
+            ScalingSettings changed;
+            try {
+                changed = settings.apply(ring.scaling());
+                Check.argument(
+                        !changed.isOn() || changed.most() >= ring.table().width(),
+                        "most must be at least the %d replicas, not %d",
+                        ring.table().width(),
+                        changed.most());
+            } catch (IllegalArgumentException invalid) {
+                return new Step.Not(
+                        Rejection.of(Reason.SETTINGS_REFUSED).with("because", String.valueOf(invalid.getMessage())));
+            }
+            return changed.equals(ring.scaling())
+                    ? Step.Done.INSTANCE
+                    : new Step.To(ring.edit().scaling(changed).build());
         };
     }
 

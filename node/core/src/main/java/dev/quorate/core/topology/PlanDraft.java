@@ -15,6 +15,7 @@ import dev.quorate.core.ring.SlotPlan.SlotMove;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.ring.StagedChange;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -27,14 +28,19 @@ import org.jspecify.annotations.Nullable;
  * What the staged changes require, as a pure function of the ring.
  *
  * <p>A transfer that may be running goes on, so that its copied data is not wasted. The moves planned after it are
- * planned again from the row that it will lead to. Two kinds are cancelled: those to a node that is leaving or dead,
- * and those of slots that have lost another owner. Recovery comes first, and no row may contain a node twice.
+ * planned again from the row that it will lead to. Three kinds are cancelled: those to a node that is leaving or dead,
+ * those of slots that have lost another owner, and those that wait for a node that is down. The last kind is planned again behind all others, since a slot
+ * has one move at a time. Recovery comes first, and no row may contain a node twice.
  */
 final class PlanDraft {
     /** A replica to move, without its cost. */
     record DraftStep(Move.MoveKind kind, int slot, int position, NodeId from, NodeId to, boolean unsafe) {}
 
     final RingState ring;
+    final SortedMap<NodeId, StagedChange> changes;
+    /** Nodes that wait to join, and are down. */
+    final List<NodeId> leftOut;
+
     final SortedMap<NodeId, NodeEntry> after = new TreeMap<>();
     /** Dead nodes, and whether the operator accepted that acknowledged writes may be lost with them. */
     final SortedMap<NodeId, StagedChange.Replace> removed = new TreeMap<>();
@@ -47,10 +53,15 @@ final class PlanDraft {
     /** By dead node: slots with too few other owners. */
     final SortedMap<NodeId, Integer> shortOfSurvivors = new TreeMap<>();
 
+    private final SortedSet<NodeId> down;
     private @Nullable SlotPlan target;
 
-    private PlanDraft(RingState ring) {
+    private PlanDraft(RingState ring, PlanScope scope) {
         this.ring = ring;
+        this.changes = scope.changes(ring);
+        this.leftOut = scope.leftOut(ring);
+        this.down = new TreeSet<>(
+                ring.active().stream().map(NodeEntry::id).filter(scope.isDown()).toList());
     }
 
     /** The result of drafting. */
@@ -62,9 +73,12 @@ final class PlanDraft {
         record Impossible(Rejection rejection) implements Drafting {}
     }
 
-    static Drafting of(RingState ring, List<Bucket> buckets) {
-        PlanDraft draft = new PlanDraft(ring);
-        Rejection why = draft.applyStaged();
+    static Drafting of(RingState ring, List<Bucket> buckets, PlanScope scope) {
+        PlanDraft draft = new PlanDraft(ring, scope);
+        Rejection why = scope.objection(ring);
+        if (why == null) {
+            why = draft.applyChanges();
+        }
         if (why == null) {
             why = draft.place(buckets);
         }
@@ -82,7 +96,7 @@ final class PlanDraft {
     /** Equal for drafts that would do the same to rings that agree in everything that matters for the plan. */
     long id() {
         long hash = mix(0, ring.version().generation());
-        hash = mix(hash, ring.staged().toString().hashCode());
+        hash = mix(hash, changes.toString().hashCode());
         for (NodeEntry entry : after.values()) {
             hash = mix(hash, entry.id().number());
             hash = mix(hash, entry.status().name().hashCode());
@@ -113,7 +127,7 @@ final class PlanDraft {
     RingState commit() {
         RingEdit edit = ring.edit();
         after.values().forEach(edit::node);
-        ring.staged().keySet().forEach(edit::unstage);
+        changes.keySet().forEach(edit::unstage);
         dropped.forEach(edit::cancel);
         for (DraftStep step : steps) {
             edit.plan(step.kind, step.slot, step.position, step.from, step.to, step.unsafe);
@@ -121,9 +135,9 @@ final class PlanDraft {
         return edit.build();
     }
 
-    private @Nullable Rejection applyStaged() {
+    private @Nullable Rejection applyChanges() {
         after.putAll(ring.nodes());
-        for (Map.Entry<NodeId, StagedChange> staged : ring.staged().entrySet()) {
+        for (Map.Entry<NodeId, StagedChange> staged : changes.entrySet()) {
             NodeEntry entry = after.get(staged.getKey());
             if (entry == null || !entry.status().isActive()) {
                 continue;
@@ -229,7 +243,7 @@ final class PlanDraft {
         target = plan;
         rowsAfter.addAll(wanted);
         addSteps(base, wanted);
-        if (steps.isEmpty() && ring.staged().isEmpty()) {
+        if (steps.isEmpty() && changes.isEmpty()) {
             return Rejection.of(Rejection.Reason.NOTHING_STAGED);
         }
         countSurvivors(buckets);
@@ -275,7 +289,13 @@ final class PlanDraft {
             return receiver != NodeStatus.REMOVED;
         }
         boolean losesOwner = ring.table().owners(move.slot()).stream().anyMatch(removed::containsKey);
-        return receiver == NodeStatus.NORMAL && !losesOwner;
+        // Without changes nothing new is planned that could wait behind it.
+        boolean blocks = !changes.isEmpty() && waits(move.from(), move.to());
+        return receiver == NodeStatus.NORMAL && !losesOwner && !blocks;
+    }
+
+    private boolean waits(NodeId from, NodeId to) {
+        return down.contains(from) || down.contains(to);
     }
 
     private NodeStatus statusAfter(NodeId node) {
@@ -346,6 +366,7 @@ final class PlanDraft {
                 }
             }
         }
+        moves.sort(Comparator.comparing(step -> waits(step.from, step.to)));
         steps.addAll(moves);
     }
 

@@ -44,17 +44,17 @@ final class Planner {
         return ring.buckets().or(configured).buckets();
     }
 
-    PlanOutcome plan(RingState ring, IntToLongFunction slotBytes, long bytesPerSecond) {
-        PlanDraft.Drafting result = PlanDraft.of(ring, buckets(ring));
+    PlanOutcome plan(RingState ring, PlanScope scope, IntToLongFunction slotBytes, long bytesPerSecond) {
+        PlanDraft.Drafting result = PlanDraft.of(ring, buckets(ring), scope);
         if (result instanceof PlanDraft.Drafting.Drafted drafted) {
             return new PlanOutcome.Planned(new Account(drafted.draft(), slotBytes, bytesPerSecond).plan());
         }
         return new PlanOutcome.NoPlan(((PlanDraft.Drafting.Impossible) result).rejection());
     }
 
-    Change commit(long planId) {
+    Change commit(long planId, PlanScope scope) {
         return ring -> {
-            PlanDraft.Drafting result = PlanDraft.of(ring, buckets(ring));
+            PlanDraft.Drafting result = PlanDraft.of(ring, buckets(ring), scope);
             if (result instanceof PlanDraft.Drafting.Impossible impossible) {
                 return new Step.Not(impossible.rejection());
             }
@@ -145,6 +145,7 @@ final class Planner {
             return new RingPlan(
                     draft.id(),
                     ring.version(),
+                    draft.changes,
                     draft.target().table(),
                     draft.pinned,
                     draft.dropped,
@@ -232,10 +233,10 @@ final class Planner {
         }
 
         private String because(NodeEntry entry, Tally tally, int slotsBefore, int target) {
-            StagedChange change = ring.staged().get(entry.id());
+            StagedChange change = draft.changes.get(entry.id());
             String own = change == null ? "" : describe(change);
             if (entry.status() == NodeStatus.JOINING) {
-                return "waits: its join is not staged";
+                return draft.leftOut.contains(entry.id()) ? "waits: it is down" : "waits: its join is not staged";
             }
             if (entry.status() == NodeStatus.REMOVED) {
                 return own + "; its " + tally.gives + " slots are restored from their other owners";
@@ -270,9 +271,9 @@ final class Planner {
 
         private String othersChanges() {
             List<String> changes = new ArrayList<>();
-            for (Map.Entry<NodeId, StagedChange> staged : ring.staged().entrySet()) {
-                if (changes.size() == 3 && ring.staged().size() > 4) {
-                    changes.add((ring.staged().size() - 3) + " other changes");
+            for (Map.Entry<NodeId, StagedChange> staged : draft.changes.entrySet()) {
+                if (changes.size() == 3 && draft.changes.size() > 4) {
+                    changes.add((draft.changes.size() - 3) + " other changes");
                     break;
                 }
                 changes.add(staged.getKey() + " " + describe(staged.getValue()));
@@ -319,6 +320,9 @@ final class Planner {
                             .with("node", node));
                 }
             });
+            if (!draft.leftOut.isEmpty()) {
+                warnings.add(RingPlan.Warning.leftOut(draft.leftOut));
+            }
             if (!draft.dropped.isEmpty()) {
                 warnings.add(RingPlan.Warning.of(RingPlan.Warning.Concern.MOVES_DROPPED)
                         .with("moves", draft.dropped.size()));

@@ -1,5 +1,7 @@
 package dev.quorate.core.topology;
 
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.RingState;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -71,7 +73,9 @@ public record Rejection(Reason reason, SortedMap<String, String> details) {
         /** The bucket cannot be created, changed or dropped; "because" has the cause and the next step. */
         BUCKET_REFUSED,
         /** The users cannot be changed in this way; "because" has the cause and the next step. */
-        USER_REFUSED
+        USER_REFUSED,
+        /** The settings of autoscaling would be invalid; "because" has the cause. */
+        SETTINGS_REFUSED
     }
 
     public Rejection {
@@ -80,6 +84,14 @@ public record Rejection(Reason reason, SortedMap<String, String> details) {
 
     public static Rejection of(Reason reason) {
         return new Rejection(reason, new TreeMap<>());
+    }
+
+    /** @param what the subject of a sentence */
+    public static Rejection levelTooLow(String what, Feature feature, RingState ring) {
+        return of(Reason.LEVEL_TOO_LOW)
+                .with("feature", what)
+                .with("needed", feature.level())
+                .with("level", ring.level());
     }
 
     /** Adds a detail. */

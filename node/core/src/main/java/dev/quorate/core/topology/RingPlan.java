@@ -5,7 +5,9 @@ import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.ring.SlotTable;
+import dev.quorate.core.ring.StagedChange;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -16,6 +18,7 @@ import java.util.stream.Collectors;
  *
  * @param planId identifies what the plan does: equal ids stand for equal plans
  * @param basedOn the ring from which it was computed
+ * @param changes what it carries out
  * @param table the owners of all slots after all moves
  * @param pinned moves under way that go on unchanged
  * @param dropped moves, under way or not begun, that would be cancelled
@@ -28,6 +31,7 @@ import java.util.stream.Collectors;
 public record RingPlan(
         long planId,
         RingVersion basedOn,
+        SortedMap<NodeId, StagedChange> changes,
         SlotTable table,
         List<Move> pinned,
         List<Move> dropped,
@@ -38,6 +42,7 @@ public record RingPlan(
         Duration estimated,
         List<Warning> warnings) {
     public RingPlan {
+        changes = Collections.unmodifiableSortedMap(new TreeMap<>(changes));
         pinned = List.copyOf(pinned);
         dropped = List.copyOf(dropped);
         moves = List.copyOf(moves);
@@ -108,15 +113,21 @@ public record RingPlan(
             /** A local quorum may miss earlier writes until the replicas have been compared (rules.md D3). */
             REPLICAS_CHANGE_DATACENTER,
             /** A bucket has only the first owners of each row, and in some rows they share a datacenter (rules.md D4). */
-            BUCKET_IN_ONE_DATACENTER
+            BUCKET_IN_ONE_DATACENTER,
+            /** Nodes that wait to join are down, so the plan gives them nothing. */
+            JOINING_NODE_DOWN
         }
 
         public Warning {
-            details = java.util.Collections.unmodifiableSortedMap(new TreeMap<>(details));
+            details = Collections.unmodifiableSortedMap(new TreeMap<>(details));
         }
 
         public static Warning of(Concern kind) {
             return new Warning(kind, new TreeMap<>());
+        }
+
+        public static Warning leftOut(List<NodeId> nodes) {
+            return of(Concern.JOINING_NODE_DOWN).with("nodes", nodes);
         }
 
         public Warning with(String name, Object value) {

@@ -16,6 +16,7 @@ import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingVersion;
+import dev.quorate.core.ring.ScalingSettings;
 import dev.quorate.core.ring.StagedChange;
 import java.time.Duration;
 import java.util.List;
@@ -93,6 +94,11 @@ public final class Topology {
         housekeeper.start();
     }
 
+    /** From level 5 on, this node removes their entries whenever it is the leading voter. */
+    public void forgetLeftNodesAfter(Duration kept) {
+        context.ring().once(Feature.SCALING, new LeftNodes(context, kept, housekeeper, proposer)::tick);
+    }
+
     /** From level 3 on, this node raises the floor whenever it is the leading voter. */
     public void keepFloor(LifecycleConfig config, ToLongFunction<NodeId> announcedRing) {
         context.ring()
@@ -152,7 +158,7 @@ public final class Topology {
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.NOT_READY));
         } else if (request instanceof PeerRequest.FetchRing fetch) {
             answer.accept(new PeerReply.RingFetched(keeper.updateSince(fetch.since())));
-        } else if (isOut(from)) {
+        } else if (keeper.state().isGone(from)) {
             // The peer may still take itself for a voter.
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.NOT_READY));
         } else if (request instanceof PeerRequest.TellRing latest) {
@@ -164,14 +170,6 @@ public final class Topology {
             Check.state(proposer.answerAsVoter(ofTopology, answer), "unknown request %s", request.getClass());
         }
         return true;
-    }
-
-    /**
-     * Whether the node was removed from the ring. A node that this ring does not know may have joined in a later one.
-     */
-    private boolean isOut(NodeId node) {
-        NodeEntry entry = keeper.state().node(node);
-        return entry != null && !entry.status().isActive();
     }
 
     /**
@@ -231,13 +229,13 @@ public final class Topology {
      * @param slotBytes size of one replica of the slot, as far as known
      * @param bytesPerSecond that a node may send, and receive
      */
-    public PlanOutcome plan(IntToLongFunction slotBytes, long bytesPerSecond) {
-        return planner.plan(keeper.state(), slotBytes, bytesPerSecond);
+    public PlanOutcome plan(PlanScope scope, IntToLongFunction slotBytes, long bytesPerSecond) {
+        return planner.plan(keeper.state(), scope, slotBytes, bytesPerSecond);
     }
 
     /** Commits the plan with that id, if the staged changes still lead to it. */
-    public void commit(long planId, Duration timeout, Consumer<ChangeOutcome> done) {
-        proposer.submit(planner.commit(planId), timeout, done);
+    public void commit(long planId, PlanScope scope, Duration timeout, Consumer<ChangeOutcome> done) {
+        proposer.submit(planner.commit(planId, scope), timeout, done);
     }
 
     /** Cancels one move whose old owner is alive, and the moves planned after it. */
@@ -318,6 +316,11 @@ public final class Topology {
     public void changeUsers(
             UserChange change, boolean adminCertificates, Duration timeout, Consumer<ChangeOutcome> done) {
         proposer.submit(change.asChange(adminCertificates), timeout, done);
+    }
+
+    /** @param settings an {@link IllegalArgumentException} refuses the change */
+    public void updateScaling(UnaryOperator<ScalingSettings> settings, Duration timeout, Consumer<ChangeOutcome> done) {
+        proposer.submit(Changes.scaling(settings), timeout, done);
     }
 
     public void removeLink(String name, Duration timeout, Consumer<ChangeOutcome> done) {

@@ -52,7 +52,8 @@ class ClusterViewLawTest {
                 random.nextInt(8) == 0 ? Announcement.Status.SHUTDOWN : Announcement.Status.UP,
                 1,
                 random.nextInt(4) * 10,
-                accusations);
+                accusations,
+                null);
     }
 
     private static ClusterView anyView(Random random, List<List<Moment>> histories) {

@@ -68,6 +68,18 @@ class GossipCodecLawTest {
                 .isLessThan(9 * size);
     }
 
+    @Test
+    void theWorkOfABusyMemberCostsAtMostTwentyBytes() {
+        assertThat(bytesWith(new Work(52_000, 48_000, 60_000, 0, 90_000, 400_000, 1, 0, 0, false)) - bytesWith(null))
+                .isLessThanOrEqualTo(20);
+    }
+
+    private static int bytesWith(Work work) {
+        Announcement said = new Announcement(1, 1, Announcement.Status.UP, 1, 0, List.of(), work);
+        return GossipCodec.encode(new GossipNews(List.of(new GossipNews.Item(1, 1, said))))
+                .length();
+    }
+
     private static void damage(Random random, byte[] bytes) {
         if (bytes.length > 0) {
             bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
@@ -118,6 +130,21 @@ class GossipCodecLawTest {
                 Announcement.Status.values()[random.nextInt(2)],
                 random.nextInt(100),
                 random.nextInt(101),
-                accusations);
+                accusations,
+                random.nextBoolean() ? null : anyWork(random));
+    }
+
+    private static Work anyWork(Random random) {
+        return new Work(
+                random.nextInt(1_000_000),
+                random.nextInt(1_000_000),
+                random.nextBoolean() ? Work.NO_PEAK : random.nextInt(1_000_000),
+                random.nextInt(Integer.MAX_VALUE),
+                random.nextLong(Work.MAX),
+                Work.MAX,
+                random.nextInt(101),
+                random.nextInt(1 << 16),
+                random.nextInt(101),
+                random.nextBoolean());
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.core.ring;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -107,7 +108,7 @@ final class AnyRingState {
                                 100 * random.nextInt(3))));
     }
 
-    /** Adds, replaces or removes a user; perhaps requires TLS. */
+    /** Adds, replaces or removes a user; perhaps requires TLS, or changes the settings of autoscaling. */
     void changeUsers(RingEdit edit) {
         edit.level(Feature.LATEST_LEVEL);
         List<User> present = edit.users.users();
@@ -117,6 +118,18 @@ final class AnyRingState {
                         : edit.users.with(AnyUser.of(random)));
         if (random.nextInt(4) == 0) {
             edit.security(Security.TLS);
+        }
+        if (random.nextInt(4) == 0) {
+            int reserved = random.nextInt(3);
+            edit.scaling(new ScalingSettings(
+                    3,
+                    3 + random.nextInt(50),
+                    random.nextInt(100_000),
+                    10 + random.nextInt(81),
+                    Duration.ofSeconds(1 + random.nextInt(600)),
+                    Duration.ofHours(1 + random.nextInt(168)),
+                    reserved,
+                    reserved * 1_000_000_000L));
         }
     }
 

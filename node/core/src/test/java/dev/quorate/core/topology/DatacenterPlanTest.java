@@ -21,7 +21,7 @@ class DatacenterPlanTest {
     @Test
     void belowLevelTwoNothingMovesForDatacentersAndPlansSaySo() {
         RingState ring = founded(3, 3);
-        assertThat(planner.plan(ring, slot -> 1, 1)).isInstanceOf(PlanOutcome.NoPlan.class);
+        assertThat(planner.plan(ring, PlanScope.STAGED, slot -> 1, 1)).isInstanceOf(PlanOutcome.NoPlan.class);
         assertThat(Changes.votersFor(ring, node -> true)).isEqualTo(ring.voters());
         assertThat(concerns(ring.edit()
                         .stage(new NodeId(1), new StagedChange.Weight(1.1))
@@ -82,7 +82,7 @@ class DatacenterPlanTest {
     }
 
     private RingPlan plan(RingState ring) {
-        return ((PlanOutcome.Planned) planner.plan(ring, slot -> 1, 1)).plan();
+        return ((PlanOutcome.Planned) planner.plan(ring, PlanScope.STAGED, slot -> 1, 1)).plan();
     }
 
     private List<Concern> concerns(RingState ring) {

@@ -74,12 +74,13 @@ final class PlanScale {
     private static RingState plan(String what, RingState ring) {
         Planner planner = new Planner(PlanWorld.BUCKETS);
         long started = System.nanoTime();
-        RingPlan plan = planner.plan(ring, slot -> 1 << 20, 50 << 20).match(planned -> planned, rejection -> {
-            throw new IllegalStateException(rejection.toString());
-        });
+        RingPlan plan = planner.plan(ring, PlanScope.STAGED, slot -> 1 << 20, 50 << 20)
+                .match(planned -> planned, rejection -> {
+                    throw new IllegalStateException(rejection.toString());
+                });
         long planned = millisSince(started);
         started = System.nanoTime();
-        RingState next = after(planner.commit(plan.planId()), ring);
+        RingState next = after(planner.commit(plan.planId(), PlanScope.STAGED), ring);
         long optimum = 0;
         for (RingPlan.NodeShare share : plan.nodes()) {
             optimum += Math.max(0, share.target() - share.slotsBefore());

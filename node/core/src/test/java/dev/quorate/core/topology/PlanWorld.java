@@ -67,7 +67,7 @@ final class PlanWorld {
     }
 
     RingPlan plan() {
-        PlanOutcome outcome = planner.plan(ring, slot -> 1000 + slot, 1000);
+        PlanOutcome outcome = planner.plan(ring, PlanScope.STAGED, slot -> 1000 + slot, 1000);
         return outcome.match(plan -> plan, rejection -> {
             throw new AssertionError("no plan: " + rejection);
         });
@@ -75,7 +75,7 @@ final class PlanWorld {
 
     RingPlan commit() {
         RingPlan plan = plan();
-        make(planner.commit(plan.planId()));
+        make(planner.commit(plan.planId(), PlanScope.STAGED));
         return plan;
     }
 
@@ -124,7 +124,9 @@ final class PlanWorld {
             default -> finishSome();
         }
         if (random.nextInt(4) == 0) {
-            tryTo(planner.commit(planner.plan(ring, slot -> 1, 1).match(RingPlan::planId, rejection -> 0L)));
+            tryTo(planner.commit(
+                    planner.plan(ring, PlanScope.STAGED, slot -> 1, 1).match(RingPlan::planId, rejection -> 0L),
+                    PlanScope.STAGED));
         }
     }
 

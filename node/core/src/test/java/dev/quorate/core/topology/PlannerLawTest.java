@@ -115,7 +115,7 @@ class PlannerLawTest {
                 world.anything(3);
             }
             world.make(Changes.clear());
-            if (world.planner.plan(world.ring, slot -> 1, 1) instanceof PlanOutcome.Planned) {
+            if (world.planner.plan(world.ring, PlanScope.STAGED, slot -> 1, 1) instanceof PlanOutcome.Planned) {
                 RingPlan last = world.commit();
                 world.finishAll();
                 check(world, last);
@@ -160,7 +160,7 @@ class PlannerLawTest {
         world.admit(1, "r0");
         long before = world.plan().planId();
         world.make(Changes.stage(new NodeId(1), new StagedChange.Weight(3)));
-        Change.Step step = world.planner.commit(before).on(world.ring);
+        Change.Step step = world.planner.commit(before, PlanScope.STAGED).on(world.ring);
         assertThat(step)
                 .isInstanceOfSatisfying(
                         Change.Step.Not.class,
@@ -225,19 +225,21 @@ class PlannerLawTest {
         PlanWorld world = new PlanWorld(1, 6, 1, 6);
         NodeId dead = new NodeId(4);
         world.make(Changes.stage(dead, new StagedChange.Replace(null, false)));
-        RingPlan plan = careless.plan(world.ring, slot -> 1, 1).match(planned -> planned, rejection -> {
-            throw new AssertionError(rejection);
-        });
+        RingPlan plan = careless.plan(world.ring, PlanScope.STAGED, slot -> 1, 1)
+                .match(planned -> planned, rejection -> {
+                    throw new AssertionError(rejection);
+                });
         assertThat(plan.warnings()).anyMatch(warning -> warning.kind() == RingPlan.Warning.Concern.TOO_FEW_SURVIVORS);
-        assertThat(careless.commit(plan.planId()).on(world.ring))
+        assertThat(careless.commit(plan.planId(), PlanScope.STAGED).on(world.ring))
                 .isInstanceOfSatisfying(
                         Change.Step.Not.class,
                         not -> assertThat(not.rejection().reason()).isEqualTo(Rejection.Reason.TOO_FEW_SURVIVORS));
         world.make(Changes.stage(dead, new StagedChange.Replace(null, true)));
-        RingPlan unsafe = careless.plan(world.ring, slot -> 1, 1).match(planned -> planned, rejection -> {
-            throw new AssertionError(rejection);
-        });
-        world.make(careless.commit(unsafe.planId()));
+        RingPlan unsafe = careless.plan(world.ring, PlanScope.STAGED, slot -> 1, 1)
+                .match(planned -> planned, rejection -> {
+                    throw new AssertionError(rejection);
+                });
+        world.make(careless.commit(unsafe.planId(), PlanScope.STAGED));
         assertThat(world.ring.moves()).isNotEmpty().allMatch(Move::unsafe);
     }
 
@@ -245,7 +247,7 @@ class PlannerLawTest {
     void thereIsNoPlanThatLeavesFewerHostsThanOwners() {
         PlanWorld world = new PlanWorld(1, 3, 1, 6);
         world.make(Changes.stage(new NodeId(2), new StagedChange.Leave()));
-        assertThat(world.planner.plan(world.ring, slot -> 1, 1))
+        assertThat(world.planner.plan(world.ring, PlanScope.STAGED, slot -> 1, 1))
                 .isInstanceOfSatisfying(
                         PlanOutcome.NoPlan.class,
                         none -> assertThat(none.rejection().reason()).isEqualTo(Rejection.Reason.PLAN_IMPOSSIBLE));

@@ -37,6 +37,8 @@ public final class MethodRights {
         put("quorate.kv.v1.KvService", Need.KEYS, "Get", "Put", "Delete", "MultiGet", "MultiWrite", "Pipeline", "Scan");
         put("quorate.kv.v1.TopologyService", Need.ANY_RIGHT, "GetTopology");
 
+        admin("AutoscaleService", Need.ADMIN, "GetAutoscale");
+        admin("AutoscaleService", Need.AUDITED, "UpdateAutoscale");
         admin("BucketService", Need.ADMIN, "ListBuckets");
         admin("BucketService", Need.AUDITED, "CreateBucket", "UpdateBucket", "DropBucket");
         admin("ClusterService", Need.ADMIN, "GetCluster", "GetRing", "GetPlan", "ListTransfers");

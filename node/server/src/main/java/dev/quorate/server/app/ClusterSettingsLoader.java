@@ -162,14 +162,14 @@ final class ClusterSettingsLoader {
      * @throws IdentityException if it is not, or not any more
      */
     static void requireMember(ClusterSettings cluster, RingState ring) throws IdentityException {
-        NodeEntry entry = ring.node(cluster.node());
-        if (entry == null) {
+        NodeStatus status = ring.statusOf(cluster.node());
+        if (status == null) {
             throw new IdentityException(cluster.node() + " is not in ring " + ring.version() + " of cluster "
                     + cluster.clusterId() + ": storage.dir is probably the directory of another cluster or node");
         }
-        if (!entry.status().isActive()) {
+        if (!status.isActive()) {
             throw new IdentityException("NODE_REMOVED: " + cluster.node()
-                    + (entry.status() == NodeStatus.LEFT ? " has left" : " was removed from") + " cluster "
+                    + (status == NodeStatus.LEFT ? " has left" : " was removed from") + " cluster "
                     + cluster.clusterId() + " (ring " + ring.version()
                     + "), and its id is never used again: start it with 'join' and an empty storage.dir");
         }

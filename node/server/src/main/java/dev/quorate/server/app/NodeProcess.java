@@ -16,6 +16,7 @@ import dev.quorate.core.runtime.Capacity;
 import dev.quorate.server.config.Address;
 import dev.quorate.server.config.ConfigText;
 import dev.quorate.server.config.NodeSettings;
+import dev.quorate.server.grpc.AutoscaleGrpcService;
 import dev.quorate.server.grpc.BucketGrpcService;
 import dev.quorate.server.grpc.ClientOperations;
 import dev.quorate.server.grpc.ClusterGrpcService;
@@ -249,6 +250,7 @@ public final class NodeProcess implements AutoCloseable {
                     new InspectGrpcService(core, context.defects()),
                     new RepairGrpcService(self, core),
                     new BucketGrpcService(core),
+                    new AutoscaleGrpcService(self, core.whole(), context.clock()),
                     new UserGrpcService(core.whole().topology(), context.clock(), security::knowsAdminCertificates),
                     new FoundingGrpcService(cluster, core.whole().ring(), true),
                     new LinkGrpcService(core, linkPort, links),

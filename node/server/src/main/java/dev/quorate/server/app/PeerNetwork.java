@@ -108,8 +108,8 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
     /** LEFT or REMOVED if the ring of this node or of a peer says so; else null. */
     @Nullable
     NodeStatus goneAs() {
-        NodeEntry own = identity.ring().state().node(identity.self());
-        return own == null || own.status().isActive() ? goneAs : own.status();
+        NodeStatus own = identity.ring().state().statusOf(identity.self());
+        return own == null || own.isActive() ? goneAs : own;
     }
 
     /** Connects to new nodes, and disconnects from removed ones. */

@@ -92,7 +92,7 @@ public final class Admission implements ServerInterceptor {
         if (refusal == null) {
             return true;
         }
-        refused.increment();
+        countRefusal();
         client.refused();
         if (stage == Stage.PART) {
             // The service may be at work on earlier messages.
@@ -146,8 +146,13 @@ public final class Admission implements ServerInterceptor {
         return null;
     }
 
-    private Failure refuse() {
+    private void countRefusal() {
         refused.increment();
+        capacity.punctuality().refused();
+    }
+
+    private Failure refuse() {
+        countRefusal();
         return Failure.of(Failure.Kind.OVERLOADED).with("cause", capacity.account());
     }
 

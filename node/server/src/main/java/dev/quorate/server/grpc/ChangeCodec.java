@@ -1,19 +1,26 @@
 package dev.quorate.server.grpc;
 
+import dev.quorate.core.model.Check;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
+import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.StagedChange;
 import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.admin.v1.MoveKind;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Changes of the ring in the administration API. Decoders throw {@link IllegalArgumentException} with a message for the operator. */
 final class ChangeCodec {
     private static final double LEAST_WEIGHT = 0.001;
     private static final double MOST_WEIGHT = 1_000_000;
+
+    private static final int MOST_CHANGES = 1000;
 
     private ChangeCodec() {}
 
@@ -70,6 +77,18 @@ final class ChangeCodec {
             throw new IllegalStateException("no encoding for " + change.getClass());
         }
         return message.build();
+    }
+
+    static SortedMap<NodeId, StagedChange> changes(
+            List<dev.quorate.proto.admin.v1.StagedChange> messages, RingState ring) {
+        Check.argument(
+                messages.size() <= MOST_CHANGES, "%d are more than the limit of %d", messages.size(), MOST_CHANGES);
+        SortedMap<NodeId, StagedChange> changes = new TreeMap<>();
+        for (var message : messages) {
+            NodeId node = NodeId.parse(message.getNode());
+            Check.argument(changes.put(node, change(message, ring.node(node))) == null, "%s is named twice", node);
+        }
+        return changes;
     }
 
     /** @param entry of the node, which has the labels that the message leaves out; null if there is none */

@@ -185,7 +185,7 @@ public final class ClientOperations {
         try {
             stage = operation.get();
         } catch (RuntimeException thrown) {
-            ended(latency, startNanos, size);
+            ended(latency, startNanos, size, null);
             from.ended(ofStream);
             failures.increment();
             caller.failed(context.defects().report(name, thrown));
@@ -195,7 +195,7 @@ public final class ClientOperations {
         long read = Math.max(0, context.capacity().heldBytes() - heldBefore);
         from.read(read);
         var unused = stage.whenComplete((result, thrown) -> {
-            ended(latency, startNanos, size);
+            ended(latency, startNanos, size, result);
             from.read(-read);
             from.ended(ofStream);
             if (result instanceof Result.Answered<A> answered) {
@@ -229,8 +229,14 @@ public final class ClientOperations {
         }
     }
 
-    private void ended(Metrics.Histogram latency, long startNanos, long size) {
-        latency.record(context.clock().nanos() - startNanos);
+    private void ended(Metrics.Histogram latency, long startNanos, long size, @Nullable Result<?> result) {
+        long nanos = context.clock().nanos() - startNanos;
+        latency.record(nanos);
+        if (result instanceof Result.Failed<?> failed && failed.failure().kind() == Failure.Kind.OVERLOADED) {
+            context.capacity().punctuality().refused();
+        } else if (latency != scanNanos) {
+            context.capacity().punctuality().answeredAfter(nanos);
+        }
         context.capacity().hold(-size);
     }
 

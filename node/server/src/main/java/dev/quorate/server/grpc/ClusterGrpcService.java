@@ -6,6 +6,7 @@ import dev.quorate.core.membership.MemberView;
 import dev.quorate.core.membership.MemberView.Verdict;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.Heartbeat;
+import dev.quorate.core.peer.Work;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
@@ -14,6 +15,7 @@ import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.ring.StagedChange;
 import dev.quorate.core.topology.ChangeOutcome;
+import dev.quorate.core.topology.PlanScope;
 import dev.quorate.core.topology.Rejection;
 import dev.quorate.core.topology.Topology;
 import dev.quorate.core.transfer.TransferStatus;
@@ -113,6 +115,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
                 .setReplicas(table.width())
                 .setMoves(ring.moves().size())
                 .setLevel(ring.level())
+                .setNextNodeNumber(ring.nextNodeNumber())
                 .setPaused(ring.paused())
                 .addAllVoters(ProtoValues.names(ring.voters()))
                 .addAllNewVoters(ProtoValues.names(ring.newVoters()));
@@ -180,6 +183,10 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
         Duration age = view.age();
         if (age != null) {
             message.setHeartbeatAge(ProtoValues.duration(age.toNanos()));
+        }
+        Work work = view.work();
+        if (work != null) {
+            message.setWork(ScalingCodec.work(work));
         }
         view.accusers().forEach(accuser -> message.addAccusers(accuser.toString()));
     }
@@ -281,19 +288,18 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
             Answers.invalid(observer, "explain", unreadable.getMessage());
             return;
         }
+        PlanScope scope = scope(request.getChangesList(), observer);
+        if (scope == null) {
+            return;
+        }
         int slots = ring.table().slotsOf(cluster.node());
         StorageStats stored = storage.get();
         long bytesPerSlot = slots == 0 ? 0 : (stored.dataFileBytes() + stored.memoryTableBytes()) / slots;
-        topology.plan(slot -> bytesPerSlot, bytesPerSecond)
+        topology.plan(scope, slot -> bytesPerSlot, bytesPerSecond)
                 .match(
-                        plan -> Answers.send(observer, PlanCodec.response(plan, ring, bytesPerSlot, explain)),
+                        plan -> Answers.send(observer, PlanCodec.response(plan, bytesPerSlot, explain)),
                         rejection -> rejection.reason() == Rejection.Reason.NOTHING_STAGED
-                                ? Answers.send(
-                                        observer,
-                                        GetPlanResponse.newBuilder()
-                                                .setRingVersion(ring.version().packed())
-                                                .setMillis(-1)
-                                                .build())
+                                ? Answers.send(observer, PlanCodec.empty(ring, scope.leftOut(ring)))
                                 : Answers.fail(observer, StatusMapping.of(rejection)));
     }
 
@@ -310,7 +316,21 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
                 .setRingVersion(ring.version().packed())
                 .setMoves(ring.moves().size())
                 .build();
-        topology.commit(planId, Answers.patience(), Answers.onceCommitted(observer, response));
+        PlanScope scope = scope(request.getChangesList(), observer);
+        if (scope != null) {
+            topology.commit(planId, scope, Answers.patience(), Answers.onceCommitted(observer, response));
+        }
+    }
+
+    /** Null if the changes are invalid; then the call has been answered. */
+    private @Nullable PlanScope scope(
+            List<dev.quorate.proto.admin.v1.StagedChange> changes, StreamObserver<?> observer) {
+        try {
+            return core.whole().planScope(ChangeCodec.changes(changes, ring()));
+        } catch (IllegalArgumentException unreadable) {
+            Answers.invalid(observer, "changes", unreadable.getMessage());
+            return null;
+        }
     }
 
     @Override

@@ -5,7 +5,6 @@ import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.KeyHasher;
-import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingVersion;
@@ -156,14 +155,14 @@ public record ClusterIdentity(
         if (greeting.getNode() <= 0 || greeting.getNode() == self.number()) {
             return mismatch(other + " is no other member of this cluster as node " + self + " knows it: check members");
         }
-        NodeEntry entry = state.node(new NodeId(greeting.getNode()));
-        if (entry != null && !entry.status().isActive()) {
+        NodeStatus status = state.statusOf(new NodeId(greeting.getNode()));
+        if (status != null && !status.isActive()) {
             return Optional.of(new ConnectionEnd(
                     ConnectionEnd.Reason.NODE_REMOVED,
-                    other + (entry.status() == NodeStatus.LEFT ? " has left" : " was removed from")
+                    other + (status == NodeStatus.LEFT ? " has left" : " was removed from")
                             + " this cluster (ring " + state.version() + " of node " + self
                             + "): stop it; to use it again, start it with 'join' and an empty storage.dir",
-                    entry.status()));
+                    status));
         }
         // Under a later ring it may be the successor, of which this node has not heard yet.
         if (Long.compareUnsigned(theirs, own) <= 0
@@ -183,7 +182,7 @@ public record ClusterIdentity(
                     ConnectionEnd.Reason.NODE_REMOVED, oldCopy(other, RingVersion.ofPacked(state.floor()))));
         }
         // A node with a later ring may be a member there; an earlier ring proves nothing.
-        if (entry == null && Long.compareUnsigned(theirs, own) <= 0) {
+        if (status == null && Long.compareUnsigned(theirs, own) <= 0) {
             return mismatch(other + " is no other member of this cluster as node " + self + " knows it: check members");
         }
         if (theirs == own && greeting.getRingDigest() != state.table().digest()) {

@@ -5,6 +5,7 @@ import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.topology.RingPlan;
 import dev.quorate.proto.admin.v1.GetPlanResponse;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -22,7 +23,7 @@ final class PlanCodec {
         return Long.parseUnsignedLong(text, 16);
     }
 
-    static GetPlanResponse response(RingPlan plan, RingState ring, long bytesPerSlot, @Nullable NodeId explain) {
+    static GetPlanResponse response(RingPlan plan, long bytesPerSlot, @Nullable NodeId explain) {
         GetPlanResponse.Builder response = GetPlanResponse.newBuilder()
                 .setPlanId("%016x".formatted(plan.planId()))
                 .setRingVersion(plan.basedOn().packed())
@@ -30,7 +31,7 @@ final class PlanCodec {
                 .setBytesPerSlot(bytesPerSlot)
                 .setBytes(plan.bytes())
                 .setMillis(bytesPerSlot == 0 ? -1 : plan.estimated().toMillis());
-        ring.staged().forEach((node, change) -> response.addChanges(ChangeCodec.staged(node, change)));
+        plan.changes().forEach((node, change) -> response.addChanges(ChangeCodec.staged(node, change)));
         for (RingPlan.NodeShare share : plan.nodes()) {
             response.addNodes(GetPlanResponse.Node.newBuilder()
                     .setId(share.node().toString())
@@ -69,6 +70,15 @@ final class PlanCodec {
             explain(plan, explain, response);
         }
         return response.build();
+    }
+
+    /** @param leftOut nodes that wait to join and are down, which may be why there is nothing to plan */
+    static GetPlanResponse empty(RingState ring, List<NodeId> leftOut) {
+        return GetPlanResponse.newBuilder()
+                .setRingVersion(ring.version().packed())
+                .setMillis(-1)
+                .addAllWarnings(leftOut.isEmpty() ? List.of() : List.of(words(RingPlan.Warning.leftOut(leftOut))))
+                .build();
     }
 
     /** A node that will own more slots must receive the difference, with one transfer for each. */
@@ -137,6 +147,9 @@ final class PlanCodec {
             case BUCKET_IN_ONE_DATACENTER ->
                 "a bucket has fewer replicas than the ring, and some of its keys would be lost with one"
                         + " datacenter: use a bucket whose n is the ring's number of replicas";
+            case JOINING_NODE_DOWN ->
+                "nodes that wait to join are down, and get no slots: start them and plan again, or give them up with"
+                        + " 'kvctl cluster leave'";
             case PAUSED -> "transfers are paused: nothing moves until 'kvctl cluster resume'";
             case FEW_SLOTS_PER_NODE ->
                 "nodes own so few slots that their shares cannot be equal: see 'kvctl cluster split'";

@@ -270,6 +270,9 @@ final class StatusMapping {
             case USER_REFUSED ->
                 refused("Nothing was changed: " + rejection.details().getOrDefault("because", "see 'kvctl user ls'")
                         + ".");
+            case SETTINGS_REFUSED ->
+                refused("No setting was changed: "
+                        + rejection.details().getOrDefault("because", "see 'kvctl autoscale status'") + ".");
             case CONFIRMATION_WRONG ->
                 refused("The confirmation does not match the nodes that are given up" + why + ". Nothing was changed.");
         };
@@ -301,7 +304,8 @@ final class StatusMapping {
                     MEMBERS_NOT_UPGRADED,
                     LINK_REFUSED,
                     BUCKET_REFUSED,
-                    USER_REFUSED -> "CHANGE_REFUSED";
+                    USER_REFUSED,
+                    SETTINGS_REFUSED -> "CHANGE_REFUSED";
             case LEVEL_TOO_LOW -> "NOT_BUILT";
             case BUCKET_UNKNOWN -> "BUCKET_NOT_FOUND";
             case RELEASE_TOO_OLD -> "CLUSTER_MISMATCH";

@@ -69,6 +69,12 @@ final class Headroom {
         return logBlockedBecause != null;
     }
 
+    /** The bytes in LMDB at which puts would be refused. From any thread, cheap. */
+    long limitBytes() {
+        long byDisk = tables.usedBytes() + tables.reusableBytes() + disk.freeBytes() - disk.reserveBytes();
+        return Math.max(tables.usedBytes(), Math.min(byDisk, tables.mapBytes() / 100 * FULL_MAP_PERCENT));
+    }
+
     /** Looks again and logs what changed. Not on the loop. */
     synchronized void look() {
         @Nullable String before = shortage;

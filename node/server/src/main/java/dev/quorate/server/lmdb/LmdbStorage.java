@@ -353,6 +353,11 @@ public final class LmdbStorage implements Storage {
         return Math.min(100, Math.max(log.queuePercent(), memory.percent()));
     }
 
+    @Override
+    public Space space() {
+        return new Space(tables.usedBytes(), room.limitBytes());
+    }
+
     /** On the loop. */
     public StorageStats stats() {
         return new StorageStats(

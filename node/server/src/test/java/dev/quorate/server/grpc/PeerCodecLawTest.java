@@ -420,7 +420,8 @@ class PeerCodecLawTest {
                 Announcement.Status.SHUTDOWN,
                 1,
                 random.nextInt(101),
-                List.of(new Accusation(new NodeId(2), heartbeat)));
+                List.of(new Accusation(new NodeId(2), heartbeat)),
+                null);
         return new GossipNews(List.of(
                 new GossipNews.Item(4, heartbeat, random.nextBoolean() ? null : said),
                 new GossipNews.Item(9, heartbeat, said)));

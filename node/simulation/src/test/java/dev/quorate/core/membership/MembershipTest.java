@@ -394,7 +394,13 @@ class MembershipTest {
         long target = judge.sees(3).heartbeat();
         long accuser = judge.sees(2).heartbeat() + 1;
         Announcement stale = new Announcement(
-                accuser, 0xb007, Announcement.Status.UP, 1, 0, List.of(new Accusation(new NodeId(3), target - 1)));
+                accuser,
+                0xb007,
+                Announcement.Status.UP,
+                1,
+                0,
+                List.of(new Accusation(new NodeId(3), target - 1)),
+                null);
         judge.membership()
                 .onPeerRequest(
                         new NodeId(2),
@@ -404,7 +410,7 @@ class MembershipTest {
     }
 
     private static PeerRequest.GossipDelta claim(int node, long heartbeat, Announcement.Status status) {
-        return new PeerRequest.GossipDelta(new GossipNews(List.of(
-                new GossipNews.Item(node, heartbeat, new Announcement(heartbeat, 0xbad, status, 1, 0, List.of())))));
+        return new PeerRequest.GossipDelta(new GossipNews(List.of(new GossipNews.Item(
+                node, heartbeat, new Announcement(heartbeat, 0xbad, status, 1, 0, List.of(), null)))));
     }
 }

@@ -46,10 +46,10 @@ class TopologyTest {
         NodeEntry entry = admitted.withDisk("new");
         assertThat(entry).isNotNull();
         TopologyWorld.Node node = world.add(entry.id(), admitted);
-        RingPlan plan = any.plan(slot -> 1, 1).match(planned -> planned, rejection -> {
+        RingPlan plan = any.plan(PlanScope.STAGED, slot -> 1, 1).match(planned -> planned, rejection -> {
             throw new AssertionError(rejection);
         });
-        committed(world.await(done -> any.commit(plan.planId(), TIMEOUT, done)));
+        committed(world.await(done -> any.commit(plan.planId(), PlanScope.STAGED, TIMEOUT, done)));
         return node;
     }
 
@@ -101,8 +101,8 @@ class TopologyTest {
         assertThat(staged.table().members()).isEqualTo(before.table().members());
         RingState cleared = committed(world.await(done -> topology.clear(TIMEOUT, done)));
         assertThat(cleared.staged()).isEmpty();
-        assertThat(topology.plan(slot -> 1, 1)).isInstanceOf(PlanOutcome.NoPlan.class);
-        assertThat(reason(world.await(done -> topology.commit(1, TIMEOUT, done))))
+        assertThat(topology.plan(PlanScope.STAGED, slot -> 1, 1)).isInstanceOf(PlanOutcome.NoPlan.class);
+        assertThat(reason(world.await(done -> topology.commit(1, PlanScope.STAGED, TIMEOUT, done))))
                 .isEqualTo(Reason.NOTHING_STAGED);
     }
 
@@ -292,10 +292,10 @@ class TopologyTest {
         committed(world.await(
                 done -> topology.stage(new NodeId(1), new StagedChange.Replace(added.id, false), TIMEOUT, done)));
         world.node(1).crash();
-        long planId = topology.plan(slot -> 1, 1).match(RingPlan::planId, rejection -> {
+        long planId = topology.plan(PlanScope.STAGED, slot -> 1, 1).match(RingPlan::planId, rejection -> {
             throw new AssertionError(rejection);
         });
-        committed(world.await(done -> topology.commit(planId, TIMEOUT, done)));
+        committed(world.await(done -> topology.commit(planId, PlanScope.STAGED, TIMEOUT, done)));
         world.pass(Duration.ofSeconds(20));
         RingState ring = world.node(3).ring();
         assertThat(ring.voters()).containsExactly(new NodeId(2), new NodeId(3), added.id);
@@ -312,10 +312,10 @@ class TopologyTest {
         world.node(4).crash();
         committed(world.await(
                 done -> topology.stage(new NodeId(4), new StagedChange.Replace(null, false), TIMEOUT, done)));
-        long planId = topology.plan(slot -> 1, 1).match(RingPlan::planId, rejection -> {
+        long planId = topology.plan(PlanScope.STAGED, slot -> 1, 1).match(RingPlan::planId, rejection -> {
             throw new AssertionError(rejection);
         });
-        RingState without = committed(world.await(done -> topology.commit(planId, TIMEOUT, done)));
+        RingState without = committed(world.await(done -> topology.commit(planId, PlanScope.STAGED, TIMEOUT, done)));
         world.node(4).start();
         world.node(4).topology().pullFrom(new NodeId(2), later -> {});
         List<ChangeOutcome> outcomes = new ArrayList<>();

@@ -1,0 +1,49 @@
+package dev.quorate.cli.autoscale;
+
+import com.google.gson.JsonObject;
+import dev.quorate.proto.admin.v1.AutoscaleSettings;
+import java.time.Instant;
+
+/** Shows the settings of autoscaling. */
+final class SettingsText {
+    private SettingsText() {}
+
+    static String line(AutoscaleSettings settings) {
+        String line = "Settings: least " + settings.getLeast() + ", most " + settings.getMost() + ", capacity "
+                + settings.getCapacity() + ", target " + settings.getTarget() + ", join-after "
+                + duration(settings.getJoinAfter().getSeconds()) + ", leave-after "
+                + duration(settings.getLeaveAfter().getSeconds());
+        return line
+                + (settings.hasAtLeast()
+                        ? ", at-least " + settings.getAtLeast().getNodes() + " until " + end(settings)
+                        : "")
+                + ".";
+    }
+
+    static JsonObject json(AutoscaleSettings settings) {
+        JsonObject json = new JsonObject();
+        json.addProperty("least", settings.getLeast());
+        json.addProperty("most", settings.getMost());
+        json.addProperty("capacity", settings.getCapacity());
+        json.addProperty("target", settings.getTarget());
+        json.addProperty("joinAfterSeconds", settings.getJoinAfter().getSeconds());
+        json.addProperty("leaveAfterSeconds", settings.getLeaveAfter().getSeconds());
+        if (settings.hasAtLeast()) {
+            json.addProperty("atLeast", settings.getAtLeast().getNodes());
+            json.addProperty("atLeastUntil", end(settings));
+        }
+        return json;
+    }
+
+    private static String end(AutoscaleSettings settings) {
+        return Instant.ofEpochSecond(settings.getAtLeast().getEndTime().getSeconds())
+                .toString();
+    }
+
+    private static String duration(long seconds) {
+        if (seconds % 3600 == 0) {
+            return seconds / 3600 + "h";
+        }
+        return seconds % 60 == 0 ? seconds / 60 + "m" : seconds + "s";
+    }
+}

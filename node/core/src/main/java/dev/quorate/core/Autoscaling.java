@@ -1,0 +1,113 @@
+package dev.quorate.core;
+
+import dev.quorate.core.membership.MemberView;
+import dev.quorate.core.membership.Membership;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.peer.Work;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.scaling.ScalingDecision;
+import dev.quorate.core.scaling.ScalingMember;
+import dev.quorate.core.scaling.ScalingRules;
+import dev.quorate.core.scaling.WorkHistory;
+import dev.quorate.core.scaling.WorkSample;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** One node's part in autoscaling: it announces the work of its shards, and decides from the announcements of all. Confined to the first event loop. */
+public final class Autoscaling {
+    private final NodeContext node;
+    private final Membership membership;
+    private final Shards shards;
+    private final ScalingRules rules = new ScalingRules();
+    private final long beganNanos;
+    // Null until the node serves at level 5.
+    private @Nullable WorkHistory history;
+
+    Autoscaling(NodeContext node, Membership membership, Shards shards) {
+        this.node = node;
+        this.membership = membership;
+        this.shards = shards;
+        this.beganNanos = node.clock().nanos();
+        node.ring().onChange(this::follow);
+        gauge("scaling_nodes", "Nodes that neither wait to join nor leave", ScalingDecision::nodes);
+        gauge("scaling_needed_nodes", "Nodes that traffic and data need", ScalingDecision::needed);
+        gauge("scaling_wanted_nodes", "The same after waits and holds", ScalingDecision::wanted);
+        gauge("scaling_held", "1 while a change is held back", decision -> decision.isHeld() ? 1 : 0);
+    }
+
+    private void gauge(String name, String help, ToIntFunction<ScalingDecision> figure) {
+        node.metrics().gauge(name, help, () -> figure.applyAsInt(decision()));
+    }
+
+    void start() {
+        // The first sample is dropped: it has all work since the start, which may be long ago.
+        node.ring().once(Feature.SCALING, () -> shards.ask(Shard::sampleWork, dropped -> begin()));
+    }
+
+    private void begin() {
+        history = new WorkHistory(node.clock());
+        sampleLater(history);
+    }
+
+    private void sampleLater(WorkHistory history) {
+        node.timers()
+                .after(
+                        WorkHistory.INTERVAL,
+                        () -> shards.ask(Shard::sampleWork, samples -> {
+                            history.add(WorkSample.sum(samples));
+                            if (WorkHistory.isChanging(node.ring().state())) {
+                                history.unsettle();
+                            }
+                            announce(history);
+                            sampleLater(history);
+                        }));
+    }
+
+    /** At once, not at the next sample: a peak from before a leave would let the next node leave too, and other settings mean other windows. */
+    private void follow(RingState before, RingState now) {
+        if (history == null) {
+            return;
+        }
+        boolean unsettled = WorkHistory.isChanging(before) != WorkHistory.isChanging(now)
+                || !before.table().members().equals(now.table().members());
+        if (unsettled) {
+            history.unsettle();
+        }
+        if (unsettled || !before.scaling().equals(now.scaling())) {
+            announce(history);
+        }
+    }
+
+    private void announce(WorkHistory history) {
+        Work work = history.work(node.ring().state().scaling(), node.storage().space());
+        if (work != null) {
+            membership.announce(work);
+        }
+    }
+
+    /** By what this node knows now. */
+    public ScalingDecision decision() {
+        RingState ring = node.ring().state();
+        List<ScalingMember> members = new ArrayList<>();
+        for (MemberView view : membership.members()) {
+            NodeEntry entry = ring.node(view.node());
+            if (entry != null && entry.status().mayOwn()) {
+                members.add(new ScalingMember(entry, view.work(), downFor(view)));
+            }
+        }
+        return new ScalingDecision(ring, members, node.clock().wallMillis() / 1000, rules);
+    }
+
+    private @Nullable Duration downFor(MemberView view) {
+        if (!view.isDown()) {
+            return null;
+        }
+        Duration age = view.age();
+        return age != null ? age : Duration.ofNanos(node.clock().nanos() - beganNanos);
+    }
+}

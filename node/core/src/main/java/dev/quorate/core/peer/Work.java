@@ -1,0 +1,46 @@
+package dev.quorate.core.peer;
+
+import dev.quorate.core.model.Check;
+
+/**
+ * What a member announces for autoscaling. Rates are units of work a second, as {@code WorkMeter} counts them.
+ *
+ * @param demand the mean of the last minute
+ * @param low the least demand within the setting join-after; 0 if the member has not run for that long
+ * @param peak the greatest demand within the setting leave-after; {@link #NO_PEAK} if the member started or slots moved within that time
+ * @param steadySinceSeconds the Unix time of that event; 0 with a peak
+ * @param diskMiB the most that {@code usedMiB} can become; 0 if unknown
+ * @param latePercent of the clients' operations in the last minute, those refused or answered late
+ * @param busiestPercent the part of the work that went to {@code busiestSlot}; both are 0 if no slot stands out
+ */
+public record Work(
+        long demand,
+        long low,
+        long peak,
+        long steadySinceSeconds,
+        long usedMiB,
+        long diskMiB,
+        int latePercent,
+        int busiestSlot,
+        int busiestPercent,
+        boolean hintsWait) {
+    public static final long NO_PEAK = -1;
+
+    /** Limit for each number, so that sums over all members cannot overflow, and times can be written. */
+    public static final long MAX = 1L << 36;
+
+    public Work {
+        for (long value :
+                new long[] {demand, low, peak == NO_PEAK ? 0 : peak, steadySinceSeconds, usedMiB, diskMiB, busiestSlot
+                }) {
+            Check.argument(value >= 0 && value <= MAX, "%d is out of range for announced work", value);
+        }
+        for (int percent : new int[] {latePercent, busiestPercent}) {
+            Check.argument(percent >= 0 && percent <= 100, "%d is no percentage", percent);
+        }
+    }
+
+    public boolean hasPeak() {
+        return peak != NO_PEAK;
+    }
+}

@@ -1,0 +1,93 @@
+package dev.quorate.core.scaling;
+
+import dev.quorate.core.peer.Work;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.ScalingSettings;
+import dev.quorate.core.ring.SlotTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/** The announced work of the members that are up, and the nodes that it needs. Only sums count, so a hot key adds no nodes. Pure. */
+final class Demand {
+    private static final double DISK_TARGET = 0.7;
+
+    /** Keeps a sum that fits exactly from asking for one more node. */
+    private static final double TOLERANCE = 0.001;
+
+    record Known(ScalingMember member, Work work) {}
+
+    private final ScalingSettings settings;
+    private final ScalingRules rules;
+    private final List<Known> known = new ArrayList<>();
+    private final double meanWeight;
+    private final double downShare;
+
+    Demand(RingState ring, List<ScalingMember> members, ScalingRules rules) {
+        this.settings = ring.scaling();
+        SlotTable table = ring.table();
+        double downSlots = members.stream()
+                .filter(ScalingMember::isDown)
+                .mapToInt(member -> table.slotsOf(member.id()))
+                .sum();
+        this.downShare = downSlots / table.slots() / table.width();
+        this.rules = rules;
+        for (ScalingMember member : members) {
+            Work work = member.work();
+            if (work != null && !member.isDown()) {
+                known.add(new Known(member, work));
+            }
+        }
+        // New nodes are expected to be like the present ones.
+        this.meanWeight =
+                members.stream().mapToDouble(ScalingMember::weight).average().orElse(1);
+    }
+
+    List<Known> known() {
+        return known;
+    }
+
+    long sum(ToLongFunction<Work> figure) {
+        long sum = 0;
+        for (Known node : known) {
+            sum += figure.applyAsLong(node.work);
+        }
+        return sum;
+    }
+
+    /** Of the nodes that are up and stay; 0 if the setting is missing. */
+    long capacity() {
+        return Math.round(settings.capacity()
+                * known.stream()
+                        .map(Known::member)
+                        .filter(ScalingMember::stays)
+                        .mapToDouble(ScalingMember::weight)
+                        .sum());
+    }
+
+    /** The rate of the median node for a weight of 1; of two in the middle, the lower. */
+    double median(ToLongFunction<Work> rate) {
+        double[] rates = known.stream()
+                .mapToDouble(node -> rate.applyAsLong(node.work) / node.member.weight())
+                .sorted()
+                .toArray();
+        return rates.length == 0 ? 0 : rates[(rates.length - 1) / 2];
+    }
+
+    int nodesForTraffic(ToLongFunction<Work> rate) {
+        if (settings.capacity() == 0) {
+            return 0;
+        }
+        double asked = rules.withStandIns(rules.asked(sum(rate), median(rate) / settings.capacity()), downShare);
+        return roundedUp(asked / (settings.targetPercent() / 100.0 * settings.capacity() * meanWeight));
+    }
+
+    int nodesForDisks() {
+        long disks = sum(Work::diskMiB);
+        return disks == 0 ? 0 : roundedUp(sum(Work::usedMiB) / (DISK_TARGET * disks / known.size()));
+    }
+
+    private static int roundedUp(double nodes) {
+        return (int) Math.max(0, Math.ceil(nodes - TOLERANCE));
+    }
+}

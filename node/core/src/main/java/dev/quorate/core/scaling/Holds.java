@@ -1,0 +1,103 @@
+package dev.quorate.core.scaling;
+
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Move;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.StagedChange;
+import dev.quorate.core.scaling.Hold.HoldReason;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/** Finds the states of a cluster in which its size must not change. Pure. */
+final class Holds {
+    /** If this part of the nodes has announced no work, the sum means little. */
+    private static final int SILENT_PART = 5;
+
+    private final RingState ring;
+    private final List<ScalingMember> members;
+    private final List<Hold> found = new ArrayList<>();
+
+    private Holds(RingState ring, List<ScalingMember> members) {
+        this.ring = ring;
+        this.members = members;
+    }
+
+    static List<Hold> of(RingState ring, List<ScalingMember> members, ScalingRules rules) {
+        Holds holds = new Holds(ring, members);
+        holds.byOperators();
+        holds.byFailures(rules);
+        return holds.found;
+    }
+
+    private void byOperators() {
+        if (!ring.scaling().isOn()) {
+            add(HoldReason.OFF, true, "autoscaling is off: run 'kvctl autoscale set --most N'");
+        }
+        List<NodeId> staged = ring.staged().entrySet().stream()
+                .filter(change -> !(change.getValue() instanceof StagedChange.Join))
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!staged.isEmpty()) {
+            add(
+                    HoldReason.CHANGES_STAGED,
+                    true,
+                    "changes are staged for " + Words.names(staged)
+                            + ": run 'kvctl cluster commit' or 'kvctl cluster clear'");
+        }
+        if (ring.paused()) {
+            add(HoldReason.TRANSFERS_PAUSED, true, "transfers are paused: run 'kvctl cluster resume'");
+        }
+    }
+
+    private void byFailures(ScalingRules rules) {
+        List<NodeId> down = ids(ScalingMember::isDown);
+        if (lacksMajority(ring.voters(), down) || lacksMajority(ring.newVoters(), down)) {
+            add(
+                    HoldReason.VOTERS_DOWN,
+                    true,
+                    "no majority of the voters " + Words.names(ring.voters()) + " is up: start them");
+        }
+        List<NodeId> silent = ids(member -> !member.isDown() && member.work() == null);
+        if (!silent.isEmpty() && SILENT_PART * silent.size() >= members.size()) {
+            add(HoldReason.WORK_UNKNOWN, true, "the work of " + Words.names(silent) + " is not known yet");
+        }
+        if (!down.isEmpty()) {
+            Duration wait = ring.scaling().downWait();
+            boolean lately = members.stream()
+                    .map(ScalingMember::downFor)
+                    .anyMatch(downFor -> downFor != null && rules.holdsJoins(downFor, wait));
+            add(
+                    HoldReason.NODE_DOWN,
+                    lately,
+                    Words.names(down) + (down.size() == 1 ? " is" : " are") + " down"
+                            + (lately ? ", and joins wait for " + Words.duration(wait) : "")
+                            + ": start or replace " + (down.size() == 1 ? "it" : "them"));
+        }
+        long recovering = ring.moves().stream()
+                .filter(move -> move.kind() == Move.MoveKind.RECOVER)
+                .count();
+        if (recovering > 0) {
+            add(HoldReason.RECOVERING, true, "the slots of a dead node are being restored");
+        }
+        List<NodeId> keepers = ids(member ->
+                !member.isDown() && member.work() != null && member.work().hintsWait());
+        if (!keepers.isEmpty()) {
+            add(HoldReason.HINTS_WAIT, false, "hints wait on " + Words.names(keepers));
+        }
+    }
+
+    private static boolean lacksMajority(List<NodeId> voters, List<NodeId> down) {
+        return !voters.isEmpty() && 2 * voters.stream().filter(down::contains).count() >= voters.size();
+    }
+
+    private List<NodeId> ids(Predicate<ScalingMember> which) {
+        return members.stream().filter(which).map(ScalingMember::id).toList();
+    }
+
+    private void add(HoldReason reason, boolean holdsJoins, String because) {
+        found.add(new Hold(reason, holdsJoins, because));
+    }
+}

@@ -1,0 +1,149 @@
+package dev.quorate.core.scaling;
+
+import dev.quorate.core.peer.Work;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.ScalingSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/**
+ * How many nodes a cluster should have, as a pure function of the ring, the announcements and the time. It has no memory: the waiting times are in what
+ * nodes announce. So all nodes give the same answer, and a controller needs no state.
+ */
+public final class ScalingDecision {
+    /** @param wanted the number of nodes that the rack should have now */
+    public record RackTotal(String datacenter, String rack, int nodes, int wanted) {}
+
+    private final RingState ring;
+    private final ScalingSettings settings;
+    private final long nowSeconds;
+    private final List<ScalingMember> staying;
+    private final Demand demand;
+    private final List<Hold> holds;
+    private final RackTotals racks;
+    private final int unhindered;
+
+    /** @param members all that may own slots */
+    public ScalingDecision(RingState ring, List<ScalingMember> members, long unixSeconds, ScalingRules rules) {
+        this.ring = ring;
+        this.settings = ring.scaling();
+        this.nowSeconds = unixSeconds;
+        this.staying = members.stream().filter(ScalingMember::stays).toList();
+        this.demand = new Demand(ring, members, rules);
+        this.holds = new ArrayList<>(Holds.of(ring, members, rules));
+        this.racks = new RackTotals(staying, ring.table().width());
+        this.unhindered = settings.isOn() && !staying.isEmpty() ? size(rules) : nodes();
+        if (unhindered > nodes() && holds.stream().noneMatch(Hold::holdsJoins)) {
+            racks.growTo(unhindered);
+        } else if (unhindered < nodes() && holds.isEmpty()) {
+            Hold stop = racks.shrinkTo(unhindered);
+            if (stop != null) {
+                holds.add(stop);
+            }
+        }
+    }
+
+    private int size(ScalingRules rules) {
+        int lastingly = forLoad(Work::low);
+        if (lastingly > nodes() && nodes() < settings.most()) {
+            return bounded(rules.grownTo(nodes(), lastingly));
+        }
+        if (bounded(0) > nodes() || !isSteady()) {
+            return Math.max(nodes(), bounded(0));
+        }
+        int enough = enough();
+        boolean shrinks = enough < nodes() && (rules.shrinks(nodes(), enough) || nodes() > settings.most());
+        return shrinks ? rules.shrunkTo(nodes(), enough) : nodes();
+    }
+
+    private int forLoad(ToLongFunction<Work> rate) {
+        return Math.max(demand.nodesForTraffic(rate), demand.nodesForDisks());
+    }
+
+    private int bounded(int wanted) {
+        int least = Math.max(Math.max(settings.least(), ring.table().width()), reserved());
+        return Math.min(settings.isOn() ? settings.most() : Integer.MAX_VALUE, Math.max(least, wanted));
+    }
+
+    /** Whether no node has started, joined or left within the setting leave-after. */
+    boolean isSteady() {
+        return !WorkHistory.isChanging(ring)
+                && staying.stream()
+                        .allMatch(member -> member.isDown()
+                                || member.work() != null && member.work().hasPeak());
+    }
+
+    /** The nodes that were enough throughout that time. */
+    int enough() {
+        return bounded(forLoad(work -> Math.max(work.peak(), work.demand())));
+    }
+
+    int reserved() {
+        return settings.reservedAt(nowSeconds);
+    }
+
+    /** The size without the holds. */
+    int unhindered() {
+        return unhindered;
+    }
+
+    RingState ring() {
+        return ring;
+    }
+
+    Demand work() {
+        return demand;
+    }
+
+    /** The members that neither wait to join nor are leaving. */
+    public int nodes() {
+        return staying.size();
+    }
+
+    /** For the present traffic and data, within the limits of the settings. */
+    public int needed() {
+        return bounded(forLoad(Work::demand));
+    }
+
+    public int neededForTraffic() {
+        return demand.nodesForTraffic(Work::demand);
+    }
+
+    public int neededForDisks() {
+        return demand.nodesForDisks();
+    }
+
+    /** The size that the cluster should have now, after the waiting times and the holds. */
+    public int wanted() {
+        return racks.wanted();
+    }
+
+    public List<RackTotal> racks() {
+        return racks.totals();
+    }
+
+    /** Units of work a second. */
+    public long demand() {
+        return demand.sum(Work::demand);
+    }
+
+    /** Units of work a second that the nodes which are up can do; 0 if unknown. */
+    public long capacity() {
+        return demand.capacity();
+    }
+
+    public List<Hold> holds() {
+        return List.copyOf(holds);
+    }
+
+    /** Whether a hold keeps a change from being made. */
+    public boolean isHeld() {
+        return unhindered != nodes() && wanted() == nodes();
+    }
+
+    /** The decision and its reasons for operators, a paragraph each. */
+    public List<String> explanation() {
+        return new Explanation(this).paragraphs();
+    }
+}

@@ -1,0 +1,58 @@
+package dev.quorate.core.topology;
+
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.NodeStatus;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.StagedChange;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which changes a plan carries out: the staged ones and those of the request, without the joins of nodes that are down. Slots that are planned for such
+ * a node would wait for it, and so would later moves of the same slots to living nodes.
+ *
+ * @param beside changes that are not staged; each takes the place of a staged one of its node
+ * @param isDown whether the members agree that one of them does not run
+ */
+public record PlanScope(SortedMap<NodeId, StagedChange> beside, Predicate<NodeId> isDown) {
+    /** All staged changes, and no others. */
+    public static final PlanScope STAGED = new PlanScope(Collections.emptySortedMap(), node -> false);
+
+    /** Why a change of the request cannot be made to this ring; null if all can. */
+    @Nullable
+    Rejection objection(RingState ring) {
+        for (Map.Entry<NodeId, StagedChange> change : beside.entrySet()) {
+            Rejection why = Changes.objection(ring, change.getKey(), change.getValue());
+            if (why != null) {
+                return why;
+            }
+        }
+        return null;
+    }
+
+    SortedMap<NodeId, StagedChange> changes(RingState ring) {
+        SortedMap<NodeId, StagedChange> changes = asked(ring);
+        leftOut(ring).forEach(changes::remove);
+        return changes;
+    }
+
+    /** The nodes whose joins are not planned, and stay staged. */
+    public List<NodeId> leftOut(RingState ring) {
+        return asked(ring).entrySet().stream()
+                .filter(change -> change.getValue() instanceof StagedChange.Join)
+                .map(Map.Entry::getKey)
+                .filter(node -> ring.statusOf(node) == NodeStatus.JOINING && isDown.test(node))
+                .toList();
+    }
+
+    private SortedMap<NodeId, StagedChange> asked(RingState ring) {
+        SortedMap<NodeId, StagedChange> all = new TreeMap<>(ring.staged());
+        all.putAll(beside);
+        return all;
+    }
+}

@@ -1,0 +1,273 @@
+package dev.quorate.core.scaling;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.Work;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Member;
+import dev.quorate.core.ring.Move;
+import dev.quorate.core.ring.NodeStatus;
+import dev.quorate.core.ring.RingEdit;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.ScalingSettings;
+import dev.quorate.core.ring.SlotAllocator;
+import dev.quorate.core.ring.StagedChange;
+import dev.quorate.core.scaling.Hold.HoldReason;
+import dev.quorate.core.scaling.ScalingDecision.RackTotal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Nodes have a capacity of 1000, so each should do 600. */
+final class ScalingDecisionTest {
+    private static final long NOW = 1_800_000_000;
+
+    private final Map<Integer, Work> work = new HashMap<>();
+    private final Map<Integer, Duration> down = new HashMap<>();
+    private RingState ring;
+
+    @ParameterizedTest(name = "{0} nodes with demand {1}, low {2} and peak {3} each: {4} needed, {5} wanted")
+    @CsvSource({
+        "5, 600, 600, 600, 5, 5",
+        "5, 740, 740, 740, 7, 7",
+        // Not yet for join-after without a break.
+        "5, 740, 500, 740, 7, 5",
+        // A fifth more at least.
+        "20, 610, 610, 610, 21, 24",
+        // Saturated: twice the work is asked for.
+        "4, 950, 950, 950, 13, 13",
+        "25, 950, 950, 950, 30, 30",
+        "30, 950, 950, 950, 30, 30",
+        // A fifth fewer were enough; or not quite.
+        "10, 480, 480, 480, 8, 8",
+        "10, 490, 490, 490, 9, 10",
+        "10, 100, 100, 490, 3, 10",
+        // A quarter at most, but at least one, and never below the least.
+        "20, 10, 10, 10, 3, 15",
+        "4, 10, 10, 10, 3, 3",
+        "3, 10, 10, 10, 3, 3",
+        // Nodes joined or left within leave-after.
+        "10, 10, 10, -1, 3, 10",
+        // The limit was lowered.
+        "32, 600, 600, 600, 30, 30",
+    })
+    void followsTheTraffic(int nodes, long demand, long low, long peak, int needed, int wanted) {
+        cluster(nodes, new Work(demand, low, peak, 0, 0, 0, 0, 0, 0, false));
+        assertThat(decision().needed()).isEqualTo(needed);
+        assertThat(decision().wanted()).isEqualTo(wanted);
+        assertThat(decision().holds()).isEmpty();
+    }
+
+    @Test
+    void disksCountWithoutACapacity() {
+        cluster(4, new Work(5000, 5000, 5000, 0, 850, 1000, 0, 0, 0, false));
+        change(edit -> edit.scaling(settings(30, 0, 0)));
+        assertThat(decision().wanted()).isEqualTo(5);
+        assertThat(decision().explanation().get(0))
+                .contains("20,000 units", "Only disks count", "Needed: 5 nodes (5 for disks, at least 3, at most 30).");
+    }
+
+    @Test
+    void heavierNodesDoMore() {
+        cluster(steady(1200), 2, "dc1/r1", "dc1/r1", "dc1/r1", "dc1/r1");
+        assertThat(decision().wanted()).isEqualTo(4);
+        assertThat(decision().capacity()).isEqualTo(8000);
+    }
+
+    @Test
+    void aReservationAddsExactlyItsNodesAtOnceUntilItEnds() {
+        cluster(10, steady(10));
+        change(edit -> edit.scaling(
+                new ScalingSettings(3, 30, 1000, 60, Duration.ofMinutes(2), Duration.ofHours(1), 11, NOW + 1)));
+        assertThat(decision().wanted()).isEqualTo(11);
+        assertThat(decision().explanation()).contains("Adds 1 node: the settings ask for more.");
+        change(edit -> edit.scaling(settings(30, 1000, 11)));
+        assertThat(decision().wanted()).isEqualTo(8);
+    }
+
+    @Test
+    void withoutAMostItOnlyTellsWhatIsNeeded() {
+        cluster(4, steady(800));
+        change(edit -> edit.scaling(settings(0, 1000, 0)));
+        assertThat(decision().needed()).isEqualTo(6);
+        assertThat(decision().wanted()).isEqualTo(4);
+        assertThat(decision().holds()).extracting(Hold::reason).containsExactly(HoldReason.OFF);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "staged leave, CHANGES_STAGED, true",
+        "paused, TRANSFERS_PAUSED, true",
+        "voters down, VOTERS_DOWN, true",
+        "a fifth silent, WORK_UNKNOWN, true",
+        "just down, NODE_DOWN, true",
+        "long down, NODE_DOWN, false",
+        "recovering, RECOVERING, true",
+        "hints, HINTS_WAIT, false",
+    })
+    void holdsLeavesAndPerhapsJoins(String state, HoldReason reason, boolean holdsJoins) {
+        cluster(10, steady(850));
+        enter(state, 850);
+        assertThat(decision().holds())
+                .extracting(Hold::reason, Hold::holdsJoins)
+                .contains(tuple(reason, holdsJoins));
+        assertThat(decision().wanted() == 10).isEqualTo(holdsJoins);
+        assertThat(decision().isHeld()).isEqualTo(holdsJoins);
+
+        cluster(10, steady(10));
+        assertThat(decision().wanted()).isEqualTo(8);
+        enter(state, 10);
+        assertThat(decision().wanted()).isEqualTo(10);
+    }
+
+    private void enter(String state, long demand) {
+        switch (state) {
+            case "staged leave" -> change(edit -> edit.stage(new NodeId(9), new StagedChange.Leave()));
+            case "paused" -> change(edit -> edit.paused(true));
+            case "voters down" -> {
+                change(edit -> edit.voters(List.of(new NodeId(1), new NodeId(2), new NodeId(3)), List.of()));
+                List.of(2, 3).forEach(voter -> down.put(voter, Duration.ofHours(1)));
+            }
+            case "a fifth silent" -> List.of(9, 10).forEach(work::remove);
+            case "just down" -> down.put(9, Duration.ofMinutes(9));
+            case "long down" -> down.put(9, Duration.ofMinutes(10));
+            case "recovering" -> move(Move.MoveKind.RECOVER);
+            default -> work.put(2, new Work(demand, demand, demand, 0, 0, 0, 0, 0, 0, true));
+        }
+    }
+
+    @Test
+    void nodesJoinWhileOthersJoinButNoneLeaves() {
+        cluster(5, steady(800));
+        move(Move.MoveKind.MOVE);
+        assertThat(decision().wanted()).isEqualTo(7);
+        work.replaceAll((node, before) -> steady(10));
+        assertThat(decision().wanted()).isEqualTo(5);
+    }
+
+    @Test
+    void aDrainingNodeIsNoNodeButItsWorkCounts() {
+        cluster(5, steady(590));
+        change(edit -> edit.node(ring.node(new NodeId(5)).with(NodeStatus.DRAINING)));
+        assertThat(decision().nodes()).isEqualTo(4);
+        assertThat(decision().wanted()).isEqualTo(5);
+    }
+
+    @Test
+    void nodesJoinTheSmallestDatacenterAndThereTheSmallestRack() {
+        cluster(steady(890), 1, "east/a", "east/a", "east/b", "east/b", "west/a", "west/a", "west/b");
+        assertThat(decision().racks())
+                .containsExactly(
+                        new RackTotal("east", "a", 2, 3),
+                        new RackTotal("east", "b", 2, 3),
+                        new RackTotal("west", "a", 2, 3),
+                        new RackTotal("west", "b", 1, 2));
+    }
+
+    @Test
+    void nodesLeaveTheLargestRackAndEachDatacenterKeepsItsShare() {
+        cluster(steady(10), 1, "dc/a", "dc/b", "dc/b", "dc/c", "dc/d");
+        assertThat(decision().racks()).extracting(RackTotal::wanted).containsExactly(1, 1, 1, 1);
+        cluster(steady(10), 1, "dc/a", "dc/b", "dc/c", "dc/d");
+        assertThat(decision().wanted()).as("three racks are enough").isEqualTo(3);
+        cluster(steady(10), 1, "a/r", "b/r", "c/r", "d/r");
+        assertThat(decision().wanted()).isEqualTo(4);
+        assertThat(decision().holds()).extracting(Hold::reason).containsExactly(HoldReason.PLACEMENT);
+    }
+
+    @Test
+    void noneLeavesIfThatWouldFillADisk() {
+        cluster(5, new Work(10, 10, 10, 0, 100, 1000, 0, 0, 0, false));
+        work.put(2, new Work(10, 10, 10, 0, 100, 140, 0, 0, 0, false));
+        assertThat(decision().wanted()).isEqualTo(5);
+        assertThat(decision().explanation())
+                .contains("Held back, leaves: with fewer nodes, n2 would use 125 of its 140 MiB.");
+    }
+
+    @Test
+    void aHotKeyAddsNoNodesAndIsNamed() {
+        cluster(6, steady(300));
+        List.of(2, 3, 4).forEach(node -> work.put(node, new Work(850 + node, 850, 850, 0, 0, 0, 0, 41, 65, false)));
+        assertThat(decision().wanted()).isEqualTo(6);
+        assertThat(decision().explanation())
+                .contains(
+                        "n4 does 2.8 times the work of the median node. Slot 41 is hot: it has 65 % of the work of n4."
+                                + " More nodes will not help a hot key.");
+    }
+
+    @Test
+    void explainsWithTheNumbers() {
+        cluster(5, steady(740));
+        assertThat(decision().explanation())
+                .containsExactly(
+                        "5 nodes do 74 % of what they can: 3,700 of 5,000 units a second; the target is 60 %."
+                                + " Needed: 7 nodes (7 for traffic, 0 for disks, at least 3, at most 30).",
+                        "Adds 2 nodes: more were needed for 2 min.", "Held back: nothing.");
+        cluster(5, new Work(100, 100, Work.NO_PEAK, NOW, 0, 0, 7, 0, 0, false));
+        assertThat(decision().explanation())
+                .contains(
+                        "Removes none before 2027-01-15 09:00:00 UTC, 1 h after a node started, joined or left.",
+                        "n1 refused 7 % of its operations, or answered them after 100 ms, although it is below the"
+                                + " target: the capacity may be set too high.");
+    }
+
+    private static Work steady(long demand) {
+        return new Work(demand, demand, demand, 0, 0, 0, 0, 0, 0, false);
+    }
+
+    /** A reservation has just ended. */
+    private static ScalingSettings settings(int most, long capacity, int reserved) {
+        return new ScalingSettings(
+                3, most, capacity, 60, Duration.ofMinutes(2), Duration.ofHours(1), reserved, reserved == 0 ? 0 : NOW);
+    }
+
+    private void cluster(int nodes, Work each) {
+        cluster(each, 1, Collections.nCopies(nodes, "dc1/r1").toArray(String[]::new));
+    }
+
+    private void cluster(Work each, double weight, String... places) {
+        work.clear();
+        down.clear();
+        List<Member> members = new ArrayList<>();
+        for (String place : places) {
+            int number = members.size() + 1;
+            String[] labels = place.split("/", 2);
+            members.add(new Member(new NodeId(number), weight, labels[0], labels[1], "h" + number));
+            work.put(number, each);
+        }
+        ring = RingState.of(SlotAllocator.initial(members, 3, 6), List.of(), Feature.SCALING.level());
+        change(edit -> edit.scaling(settings(30, 1000, 0)));
+    }
+
+    private void move(Move.MoveKind kind) {
+        List<NodeId> owners = ring.table().owners(0);
+        NodeId other = ring.nodes().keySet().stream()
+                .filter(node -> !owners.contains(node))
+                .findFirst()
+                .orElseThrow();
+        change(edit -> edit.plan(kind, 0, 0, owners.get(0), other));
+    }
+
+    private void change(UnaryOperator<RingEdit> change) {
+        ring = change.apply(ring.edit()).build();
+    }
+
+    private ScalingDecision decision() {
+        List<ScalingMember> members = ring.active().stream()
+                .map(entry -> new ScalingMember(
+                        entry,
+                        work.get(entry.id().number()),
+                        down.get(entry.id().number())))
+                .toList();
+        return new ScalingDecision(ring, members, NOW, new ScalingRules());
+    }
+}

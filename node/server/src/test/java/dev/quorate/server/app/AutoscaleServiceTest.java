@@ -1,0 +1,142 @@
+package dev.quorate.server.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.Timestamp;
+import dev.quorate.proto.admin.v1.AutoscaleServiceGrpc;
+import dev.quorate.proto.admin.v1.AutoscaleSettings;
+import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
+import dev.quorate.proto.admin.v1.CommitPlanRequest;
+import dev.quorate.proto.admin.v1.GetAutoscaleRequest;
+import dev.quorate.proto.admin.v1.GetAutoscaleResponse;
+import dev.quorate.proto.admin.v1.GetClusterRequest;
+import dev.quorate.proto.admin.v1.GetPlanRequest;
+import dev.quorate.proto.admin.v1.GetPlanResponse;
+import dev.quorate.proto.admin.v1.MemberStatus;
+import dev.quorate.proto.admin.v1.StagedChange;
+import dev.quorate.proto.admin.v1.UpdateAutoscaleRequest;
+import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
+import io.grpc.ManagedChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class AutoscaleServiceTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @TempDir
+    private Path folder;
+
+    private LocalNodes nodes;
+    private ManagedChannel admin;
+
+    @AfterEach
+    void stop() throws Exception {
+        nodes.close();
+        assertThat(nodes.fatal).isEmpty();
+    }
+
+    private void start(int count) throws Exception {
+        nodes = LocalNodes.start(folder, count, "joinToken: a-token-of-this-test\n");
+        admin = nodes.channel(nodes.node(1).adminAddress());
+    }
+
+    @Test
+    void settingsNeedTheLevelAreCheckedAndSurviveARestart() throws Exception {
+        start(1);
+        assertThatThrownBy(this::decision).hasMessageContainingAll("Autoscaling", "level 5", "cluster upgrade");
+        cluster().upgradeCluster(UpgradeClusterRequest.getDefaultInstance());
+
+        Timestamp inAnHour = Timestamp.newBuilder()
+                .setSeconds(Instant.now().getEpochSecond() + 3600)
+                .build();
+        update(AutoscaleSettings.newBuilder().setLeast(1).setMost(5).setCapacity(900));
+        update(AutoscaleSettings.newBuilder().setAtLeast(reservation(4, inAnHour)));
+        Map.of(
+                        AutoscaleSettings.newBuilder().setLeast(6), "most must be from least, which is 6",
+                        AutoscaleSettings.newBuilder().setLeast(-1), "least must be 1 to 10000",
+                        AutoscaleSettings.newBuilder().setTarget(60), "target must be 0.1 to 0.9, not 60.0",
+                        AutoscaleSettings.newBuilder().setTarget(Double.NaN), "target must be",
+                        AutoscaleSettings.newBuilder().setMost(3), "at-least is 4, which is more than most, 3",
+                        AutoscaleSettings.newBuilder().setAtLeast(reservation(2, Timestamp.getDefaultInstance())),
+                                "must end in the future",
+                        AutoscaleSettings.newBuilder().setJoinAfter(com.google.protobuf.Duration.getDefaultInstance()),
+                                "join-after must be")
+                .forEach((settings, cause) -> assertThatThrownBy(() -> update(settings))
+                        .hasMessageContainingAll("No setting was changed", cause));
+
+        nodes.stop(1);
+        nodes.startNode(1);
+        admin = nodes.channel(nodes.node(1).adminAddress());
+        GetAutoscaleResponse decision = decision();
+        assertThat(decision.getSettings().getCapacity()).isEqualTo(900);
+        assertThat(decision.getSettings().getAtLeast()).isEqualTo(reservation(4, inAnHour));
+        assertThat(decision.getNeeded()).isEqualTo(4);
+    }
+
+    @Test
+    void aPlanLeavesOutAJoiningNodeThatIsDownAndAChangeOfTheRequestGivesItUp() throws Exception {
+        start(1);
+        nodes.startJoining(2, "a-token-of-this-test");
+        assertThat(cluster().getPlan(GetPlanRequest.getDefaultInstance()).getChangesList())
+                .hasSize(1);
+        nodes.stop(2);
+        await().atMost(PATIENCE).untilAsserted(() -> {
+            GetPlanResponse plan = cluster().getPlan(GetPlanRequest.getDefaultInstance());
+            assertThat(plan.getPlanId()).isEmpty();
+            assertThat(plan.getWarningsList()).singleElement().asString().contains("are down", "n2");
+        });
+
+        StagedChange leave = StagedChange.newBuilder()
+                .setNode("n2")
+                .setLeave(StagedChange.Leave.getDefaultInstance())
+                .build();
+        assertThatThrownBy(() -> cluster()
+                        .getPlan(GetPlanRequest.newBuilder()
+                                .addChanges(leave)
+                                .addChanges(leave)
+                                .build()))
+                .hasMessageContaining("n2 is named twice");
+        String planId = cluster()
+                .getPlan(GetPlanRequest.newBuilder().addChanges(leave).build())
+                .getPlanId();
+        cluster()
+                .commitPlan(CommitPlanRequest.newBuilder()
+                        .setPlanId(planId)
+                        .addChanges(leave)
+                        .build());
+        assertThat(cluster()
+                        .getCluster(GetClusterRequest.getDefaultInstance())
+                        .getMembers(1)
+                        .getStatus())
+                .isEqualTo(MemberStatus.MEMBER_STATUS_LEFT);
+    }
+
+    private static AutoscaleSettings.Reservation reservation(int count, Timestamp end) {
+        return AutoscaleSettings.Reservation.newBuilder()
+                .setNodes(count)
+                .setEndTime(end)
+                .build();
+    }
+
+    private ClusterServiceGrpc.ClusterServiceBlockingStub cluster() {
+        return ClusterServiceGrpc.newBlockingStub(admin);
+    }
+
+    private GetAutoscaleResponse decision() {
+        return AutoscaleServiceGrpc.newBlockingStub(admin).getAutoscale(GetAutoscaleRequest.getDefaultInstance());
+    }
+
+    private void update(AutoscaleSettings.Builder settings) {
+        AutoscaleServiceGrpc.newBlockingStub(admin)
+                .updateAutoscale(UpdateAutoscaleRequest.newBuilder()
+                        .setSettings(settings)
+                        .build());
+    }
+}
