@@ -16,6 +16,7 @@ import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import dev.quorate.sdk.QuorateClient;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
@@ -37,6 +38,7 @@ import picocli.CommandLine.Option;
             BenchSuiteCommand.class,
             BenchVersusCommand.class,
             BenchOutageCommand.class,
+            BenchJoinCommand.class,
             BenchOverloadCommand.class,
             BenchMemoryCommand.class,
             BenchCurvesCommand.class,
@@ -52,17 +54,53 @@ import picocli.CommandLine.Option;
                     + " were answered, and response times count from the intended start (open loop): this shows the"
                     + " delays that users notice.",
             "",
+            "--wave shows how autoscaling follows the traffic. The rate rises from --rate to FACTOR times as"
+                    + " much and falls again. Half of the operations are strict gets and half strict puts, through"
+                    + " the Java SDK. Each acknowledged write is read back before it is overwritten, or at the end;"
+                    + " the exit code is 1 if one is lost.",
+            "",
+            "--capacity finds the highest rate with 99 %% of the answers within 20 ms, and prints the setting"
+                    + " 'capacity' of autoscaling for it. Use the --mix, --value-size and --transport of your"
+                    + " application, on a machine that runs no node.",
+            "",
             "Writes to keys named k000000000000000 and so on.",
             "",
             "Examples:",
             "  kvctl bench --mix get=95,put=5 --keys zipf",
             "  kvctl bench --rate 5000 --duration 60s --hdr latency.hgrm",
+            "  kvctl bench --rate 60 --wave 10 --period 40m --settle 20m",
+            "  kvctl bench --capacity --transport pipeline",
             "  kvctl bench --save before.json",
             "  kvctl bench --compare before.json --tolerance 10"
         })
 public final class BenchCommand extends KvctlCommand {
+    private static final List<String> NOT_IN_A_WAVE = List.of(
+            "--capacity",
+            "--mix",
+            "--keys",
+            "--transport",
+            "--r",
+            "--w",
+            "--local-quorum",
+            "--no-load",
+            "--in-flight",
+            "--duration",
+            "--seed",
+            "--hdr",
+            "--compare",
+            "--tolerance");
+
     @Mixin
     private LoadOptions load;
+
+    @Mixin
+    private WaveOptions wave;
+
+    @Option(
+            names = "--capacity",
+            description = "Find the units of work per second that a node can do, for 'kvctl autoscale set'. Each rate"
+                    + " is tried for --duration.")
+    private boolean capacity;
 
     @Option(
             names = "--mix",
@@ -137,9 +175,16 @@ public final class BenchCommand extends KvctlCommand {
     protected ExitCode run() throws Exception {
         load.check();
         LoadOptions.checkKeys("--key-count", keyCount);
+        if (wave.isWanted()) {
+            return wave();
+        }
+        refuse(WaveOptions.DEPENDENT, "needs --wave");
         if (datacenter != null && transport != TransportKind.pipeline) {
             throw CommandFailure.usage(
                     "--datacenter needs --transport pipeline; unary calls go to the nodes that you name");
+        }
+        if (capacity) {
+            return capacity();
         }
         // Read before the measurement: a typo in the name should not cost a minute.
         JsonObject before = compare == null
@@ -149,11 +194,7 @@ public final class BenchCommand extends KvctlCommand {
         List<Endpoint> endpoints = Endpoint.checked(options());
         List<String> nodes = endpoints.stream().map(Endpoint::toString).toList();
         try (Target target = target(nodes, endpoints.get(0).credentials())) {
-            if (mix.reads() && !noLoad) {
-                say("writing " + keyCount + " keys");
-                Loads.fill(target, keyCount);
-            }
-            Loads.awaitAnswer(target);
+            prepare(target);
             Load running = load.load(target, mix, distribution.over(keyCount));
             running.start();
             say("warming up for " + DurationConverter.text(load.warmUp()));
@@ -168,18 +209,84 @@ public final class BenchCommand extends KvctlCommand {
             Latencies.writeHistogram(
                     measurement.response(), terminal().workingDirectory().resolve(hdr));
         }
-        if (save != null) {
-            Files.writeString(terminal().workingDirectory().resolve(save), result + "\n");
-        }
-        if (options().json()) {
-            printJson(result);
-        } else {
-            print(measurement.text(load.openLoop()));
-        }
+        report(result, measurement.text(load.openLoop()));
         if (measurement.operations() == 0) {
             throw new CommandFailure(ExitCode.UNAVAILABLE, "no operation succeeded: " + measurement.failures(), null);
         }
         return before == null ? ExitCode.OK : compared(before, result);
+    }
+
+    private void refuse(List<String> names, String why) {
+        for (String name : names) {
+            CommandFailure.require(!spec().commandLine().getParseResult().hasMatchedOption(name), name + " " + why);
+        }
+    }
+
+    private void prepare(Target target) throws InterruptedException {
+        if (mix.reads() && !noLoad) {
+            say("writing " + keyCount + " keys");
+            Loads.fill(target, keyCount);
+        }
+        Loads.awaitAnswer(target);
+    }
+
+    /** Prints first, so that a file that cannot be written does not cost the result. */
+    private void report(JsonObject result, String text) throws IOException {
+        print(options().json() ? result + "\n" : text);
+        if (save != null) {
+            Files.writeString(terminal().workingDirectory().resolve(save), result + "\n");
+        }
+    }
+
+    private ExitCode wave() throws IOException, InterruptedException {
+        refuse(NOT_IN_A_WAVE, "cannot be combined with --wave");
+        WaveTrial.Plan plan = wave.plan(load, keyCount, terminal().workingDirectory());
+        List<Endpoint> endpoints = Endpoint.checked(options());
+        QuorateClient.Builder client = endpoints
+                .get(0)
+                .credentials()
+                .configure(QuorateClient.builder()
+                        .seeds(endpoints.stream().map(Endpoint::toString).toList()))
+                .requestTimeout(options().timeout());
+        WriteLedger ledger = new WriteLedger((int) keyCount);
+        WaveResult result;
+        try (ClusterWatch cluster = new ClusterWatch(endpoints, options().timeout(), this::say);
+                Target target = new LedgerTarget(
+                        datacenter == null ? client : client.datacenter(datacenter), bucket, load.value(), ledger)) {
+            result = new WaveTrial(plan, target, ledger, cluster::look, this::say).run();
+        }
+        JsonObject json = result.json();
+        json.add("surroundings", Surroundings.json(terminal()));
+        report(json, result.text());
+        say("picture: " + plan.picture());
+        if (result.operations() == 0) {
+            throw new CommandFailure(ExitCode.UNAVAILABLE, "no operation succeeded: " + result.failures(), null);
+        }
+        return result.writes().lost() == 0 ? ExitCode.OK : ExitCode.FAILURE;
+    }
+
+    private ExitCode capacity() throws IOException, InterruptedException {
+        refuse(List.of("--rate", "--hdr", "--compare", "--tolerance"), "cannot be combined with --capacity");
+        List<Endpoint> endpoints = Endpoint.checked(options());
+        List<String> nodes = endpoints.stream().map(Endpoint::toString).toList();
+        CapacitySearch search;
+        try (ClusterWatch cluster = new ClusterWatch(endpoints, options().timeout(), this::say);
+                Target target = target(nodes, endpoints.get(0).credentials())) {
+            // Fails now, and not after the warm-up, if the nodes do not count their work.
+            cluster.workDone();
+            prepare(target);
+            KeyDistribution.Chooser keys = distribution.over(keyCount);
+            say("warming up for " + DurationConverter.text(load.warmUp()));
+            double maximum = Loads.measured(load.load(target, mix, keys), ServerProcesses.NONE, load.warmUp())
+                    .throughput();
+            Work work = Work.random(mix, keys, load.seed());
+            search = CapacitySearch.from(
+                    maximum / 2, rate -> CapacityStep.take(target, work, rate, load.duration(), cluster), this::say);
+        }
+        JsonObject json = search.json();
+        json.add("surroundings", Surroundings.json(terminal()));
+        report(json, search.text(options()::inSameCluster));
+        return ExitCode.OK;
     }
 
     private ExitCode compared(JsonObject before, JsonObject result) {
@@ -237,7 +344,7 @@ public final class BenchCommand extends KvctlCommand {
             for (Topology.Node node : admin.topology().getNodesList()) {
                 String host = Endpoint.parse(node.getClientAddress()).host();
                 if (!InetAddress.getByName(host).isLoopbackAddress()) {
-                    return new ServerProcesses(List.of());
+                    return ServerProcesses.NONE;
                 }
                 pids.add(admin.callAt(node.getAdminAddress(), Stubs::getNodeStatus)
                         .getPid());
@@ -245,7 +352,7 @@ public final class BenchCommand extends KvctlCommand {
             return new ServerProcesses(pids);
         } catch (CommandFailure | UnknownHostException e) {
             say("the processor time of the nodes is not measured: " + e.getMessage());
-            return new ServerProcesses(List.of());
+            return ServerProcesses.NONE;
         }
     }
 

@@ -52,7 +52,7 @@ final class LoadOptions {
 
     private static final long MOST_KEYS = 1_000_000_000;
     private static final int MOST_IN_FLIGHT = 10_000;
-    private static final double HIGHEST_RATE = 10_000_000;
+    static final double HIGHEST_RATE = 10_000_000;
     private static final int LARGEST_VALUE = 1 << 20;
     /** The largest value that a node accepts by default: key and value together have at most 10 KiB. */
     static final int LARGEST_BY_DEFAULT = (10 << 10) - BenchKey.BYTES;
@@ -86,6 +86,16 @@ final class LoadOptions {
 
     boolean openLoop() {
         return rate != null;
+    }
+
+    /** Null for a closed loop. */
+    @Nullable
+    Double rate() {
+        return rate;
+    }
+
+    long seed() {
+        return seed;
     }
 
     byte[] value() {

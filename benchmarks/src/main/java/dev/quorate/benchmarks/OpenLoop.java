@@ -3,10 +3,11 @@ package dev.quorate.benchmarks;
 import dev.quorate.benchmarks.Work.Step;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.DoubleUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Operations begin at a fixed rate whether or not earlier ones were answered, as with independent users. Response time counts from the intended
+ * Operations begin at a given rate whether or not earlier ones were answered, as with independent users. Response time counts from the intended
  * start, so a stall also counts for the operations that were due during it.
  */
 final class OpenLoop implements Load {
@@ -19,7 +20,7 @@ final class OpenLoop implements Load {
 
     private final Target target;
     private final Work work;
-    private final double intervalNanos;
+    private final DoubleUnaryOperator rateAtSecond;
     private final int mostInFlight;
     private final Recording recording = new Recording();
     private final Thread pacer = new Thread(this::pace, "bench-pacer");
@@ -31,10 +32,15 @@ final class OpenLoop implements Load {
 
     /** @param mostInFlight operations that would begin above it are counted as {@link #TOO_MANY_WAITING} and left out */
     OpenLoop(Target target, Work work, double operationsPerSecond, int mostInFlight) {
+        this(target, work, second -> operationsPerSecond, mostInFlight);
+    }
+
+    /** @param rateAtSecond operations per second, by the time since the start */
+    OpenLoop(Target target, Work work, DoubleUnaryOperator rateAtSecond, int mostInFlight) {
         this.target = target;
         this.work = work;
         this.mostInFlight = mostInFlight;
-        intervalNanos = NANOS_PER_SECOND / operationsPerSecond;
+        this.rateAtSecond = rateAtSecond;
         pacer.setDaemon(true);
     }
 
@@ -50,8 +56,8 @@ final class OpenLoop implements Load {
 
     private void pace() {
         long beginNanos = System.nanoTime();
-        for (long number = 0; !stopping; number++) {
-            long intendedNanos = beginNanos + (long) (number * intervalNanos);
+        for (double second = 0; !stopping; second += 1 / rateAtSecond.applyAsDouble(second)) {
+            long intendedNanos = beginNanos + (long) (second * NANOS_PER_SECOND);
             long waitNanos = intendedNanos - System.nanoTime();
             while (waitNanos > 0 && !stopping) {
                 LockSupport.parkNanos(waitNanos);
@@ -80,6 +86,12 @@ final class OpenLoop implements Load {
     @Override
     public void stop() throws InterruptedException {
         stopping = true;
+        LockSupport.unpark(pacer);
+        awaitEnd();
+    }
+
+    /** Waits until no work is left, and then for the last answers. */
+    void awaitEnd() throws InterruptedException {
         pacer.join();
         long giveUpAtNanos = System.nanoTime() + LAST_ANSWERS_NANOS;
         while (recording.inFlight() > 0 && System.nanoTime() < giveUpAtNanos) {

@@ -9,6 +9,7 @@ import dev.quorate.cli.terminal.KvctlCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -46,7 +47,16 @@ abstract class OwnNodesCommand extends KvctlCommand {
 
     final RunningCluster start(Path folder, int nodes, Path launcher) throws IOException, InterruptedException {
         LocalCluster.Shape shape = new LocalCluster.Shape(nodes, heap, false);
-        return RunningCluster.start(new ClusterFolder(folder), shape, launcher, this::say);
+        return RunningCluster.start(new ClusterFolder(folder), shape, overrides(), launcher, this::say);
+    }
+
+    /** Settings of all nodes, as variables of their environment. */
+    Map<String, String> overrides() {
+        return Map.of();
+    }
+
+    final String heap() {
+        return heap;
     }
 
     final Path launcher() {

@@ -1,5 +1,11 @@
 package dev.quorate.benchmarks;
 
+import static dev.quorate.benchmarks.Svg.BACKGROUND;
+import static dev.quorate.benchmarks.Svg.BORDER;
+import static dev.quorate.benchmarks.Svg.FAINT_INK;
+import static dev.quorate.benchmarks.Svg.GRID;
+import static dev.quorate.benchmarks.Svg.INK;
+
 import dev.quorate.benchmarks.Svg.Anchor;
 import dev.quorate.benchmarks.Svg.Point;
 import java.util.ArrayList;
@@ -46,12 +52,6 @@ final class PanelPicture {
     private static final int INSET = 14;
     /** Ticks closer than this to the one before have no text. */
     private static final int TICK_ROOM = 30;
-
-    private static final String BACKGROUND = "#ffffff";
-    private static final String INK = "#1f2328";
-    private static final String FAINT_INK = "#59636e";
-    private static final String GRID = "#e4e7eb";
-    private static final String BORDER = "#afb8c1";
 
     private final Words words;
     private final List<Panel> panels;

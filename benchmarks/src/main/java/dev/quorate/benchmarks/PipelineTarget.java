@@ -79,7 +79,7 @@ final class PipelineTarget implements Target {
         return mustBePresent && !found.isPresent() ? "MISSING" : null;
     }
 
-    private static String reason(Throwable failure) {
+    static String reason(Throwable failure) {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
         if (failure instanceof QuorateException known) {
             return known.reason().name();

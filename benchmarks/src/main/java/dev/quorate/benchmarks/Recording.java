@@ -65,6 +65,12 @@ final class Recording {
             return failures.values().stream().mapToLong(Long::longValue).sum();
         }
 
+        /** The part of the operations that succeeded within this time from their intended start; 0 without operations. */
+        double partWithin(Duration limit) {
+            long all = response.getTotalCount() + failed();
+            return all == 0 ? 0 : (double) response.getCountBetweenValues(0, limit.toNanos()) / all;
+        }
+
         /** The failures as one cell of a CSV file. */
         String reasons() {
             return failures.entrySet().stream().map(Object::toString).collect(Collectors.joining(" "));

@@ -18,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -44,7 +45,11 @@ final class RunningCluster implements AutoCloseable {
     }
 
     static RunningCluster start(
-            ClusterFolder folder, LocalCluster.Shape shape, Path launcher, Consumer<String> progress)
+            ClusterFolder folder,
+            LocalCluster.Shape shape,
+            Map<String, String> overrides,
+            Path launcher,
+            Consumer<String> progress)
             throws IOException, InterruptedException {
         if (folder.read().isPresent()) {
             throw CommandFailure.precondition(
@@ -53,6 +58,7 @@ final class RunningCluster implements AutoCloseable {
         }
         RunningCluster started = new RunningCluster(
                 folder, LocalCluster.create(folder, shape, launcher, progress).attached());
+        overrides.forEach(started.cluster::override);
         Runtime.getRuntime().addShutdownHook(started.onInterrupt);
         try {
             started.startToReady = started.cluster.start(started.nodes(), START_PATIENCE);

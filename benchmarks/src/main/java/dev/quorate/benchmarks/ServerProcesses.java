@@ -10,6 +10,8 @@ import java.util.concurrent.TimeUnit;
  * counts as zero, since its share is unknown.
  */
 record ServerProcesses(List<Long> pids) {
+    static final ServerProcesses NONE = new ServerProcesses(List.of());
+
     ServerProcesses {
         pids = List.copyOf(pids);
     }

@@ -21,6 +21,12 @@ final class Svg {
         end
     }
 
+    static final String BACKGROUND = "#ffffff";
+    static final String INK = "#1f2328";
+    static final String FAINT_INK = "#59636e";
+    static final String GRID = "#e4e7eb";
+    static final String BORDER = "#afb8c1";
+
     private final StringBuilder body = new StringBuilder();
     private final int width;
     private final int height;

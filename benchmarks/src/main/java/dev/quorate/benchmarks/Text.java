@@ -19,6 +19,12 @@ final class Text {
         return format("%.1f ms", micros / 1e3);
     }
 
+    /** For example {@code 45 s} or {@code 3 min 20 s}. */
+    static String span(double seconds) {
+        long whole = Math.round(seconds);
+        return whole < 60 ? whole + " s" : whole / 60 + " min" + (whole % 60 == 0 ? "" : " " + whole % 60 + " s");
+    }
+
     /** With one decimal, unless that is zero. */
     static String decimal(double value) {
         String text = format("%.1f", value);

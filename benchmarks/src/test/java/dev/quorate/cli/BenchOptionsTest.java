@@ -28,6 +28,17 @@ class BenchOptionsTest {
                 "cold --value-size 10225 | --value-size must be 0 to 10224: key and value together are at most 10 KiB",
                 "cold --in-flight 0 | --in-flight must be 1 to 10000",
                 "cold --warm-rate 0 | --warm-rate must be above 0 and at most 10 thousand",
+                "join --key-count 0 | --key-count must be 1 to a billion",
+                "--wave 10 | --wave needs --rate",
+                "--rate 60 --wave 0.5 | --wave must be at least 1",
+                "--rate 60 --wave NaN | --wave must be at least 1",
+                "--rate 60 --wave 10 --period 1s | --period must be 2s to 7d",
+                "--rate 60 --wave 10 --value-size 15 | --value-size must be at least 16",
+                "--rate 60 --wave 10 --key-count 99 | --key-count must be 100 to 10000000",
+                "--rate 60 --wave 10 --picture absent/wave.svg | cannot write the picture",
+                "--rate 60 --wave 10 --mix get=100 | --mix cannot be combined with --wave",
+                "--period 40m | --period needs --wave",
+                "--capacity --rate 60 | --rate cannot be combined with --capacity",
                 "cold --reads disk | 'disk'",
             })
     void whatCannotBeMeasuredIsAUsageError(String arguments, String message) {
