@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
         name = "autoscale",
         description = "Add and remove nodes with the traffic and the data.",
         mixinStandardHelpOptions = true,
-        subcommands = {AutoscaleStatusCommand.class, AutoscaleSetCommand.class},
+        subcommands = {AutoscaleStatusCommand.class, AutoscaleSetCommand.class, AutoscaleRunCommand.class},
         footer = {
             "",
             "Nodes only compute how many of them are needed. Nothing changes until 'run --act'.",

@@ -1,5 +1,6 @@
 package dev.quorate.cli.dev;
 
+import java.io.OutputStream;
 import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -18,30 +19,71 @@ final class DetachedProcess {
 
     private DetachedProcess() {}
 
-    static Process launch(List<String> command, Path directory, Map<String, String> variables, Path log)
-            throws IOException {
-        List<String> detached = new ArrayList<>();
-        // In a session of its own, the process does not get the signals that a closing terminal sends to kvctl's
-        // process group.
-        if (onPath("setsid")) {
-            detached.add("setsid");
-        }
-        detached.addAll(command);
-        return launchAttached(detached, directory, variables, log);
+    /** Writes down a process, so that later commands find it. */
+    interface Recorder {
+        void write(ProcessIdentity process) throws IOException;
     }
 
-    /** In the session of this command, whose signals the process gets as well. */
-    static Process launchAttached(List<String> command, Path directory, Map<String, String> variables, Path log)
+    /** The command for a small JVM with the classes of this one. */
+    static List<String> java(String heap, String mainClass) {
+        return List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx" + heap,
+                "-XX:MaxDirectMemorySize=32m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:-UsePerfData",
+                "-Duser.language=en",
+                "-cp",
+                System.getProperty("java.class.path"),
+                mainClass);
+    }
+
+    static Process launch(List<String> command, Path directory, Map<String, String> variables, Path log)
             throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(command);
+        return builder(command, true, directory, variables, log)
+                .redirectInput(Path.of("/dev/null").toFile())
+                .start();
+    }
+
+    /**
+     * The program begins only when its process is recorded. If this command fails or is killed before, the process reads the end of its input and ends: no
+     * later command could find it.
+     *
+     * @param detached false for the session of this command, whose signals the process then gets as well
+     */
+    static ProcessIdentity launchRecorded(
+            List<String> command, boolean detached, Path directory, Map<String, String> variables, Path log, Recorder recorder)
+            throws IOException {
+        List<String> gated = new ArrayList<>(List.of("sh", "-c", "read -r go && exec \"$@\" </dev/null", "sh"));
+        gated.addAll(command);
+        Process process = builder(gated, detached, directory, variables, log).start();
+        try (OutputStream gate = process.getOutputStream()) {
+            ProcessIdentity identity = ProcessIdentity.of(process.pid())
+                    .orElseThrow(() -> new CommandFailure(ExitCode.FAILURE, "sh ended at once", "see " + log));
+            recorder.write(identity);
+            gate.write('\n');
+            return identity;
+        }
+    }
+
+    private static ProcessBuilder builder(
+            List<String> command, boolean detached, Path directory, Map<String, String> variables, Path log) {
+        List<String> words = new ArrayList<>();
+        // In a session of its own, the process does not get the signals that a closing terminal sends to kvctl's
+        // process group.
+        if (detached && onPath("setsid")) {
+            words.add("setsid");
+        }
+        words.addAll(command);
+        ProcessBuilder builder = new ProcessBuilder(words);
         builder.directory(directory.toFile());
         // The files hold all settings. Variables of the user would override them on every node.
         builder.environment().keySet().removeIf(name -> name.startsWith("QUORATE_"));
         builder.environment().putAll(variables);
         builder.redirectErrorStream(true);
         builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
-        return builder.start();
+        return builder;
     }
 
     /** Checks again, just before it sends the signal, that the id still belongs to this process. */

@@ -41,7 +41,7 @@ public final class DevAddCommand extends DevCommand {
     private String weight = "1";
 
     @Option(names = "--rack", paramLabel = "LABEL", description = "Rack of the new nodes. Default: ${DEFAULT-VALUE}.")
-    private String rack = "rack1";
+    private String rack = NodeConfiguration.DEFAULT_RACK;
 
     @Option(
             names = "--heap",
@@ -108,13 +108,12 @@ public final class DevAddCommand extends DevCommand {
 
     private ClusterFile.Node addOne(LocalCluster cluster, AdminConnection admin)
             throws IOException, InterruptedException {
-        // A cluster never reuses a number, and only this command lets nodes join here.
-        int number = 1
-                + ClusterChanges.cluster(admin).getMembersList().stream()
-                        .map(Member::getId)
-                        .mapToInt(id -> Integer.parseInt(id.substring(1)))
-                        .max()
-                        .orElse(0);
+        // Nodes join here only under the lock of the folder.
+        int number = LocalCluster.nextNumber(ClusterChanges.cluster(admin));
+        if (cluster.file().node("n" + number).isPresent()) {
+            throw CommandFailure.precondition(
+                    "n" + number + " was started, and has not joined yet", "see 'kvctl dev status', then try again");
+        }
         ClusterFile.Node node = cluster.prepare(number, heap, rack, weight);
         say("starting " + node.id() + " at " + node.clientAddress());
         try {

@@ -1,5 +1,6 @@
 package dev.quorate.cli.dev;
 
+import dev.quorate.cli.terminal.Terminal;
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
 import dev.quorate.cli.cluster.ClusterChanges;
@@ -27,6 +28,9 @@ import picocli.CommandLine.Option;
 /** What commands on a local cluster share. */
 abstract class DevCommand extends KvctlCommand {
     static final int MOST_NODES = 16;
+
+    /** Longer than the autoscaler takes to stop a node. */
+    private static final Duration AUTOSCALER_PATIENCE = Duration.ofSeconds(30);
 
     @Option(
             names = {"-d", "--dir"},
@@ -128,14 +132,19 @@ abstract class DevCommand extends KvctlCommand {
     final ClusterFolder.Lock lockExisting() throws IOException, InterruptedException {
         findRunning();
         existing();
-        return folder().lock();
+        return lock(folder());
     }
 
     /** See {@link #requireOwn}. */
     final ClusterFolder.Lock lockOwn() throws IOException, InterruptedException {
         existing();
         requireOwn();
-        return folder().lock();
+        return lock(folder());
+    }
+
+    /** Waits for the lock only if the cluster has an autoscaler, which takes it for moments. */
+    static ClusterFolder.Lock lock(ClusterFolder folder) throws IOException, InterruptedException {
+        return folder.lock(Files.exists(folder.autoscaler()) ? AUTOSCALER_PATIENCE : Duration.ZERO, () -> {});
     }
 
     static ClusterFile.Node node(LocalCluster cluster, String id) {
@@ -176,7 +185,11 @@ abstract class DevCommand extends KvctlCommand {
     }
 
     final Path launcher() {
-        String home = terminal().environment().get(LocalCluster.HOME_VARIABLE);
+        return launcher(terminal());
+    }
+
+    static Path launcher(Terminal terminal) {
+        String home = terminal.environment().get(LocalCluster.HOME_VARIABLE);
         if (home == null || !Files.isExecutable(Path.of(home, "kvnode"))) {
             throw new CommandFailure(
                     ExitCode.FAILURE,

@@ -59,7 +59,10 @@ public final class DevDownCommand extends DevCommand {
     }
 
     private void stop(ClusterFolder folder, String prefix) throws IOException, InterruptedException {
-        try (ClusterFolder.Lock ignored = folder.lock()) {
+        try (ClusterFolder.Lock ignored = lock(folder)) {
+            if (LocalAutoscaler.stop(folder)) {
+                say(prefix + "autoscaler stopped");
+            }
             ClusterFile file = folder.read().orElseThrow();
             long running = file.nodes().stream().filter(ClusterFile.Node::alive).count();
             LocalCluster.existing(folder, file, launcher(), this::say).stopAll();

@@ -1,5 +1,13 @@
 package dev.quorate.cli.dev;
 
+import dev.quorate.cli.autoscale.SettingsOptions;
+import dev.quorate.cli.connect.Stubs;
+import dev.quorate.proto.admin.v1.AutoscaleSettings;
+import dev.quorate.proto.admin.v1.GetAutoscaleRequest;
+import picocli.CommandLine.Mixin;
+import dev.quorate.cli.local.ProcessIdentity;
+import dev.quorate.cli.autoscale.TimingOptions;
+import dev.quorate.proto.admin.v1.UpdateAutoscaleRequest;
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
 import com.google.gson.JsonObject;
@@ -40,6 +48,7 @@ import picocli.CommandLine.Option;
             "  kvctl dev up",
             "  kvctl dev up --bucket carts --bucket sessions",
             "  kvctl dev up --secure",
+            "  kvctl dev up --autoscale --most 6 --capacity 1000",
             "  kvctl dev up --nodes 5 --dir /tmp/five",
             "  kvctl dev up --nodes 5 --proxied    then: kvctl dev partition 1,2,3 4,5",
             "  kvctl dev up --clusters east,west   then: kvctl put a b --cluster east"
@@ -47,6 +56,7 @@ import picocli.CommandLine.Option;
 public final class DevUpCommand extends DevCommand {
     private static final int DEFAULT_NODES = 3;
     private static final int MOST_CLUSTERS = 8;
+    private static final int DEFAULT_MOST = 6;
     private static final String OTHER_CLUSTER =
             "create one in another folder with --dir; or first delete this cluster and"
                     + " its data with 'kvctl dev down --wipe'";
@@ -92,6 +102,18 @@ public final class DevUpCommand extends DevCommand {
             description = "Time limit for the nodes to become ready. Default: ${DEFAULT-VALUE}.")
     private Duration patience;
 
+    @Option(
+            names = "--autoscale",
+            description = "Also run 'kvctl autoscale run --act', which adds and removes nodes. It takes the options of"
+                    + " 'kvctl autoscale set'; --most is " + DEFAULT_MOST + " unless it is set.")
+    private boolean autoscale;
+
+    @Mixin
+    private SettingsOptions scaling;
+
+    @Mixin
+    private TimingOptions timing;
+
     @Override
     protected ExitCode run() throws Exception {
         if (nodes != null && (nodes < 1 || nodes > MOST_NODES)) {
@@ -100,6 +122,7 @@ public final class DevUpCommand extends DevCommand {
         checkHeap(heap);
         buckets.forEach(BucketChanges::checkName);
         checkNames();
+        checkScaling();
         if (names.isEmpty() && options().cluster().isPresent()) {
             // Fails for an unknown name, before the lock creates the folder.
             folder();
@@ -127,13 +150,49 @@ public final class DevUpCommand extends DevCommand {
     }
 
     private void upSingle() throws Exception {
+        boolean isNew = !top().holdsCluster();
         LocalCluster cluster = start(top(), () -> NodeConfiguration.single(buckets));
+        if (autoscale) {
+            setScaling(cluster, isNew);
+        }
+        if (autoscale || Files.exists(top().autoscaler())) {
+            ProcessIdentity process = LocalAutoscaler.start(top(), timing.arguments(), launcher().resolveSibling("."));
+            say("the autoscaler runs as process " + process.pid() + "; see 'kvctl autoscale status', and its log "
+                    + top().autoscalerLog());
+        }
         if (options().json()) {
             printJson(json(cluster));
         }
         say("next: kvctl put hello world");
         if (cluster.file().proxy().isPresent()) {
             say("to cut a connection: kvctl dev partition 1 2; to restore it: kvctl dev heal");
+        }
+    }
+
+    private void checkScaling() {
+        require(
+                autoscale || scaling.isEmpty() && timing.arguments().isEmpty(),
+                "the settings of autoscaling need --autoscale");
+        if (autoscale) {
+            require(names.isEmpty() && linked().isEmpty(), "--autoscale is for a single cluster, not for linked ones");
+            int most = scaling.toMessage().getMost();
+            require(most <= MOST_NODES, "--most must be at most " + MOST_NODES + " for a local cluster, not " + most);
+        }
+    }
+
+    /** @param isNew whether its level was just raised, which some nodes may not know yet */
+    private void setScaling(LocalCluster cluster, boolean isNew) throws InterruptedException {
+        try (AdminConnection admin = admin(cluster, cluster.file().nodes())) {
+            Retries.within(isNew ? patience : Duration.ZERO, () -> {
+                AutoscaleSettings present = admin.call(Stubs::getAutoscale)
+                        .getSettings();
+                AutoscaleSettings.Builder settings = scaling.toMessage().toBuilder();
+                if (!settings.hasMost()) {
+                    settings.setMost(present.getMost() > 0 ? present.getMost() : DEFAULT_MOST);
+                }
+                UpdateAutoscaleRequest request = UpdateAutoscaleRequest.newBuilder().setSettings(settings).build();
+                admin.change(stubs -> stubs.autoscale().updateAutoscale(request));
+            });
         }
     }
 

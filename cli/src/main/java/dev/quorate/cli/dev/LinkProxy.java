@@ -41,18 +41,9 @@ final class LinkProxy {
     /** Starts the proxy, and waits until it listens and has applied the cuts and disturbances of the last one. */
     ProcessIdentity start() throws IOException, InterruptedException {
         Files.deleteIfExists(folder.faultsInForce());
-        Process started = DetachedProcess.launch(
-                List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx64m",
-                        "-XX:MaxDirectMemorySize=32m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:-UsePerfData",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        FaultProxyProcess.class.getName(),
-                        folder.root().toString()),
+        List<String> command = new ArrayList<>(DetachedProcess.java("64m", FaultProxyProcess.class.getName()));
+        command.add(folder.root().toString());
+        Process started = DetachedProcess.launch(command,
                 folder.root(),
                 Map.of(),
                 folder.proxyLog());

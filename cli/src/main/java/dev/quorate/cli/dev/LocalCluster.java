@@ -1,5 +1,6 @@
 package dev.quorate.cli.dev;
 
+import dev.quorate.proto.admin.v1.GetClusterResponse;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
@@ -153,12 +154,22 @@ public final class LocalCluster implements ProxiedNetwork {
         return added;
     }
 
+    /** The number that the next node gets. Earlier releases do not tell it, and keep all members that ever were. */
+    static int nextNumber(GetClusterResponse ring) {
+        int highest = ring.getMembersList().stream()
+                .mapToInt(member -> Integer.parseInt(member.getId().substring(1)))
+                .max()
+                .orElse(0);
+        return Math.max(ring.getNextNodeNumber(), highest + 1);
+    }
+
     /** For a node that has left the cluster: stops it and deletes its folder. */
     public void discard(ClusterFile.Node node) throws IOException, InterruptedException {
         stop(List.of(cluster.node(node.id()).orElse(node)));
+        // The entry last: if this command is killed, the next one finds what is left.
+        folder.removeNode(node);
         cluster = cluster.without(node);
         folder.write(cluster);
-        folder.removeNode(node);
     }
 
     /**
@@ -221,7 +232,8 @@ public final class LocalCluster implements ProxiedNetwork {
         return down;
     }
 
-    private List<ClusterFile.Node> launchAll(List<ClusterFile.Node> down) throws IOException, InterruptedException {
+    /** Does not wait until they are ready. */
+    List<ClusterFile.Node> launchAll(List<ClusterFile.Node> down) throws IOException, InterruptedException {
         ClusterFile before = cluster;
         cluster = new Relocation(folder, progress).settle(cluster, down);
         if (!cluster.equals(before)) {
@@ -241,7 +253,7 @@ public final class LocalCluster implements ProxiedNetwork {
     }
 
     /** Whether a node ended because another process listens at one of its ports. */
-    private static boolean lostPorts(List<ClusterFile.Node> started) {
+    static boolean lostPorts(List<ClusterFile.Node> started) {
         return started.stream()
                 .anyMatch(node ->
                         !node.alive() && Relocation.ports(node).stream().anyMatch(port -> !FreePorts.free(port)));
@@ -311,23 +323,10 @@ public final class LocalCluster implements ProxiedNetwork {
                 "run",
                 "--config",
                 folder.configuration(node).toString());
-        Process process = attached
-                ? DetachedProcess.launchAttached(command, folder.nodeFolder(node), withHeap, log)
-                : DetachedProcess.launch(command, folder.nodeFolder(node), withHeap, log);
-        ProcessIdentity identity = ProcessIdentity.of(process.pid()).orElse(null);
-        ClusterFile.Node started = node.with(identity);
-        if (identity == null) {
-            throw logs.ended(started);
-        }
-        cluster = cluster.with(started);
-        try {
+        return node.with(DetachedProcess.launchRecorded(command, !attached, folder.nodeFolder(node), withHeap, log, process -> {
+            cluster = cluster.with(node.with(process));
             folder.write(cluster);
-        } catch (IOException full) {
-            // No later command could find the process.
-            DetachedProcess.signal("KILL", identity);
-            throw full;
-        }
-        return started;
+        }));
     }
 
     public static boolean paused(ClusterFile.Node node) {

@@ -15,6 +15,9 @@ import java.util.stream.Collectors;
  * machine: two replicas of a slot are never on one host, and a development cluster wants three.
  */
 record NodeConfiguration(String name, int number, Family family, String joinToken) {
+    /** That of a node whose file names none. */
+    static final String DEFAULT_RACK = "rack1";
+
     private static final int SECRET_BYTES = 32;
     private static final Pattern JOIN_TOKEN = Pattern.compile("(?m)^joinToken: \"([!-~]+)\"$");
     private static final String STORAGE = "storage:\n  dir: data\n";
@@ -30,6 +33,10 @@ record NodeConfiguration(String name, int number, Family family, String joinToke
     /** For a cluster without links. */
     static NodeConfiguration single(List<String> buckets) {
         return of("dev", 1, Family.random(buckets));
+    }
+
+    static String host(ClusterFile.Node node) {
+        return "dev-" + node.id();
     }
 
     /** The token in the configuration of a member; empty if no node can join. */
@@ -55,12 +62,12 @@ record NodeConfiguration(String name, int number, Family family, String joinToke
                 join:
                   seeds:
                 %s  token: "%s"
-                  host: dev-%s
+                  host: %s
                   rack: %s
                   weight: %s
                   again: false
                 joinToken: "%s"
-                """.formatted(seeds, how.token(), self.id(), how.rack(), how.weight(), how.token());
+                """.formatted(seeds, how.token(), host(self), how.rack(), how.weight(), how.token());
         return listen + join + STORAGE + TRANSFER;
     }
 
@@ -98,8 +105,8 @@ record NodeConfiguration(String name, int number, Family family, String joinToke
                     client: %2$s
                     peer: %3$s
                     admin: %4$s
-                    host: dev-%1$s
-                """.formatted(member.id(), member.clientAddress(), member.peerAddress(), member.adminAddress()));
+                    host: %5$s
+                """.formatted(member.id(), member.clientAddress(), member.peerAddress(), member.adminAddress(), host(member)));
             // All nodes publish the same address of a member; the proxy's port is only for this node.
             int way = cluster.peerPort(self, member);
             if (way != member.peerPort()) {

@@ -43,7 +43,7 @@ final class NodeLogs {
                 "fix what the log names, then run 'kvctl dev up' again; 'kvctl dev down' stops the other nodes");
     }
 
-    private static String tail(Path log, long begin) throws IOException {
+    static String tail(Path log, long begin) throws IOException {
         byte[] all = Files.readAllBytes(log);
         int from = (int) Math.min(begin, all.length);
         List<String> lines = new String(all, from, all.length - from, StandardCharsets.UTF_8)

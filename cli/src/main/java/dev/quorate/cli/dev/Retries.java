@@ -1,5 +1,6 @@
 package dev.quorate.cli.dev;
 
+import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.CommandFailure;
 import java.time.Duration;
 
@@ -9,7 +10,7 @@ final class Retries {
 
     private Retries() {}
 
-    /** Repeats the step until it succeeds; after the time limit, it throws its last failure. */
+    /** Repeats the step until it succeeds; after the time limit, or if an argument is wrong, it throws its last failure. */
     static void within(Duration patience, Runnable step) throws InterruptedException {
         long giveUpAtNanos = System.nanoTime() + patience.toNanos();
         while (true) {
@@ -17,7 +18,7 @@ final class Retries {
                 step.run();
                 return;
             } catch (CommandFailure failure) {
-                if (System.nanoTime() >= giveUpAtNanos) {
+                if (System.nanoTime() >= giveUpAtNanos || failure.exitCode() == ExitCode.USAGE) {
                     throw failure;
                 }
             }

@@ -163,14 +163,14 @@ public record ClusterFile(String clusterId, int replicas, List<Node> nodes, Opti
         return json;
     }
 
-    private static void addProcess(JsonObject entry, @Nullable ProcessIdentity process) {
+    static void addProcess(JsonObject entry, @Nullable ProcessIdentity process) {
         if (process != null) {
             entry.addProperty("pid", process.pid());
             entry.addProperty("processStart", process.start());
         }
     }
 
-    private static @Nullable ProcessIdentity process(JsonObject entry) {
+    static @Nullable ProcessIdentity process(JsonObject entry) {
         return entry.has("pid")
                 ? new ProcessIdentity(
                         entry.get("pid").getAsLong(), entry.get("processStart").getAsString())

@@ -177,6 +177,19 @@ public final class ClusterFolder {
         return root.resolve("token");
     }
 
+    /** See {@link AutoscalerFile}. */
+    public Path autoscaler() {
+        return root.resolve("autoscaler.json");
+    }
+
+    public Path autoscalerLog() {
+        return root.resolve("autoscaler.log");
+    }
+
+    public boolean holdsCluster() {
+        return Files.exists(clusterFile());
+    }
+
     public Path proxyLog() {
         return root.resolve("proxy.log");
     }
@@ -432,8 +445,7 @@ public final class ClusterFolder {
                 faults(),
                 faultsInForce(),
                 relocation(),
-                proxyLog(),
-                linkedFile(),
+                proxyLog(), autoscaler(), autoscalerLog(), linkedFile(),
                 token(),
                 publicAuthority(),
                 authority())) {

@@ -28,6 +28,11 @@ public final class TokenFile {
         }
         CommandFailure.require(
                 bytes.length <= MOST_BYTES, file + " is no token file: it has more than " + MOST_BYTES + " bytes");
+        return decode(bytes);
+    }
+
+    /** For any text that begins with a byte order mark or with ASCII. The mark stays. */
+    public static String decode(byte[] bytes) {
         return new String(bytes, charset(bytes));
     }
 

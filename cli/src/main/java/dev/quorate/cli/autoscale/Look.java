@@ -1,0 +1,116 @@
+package dev.quorate.cli.autoscale;
+
+import dev.quorate.cli.cluster.ClusterChanges;
+import java.time.Duration;
+import dev.quorate.proto.admin.v1.GetAutoscaleResponse;
+import dev.quorate.proto.admin.v1.GetClusterResponse;
+import java.time.Instant;
+import dev.quorate.cli.machines.Inventory;
+import java.util.List;
+import dev.quorate.cli.machines.Machine;
+import dev.quorate.proto.admin.v1.Member;
+import dev.quorate.proto.admin.v1.MemberStatus;
+import dev.quorate.proto.admin.v1.MemberVerdict;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.function.Predicate;
+/**
+ * All that the controller sees at one moment. The machines are read before the cluster, so a machine without a member had none after it was listed.
+ *
+ * @param datacenter whose machines the provider has; null if the cluster has only one
+ */
+record Look(
+        Inventory inventory,
+        GetClusterResponse cluster,
+        GetAutoscaleResponse decision,
+        @Nullable String datacenter,
+        Instant now) {
+
+    boolean isOurs(String otherDatacenter) {
+        return datacenter == null || datacenter.equals(otherDatacenter);
+    }
+
+    /** Of our datacenter, those that have left or were removed included. */
+    List<Member> members() {
+        return cluster.getMembersList().stream().filter(member -> isOurs(member.getDatacenter())).toList();
+    }
+
+    /** Of our datacenter. */
+    List<Member> active() {
+        return members().stream().filter(ClusterChanges::takesPart).toList();
+    }
+
+    List<Member> activeOn(Machine machine) {
+        return active().stream().filter(member -> isOn(machine, member)).toList();
+    }
+
+    /** Empty for a member that the provider does not list. */
+    Optional<Machine> machineOf(Member member) {
+        return inventory.machines().stream()
+                .filter(machine -> isOurs(member.getDatacenter()) && isOn(machine, member))
+                .findFirst();
+    }
+
+    static boolean isOn(Machine machine, Member member) {
+        return machine.isAt(member.getHost()) || machine.isAt(peerHost(member));
+    }
+
+    /** See {@link Inventory#totalWith}. */
+    int totalWith(String rack, Member member) {
+        return Math.max(inventory.totalWith(rack, member.getHost()), inventory.totalWith(rack, peerHost(member)));
+    }
+
+    private static String peerHost(Member member) {
+        String address = member.getPeerAddress();
+        String host = address.substring(0, Math.max(0, address.lastIndexOf(':')));
+        return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
+    }
+
+    /** The racks of the decision that this rack of the provider serves. */
+    List<GetAutoscaleResponse.Rack> racksOf(String rack) {
+        return decision.getRacksList().stream()
+                .filter(each -> isOurs(each.getDatacenter()) && serves(rack, each.getRack()))
+                .toList();
+    }
+
+    static boolean serves(String providersRack, String rack) {
+        return providersRack.equals(Inventory.ALL_RACKS) || providersRack.equals(rack);
+    }
+
+    /** Those in which the provider can start machines. */
+    List<String> racks() {
+        return inventory.racks().isEmpty()
+                ? racksOf(Inventory.ALL_RACKS).stream().map(GetAutoscaleResponse.Rack::getRack).toList()
+                : inventory.racks();
+    }
+
+    Optional<GetAutoscaleResponse.Hold> hold(Predicate<GetAutoscaleResponse.Hold> which) {
+        return decision.getHoldsList().stream().filter(which).findFirst();
+    }
+
+    static int number(Member member) {
+        return Integer.parseInt(member.getId().substring(1));
+    }
+
+    static boolean isDown(Member member) {
+        return member.getVerdict() == MemberVerdict.MEMBER_VERDICT_DOWN
+                || member.getVerdict() == MemberVerdict.MEMBER_VERDICT_SHUTDOWN;
+    }
+
+    static boolean isJoining(Member member) {
+        return member.getStatus() == MemberStatus.MEMBER_STATUS_JOINING;
+    }
+
+    static boolean isNormal(Member member) {
+        return member.getStatus() == MemberStatus.MEMBER_STATUS_NORMAL;
+    }
+
+    static boolean isDraining(Member member) {
+        return member.getStatus() == MemberStatus.MEMBER_STATUS_DRAINING;
+    }
+
+    /** Zero if the answering node has never seen its heartbeat grow. */
+    static Duration silence(Member member) {
+        return Duration.ofSeconds(member.getHeartbeatAge().getSeconds(), member.getHeartbeatAge().getNanos());
+    }
+}

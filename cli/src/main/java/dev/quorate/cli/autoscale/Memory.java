@@ -1,0 +1,95 @@
+package dev.quorate.cli.autoscale;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import dev.quorate.cli.machines.Machine;
+import java.util.Map;
+import dev.quorate.proto.admin.v1.Member;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+/**
+ * What one controller has seen, for the times that neither provider nor cluster tells. A controller that starts without it only waits longer before it gives
+ * a machine up, and orders again after failures.
+ *
+ * @param machines by name, those of the last look
+ * @param troubled since when each member has been JOINING, or DOWN, by id and status
+ * @param highestNumber of all members at the last look; 0 before the first
+ * @param failures the times of the latest ones
+ */
+record Memory(
+        Map<String, Sighting> machines, Map<String, Instant> troubled, int highestNumber, List<Instant> failures) {
+    static final Memory NONE = new Memory(Map.of(), Map.of(), 0, List.of());
+
+    /**
+     * @param membersBefore the members up to this number were there before the machine, so they are not on it; 0 if it was there at the first look
+     * @param hadMember whether a member was seen on it
+     */
+    record Sighting(Instant first, int membersBefore, boolean hadMember) {}
+
+    Memory after(Look look) {
+        Map<String, Sighting> seen = new TreeMap<>();
+        for (Machine machine : look.inventory().machines()) {
+            Sighting known = machines.getOrDefault(machine.name(), new Sighting(look.now(), highestNumber, false));
+            boolean hadMember = known.hadMember || !look.activeOn(machine).isEmpty();
+            seen.put(machine.name(), new Sighting(known.first, known.membersBefore, hadMember));
+        }
+        Map<String, Instant> since = new TreeMap<>();
+        int highest = highestNumber;
+        for (Member member : look.cluster().getMembersList()) {
+            if (Look.isJoining(member) || Look.isDown(member)) {
+                since.put(key(member), troubled.getOrDefault(key(member), look.now()));
+            }
+            // The machine of a member that waits to join may be newer than the list.
+            highest = Look.isJoining(member) ? highest : Math.max(highest, Look.number(member));
+        }
+        return new Memory(seen, since, highest, failures);
+    }
+
+    private static String key(Member member) {
+        return member.getId() + " " + member.getStatus();
+    }
+
+    /** Of a machine of the last look. */
+    Sighting of(Machine machine) {
+        return Objects.requireNonNull(machines.get(machine.name()), "the machine was seen");
+    }
+
+    Duration age(Machine machine, Instant now) {
+        Instant since = machine.since();
+        return Duration.between(since == null ? of(machine).first : since, now);
+    }
+
+    /** For how long this controller has seen the member JOINING, or DOWN. */
+    Duration troubledFor(Member member, Instant now) {
+        return Duration.between(troubled.getOrDefault(key(member), now), now);
+    }
+
+    /** The next machine of this name is another one. */
+    Memory released(Machine machine) {
+        Map<String, Sighting> others = new TreeMap<>(machines);
+        others.remove(machine.name());
+        return new Memory(others, troubled, highestNumber, failures);
+    }
+
+    Memory failed(int count, Instant now) {
+        List<Instant> all = new ArrayList<>(failures);
+        all.addAll(Collections.nCopies(count, now));
+        List<Instant> latest = all.subList(Math.max(0, all.size() - Timing.MOST_FAILURES), all.size());
+        return new Memory(machines, troubled, highestNumber, List.copyOf(latest));
+    }
+
+    /** Until when no machine is ordered; empty if orders are allowed now. */
+    Optional<Instant> pause(Timing timing, Instant now) {
+        if (failures.size() < Timing.MOST_FAILURES) {
+            return Optional.empty();
+        }
+        Instant last = failures.get(failures.size() - 1);
+        Instant end = last.plus(timing.failureWindow());
+        boolean frequent = last.isBefore(failures.get(0).plus(timing.failureWindow()));
+        return frequent && now.isBefore(end) ? Optional.of(end) : Optional.empty();
+    }
+}

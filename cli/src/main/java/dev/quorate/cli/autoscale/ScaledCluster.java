@@ -1,0 +1,22 @@
+package dev.quorate.cli.autoscale;
+
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.proto.admin.v1.GetAutoscaleResponse;
+import dev.quorate.proto.admin.v1.GetClusterResponse;
+import dev.quorate.proto.admin.v1.GetPlanResponse;
+import java.util.List;
+import dev.quorate.proto.admin.v1.StagedChange;
+/** What the controller needs of a cluster. Methods throw {@link CommandFailure}. */
+interface ScaledCluster {
+    /** Begins a step: the calls up to the next one of this method go to the same node, if it answers. */
+    GetClusterResponse members();
+
+    GetAutoscaleResponse decision();
+
+    GetPlanResponse plan(List<StagedChange> changes);
+
+    void commit(String planId, List<StagedChange> changes);
+
+    /** The newest ring that a majority of the voters knows. A single node may be cut off, and lack members that have joined since. */
+    GetClusterResponse confirmedMembers();
+}

@@ -1,0 +1,102 @@
+package dev.quorate.cli.autoscale;
+
+import java.util.ArrayList;
+import dev.quorate.cli.cluster.ClusterChanges;
+import java.util.Collections;
+import java.util.Comparator;
+import dev.quorate.proto.admin.v1.HoldReason;
+import java.util.List;
+import dev.quorate.cli.machines.Machine;
+import dev.quorate.proto.admin.v1.Member;
+import dev.quorate.proto.admin.v1.MemberStatus;
+import org.jspecify.annotations.Nullable;
+/** Judges the machines of one rack that have no member: some still start, and the others are released. Pure. */
+final class Vacancies {
+    private final Look look;
+    private final Memory memory;
+    private final Timing timing;
+
+    private final List<Action> actions = new ArrayList<>();
+    private final List<Machine> starting = new ArrayList<>();
+    private int released;
+
+    /** @param wantsMore whether the rack lacks nodes */
+    Vacancies(Look look, Memory memory, Timing timing, String rack, boolean wantsMore) {
+        this.look = look;
+        this.memory = memory;
+        this.timing = timing;
+        List<Machine> lastFirst = new ArrayList<>(look.inventory().in(rack));
+        Collections.reverse(lastFirst);
+        Machine blocker = null;
+        for (Machine machine : lastFirst) {
+            Action action = look.activeOn(machine).isEmpty() ? judge(machine, wantsMore) : null;
+            if (action instanceof Action.Release && blocker != null) {
+                actions.add(new Action.Wait(machine.name() + " has no node, but " + blocker.name()
+                        + " must be released before it. If you restart it, it joins as a new node"));
+            } else if (action != null) {
+                actions.add(action);
+                released += action instanceof Action.Release ? 1 : 0;
+            }
+            if (!(action instanceof Action.Release) && blocker == null && look.inventory().series().containsKey(rack)) {
+                blocker = machine;
+            }
+        }
+    }
+
+    List<Action> actions() {
+        return actions;
+    }
+
+    /** Machines whose nodes may still come. */
+    List<Machine> starting() {
+        return starting;
+    }
+
+    int released() {
+        return released;
+    }
+
+    private @Nullable Action judge(Machine machine, boolean wantsMore) {
+        Memory.Sighting seen = memory.of(machine);
+        boolean overdue = machine.ended() || memory.age(machine, look.now()).compareTo(timing.patience()) >= 0;
+        Member former = look.members().stream()
+                .filter(member -> Look.isOn(machine, member))
+                .max(Comparator.comparingInt(Look::number))
+                .orElse(null);
+        // Names are used again, so the former member may have been on an earlier machine.
+        boolean mayBeItsOwn = former != null && Look.number(former) > seen.membersBefore();
+        if (former != null && (seen.hadMember() || mayBeItsOwn && (overdue || !wantsMore))) {
+            return afterMember(machine, former);
+        }
+        if (!overdue) {
+            starting.add(machine);
+            return null;
+        }
+        // A wrong host in the provider's list looks the same, and releasing that machine would lose a replica.
+        List<String> unplaced = look.active().stream()
+                .filter(member -> Look.number(member) > seen.membersBefore() && look.machineOf(member).isEmpty())
+                .map(member -> member.getId() + " (host " + member.getHost() + ")")
+                .toList();
+        if (!unplaced.isEmpty()) {
+            return new Action.Wait("no member has the host " + machine.host() + " of " + machine.name()
+                    + ", but it may hold one that is on no listed machine: " + String.join(", ", unplaced)
+                    + ". Correct its host, or release it yourself");
+        }
+        return new Action.Release(
+                machine,
+                true,
+                machine.ended()
+                        ? "its node ended before it joined"
+                        : "no node has joined from it within " + ClusterChanges.duration(timing.patience().toMillis()));
+    }
+
+    private Action afterMember(Machine machine, Member former) {
+        if (former.getStatus() == MemberStatus.MEMBER_STATUS_LEFT) {
+            return new Action.Release(machine, false, former.getId() + " has left");
+        }
+        boolean recovering = look.hold(hold -> hold.getReason() == HoldReason.HOLD_REASON_RECOVERING).isPresent();
+        return recovering
+                ? new Action.Wait(machine.name() + " stays until the slots of " + former.getId() + " are restored")
+                : new Action.Release(machine, false, former.getId() + " was replaced");
+    }
+}
