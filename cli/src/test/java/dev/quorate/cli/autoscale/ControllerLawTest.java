@@ -1,0 +1,173 @@
+package dev.quorate.cli.autoscale;
+
+import java.util.ArrayList;
+import dev.quorate.cli.terminal.CommandFailure;
+import java.time.Duration;
+import dev.quorate.cli.terminal.ExitCode;
+import java.time.Instant;
+import dev.quorate.cli.machines.Inventory;
+import java.util.List;
+import dev.quorate.cli.machines.Machine;
+import dev.quorate.cli.machines.Machines;
+import java.util.Map;
+import dev.quorate.proto.admin.v1.MemberStatus;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import java.util.TreeMap;
+import static org.assertj.core.api.Assertions.assertThat;
+/** Two controllers in virtual time. Each may be killed before any call, or stall there while the other one goes on; machines fail, and new nodes die. */
+class ControllerLawTest {
+    private static final Controller.Settings SETTINGS = new Controller.Settings(new Timing(Duration.ofSeconds(10), Duration.ofMinutes(10)), null, true);
+
+    @Test
+    void noMachineWithDataIsReleasedAndTheClusterSettlesAtWhatIsWanted() {
+        long first = Long.getLong("seed", 0);
+        for (long seed = first; seed < first + Integer.getInteger("seeds", 12); seed++) {
+            try {
+                new World(seed).run();
+            } catch (AssertionError broken) {
+                throw new AssertionError("repeat with -Dseed=" + seed + " -Dseeds=1", broken);
+            }
+        }
+    }
+
+    private static final class Killed extends Error {}
+
+    private static final class World implements Machines {
+        private final Random random;
+        private final ModelCluster cluster = new ModelCluster();
+        private final List<Machine> machines = new ArrayList<>();
+        private final Map<String, Instant> bootsAt = new TreeMap<>();
+        private final Controller[] copies = new Controller[2];
+        private final List<String> log = new ArrayList<>();
+        private boolean faulty = true;
+        private boolean stalled;
+        private int running;
+        private int made;
+
+        World(long seed) {
+            random = new Random(seed);
+            for (int i = 0; i < 3; i++) {
+                cluster.add(make().host(), MemberStatus.MEMBER_STATUS_NORMAL);
+            }
+            cluster.onCall = this::disturb;
+        }
+
+        private Machine make() {
+            Machine machine = new Machine("m" + made, "m" + made++, "rack1", cluster.now, false);
+            machines.add(machine);
+            return machine;
+        }
+
+        void run() {
+            for (int phase = 0; phase < 8; phase++) {
+                cluster.wanted.put("rack1", 3 + random.nextInt(6));
+                runFor(Duration.ofSeconds(20 + random.nextInt(900)));
+            }
+            faulty = false;
+            // Longer than the pause after failures.
+            runFor(Duration.ofMinutes(100));
+            int wanted = cluster.wanted.get("rack1");
+            assertThat(cluster.count(MemberStatus.MEMBER_STATUS_NORMAL)).as("%s", log).isEqualTo(wanted);
+            assertThat(machines).as("%s", log).hasSize(wanted);
+            assertThat(log).noneMatch(line -> line.contains("Exception"));
+            int commits = cluster.commits.size();
+            runFor(Duration.ofMinutes(15));
+            assertThat(cluster.commits).hasSize(commits);
+        }
+
+        private void runFor(Duration time) {
+            Instant end = cluster.now.plus(time);
+            while (cluster.now.isBefore(end)) {
+                pass(faulty ? 5 : 20);
+                step(random.nextInt(2));
+            }
+        }
+
+        private void step(int copy) {
+            if (copies[copy] == null) {
+                copies[copy] = new Controller(cluster, this, SETTINGS, () -> cluster.now, event -> log.add(cluster.now + " " + event.text() + "\n"));
+            }
+            running = copy;
+            try {
+                copies[copy].step();
+            } catch (Killed killed) {
+                copies[copy] = null;
+            } catch (InterruptedException e) {
+                throw new AssertionError(e);
+            }
+            assertThat(cluster.count(MemberStatus.MEMBER_STATUS_NORMAL)).isBetween(3L, 8L);
+        }
+
+        private void pass(int seconds) {
+            for (int second = 0; second < seconds; second++) {
+                cluster.tick();
+                for (String host : List.copyOf(bootsAt.keySet())) {
+                    if (bootsAt.remove(host, cluster.now)) {
+                        cluster.add(host, MemberStatus.MEMBER_STATUS_JOINING);
+                    }
+                }
+                for (ModelCluster.Node node : cluster.nodes) {
+                    // Others that die are left to the operator.
+                    boolean isNew = node.is(MemberStatus.MEMBER_STATUS_JOINING) || node.is(MemberStatus.MEMBER_STATUS_NORMAL) && node.slots < 50;
+                    if (faulty && isNew && node.died == null && random.nextInt(400) == 0) {
+                        node.died = cluster.now;
+                    }
+                }
+            }
+        }
+
+        private void fail() {
+            int dice = faulty ? random.nextInt(100) : 100;
+            if (dice < 3) {
+                throw new Killed();
+            }
+            if (dice < 6) {
+                throw new CommandFailure(ExitCode.UNAVAILABLE, "refused", null);
+            }
+            }
+
+        private void disturb() {
+            fail();
+            if (faulty && !stalled && random.nextInt(16) == 0) {
+                int self = running;
+                stalled = true;
+                for (int steps = random.nextInt(8); steps >= 0; steps--) {
+                    step(1 - self);
+                    pass(10);
+                }
+                stalled = false;
+                running = self;
+            }
+        }
+
+        @Override
+        public Inventory list() {
+            disturb();
+            return new Inventory(machines);
+        }
+
+        @Override
+        public void total(String rack, int total) {
+            disturb();
+            while (machines.size() < total) {
+                Machine machine = make();
+                if (!faulty || random.nextInt(5) > 0) {
+                    // Some just when the controller gives them up.
+                    int seconds = faulty && random.nextInt(4) == 0 ? 600 + random.nextInt(20) : 5 + random.nextInt(120);
+                    bootsAt.put(machine.host(), cluster.now.plusSeconds(seconds));
+                }
+                disturb();
+            }
+        }
+
+        @Override
+        public void release(Machine machine) {
+            // No stall: only a provider could close the gap between the last check and its own work.
+            fail();
+            assertThat(cluster.nodes).as("%s", log).noneMatch(node -> node.host.equals(machine.host()) && node.isActive());
+            machines.remove(machine);
+            bootsAt.remove(machine.host());
+        }
+    }
+}
