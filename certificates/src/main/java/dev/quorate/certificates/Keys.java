@@ -1,5 +1,6 @@
 package dev.quorate.certificates;
 
+import java.security.PublicKey;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -21,7 +22,17 @@ final class Keys {
     private static final byte[] SHA256_WITH_RSA = Der.sequence(Der.oid("2a864886f70d01010b"), Der.nothing());
     private static final byte[] SHA256_WITH_ECDSA = Der.sequence(Der.oid("2a8648ce3d040302"));
 
+    private static final byte[] P256 = Der.oid("2a8648ce3d030107");
+    private static final byte[] P384 = Der.oid("2b81040022");
+
     private Keys() {}
+
+    /** Java 17 signs on no other curves but these and P-521, and the BoringSSL in gRPC agrees on no handshake with P-521. */
+    static boolean hasUsableCurve(PublicKey key) {
+        List<byte[]> algorithm = Der.parts(Der.parts(key.getEncoded()).get(0));
+        return !Arrays.equals(algorithm.get(0), EC)
+                || algorithm.stream().anyMatch(curve -> Arrays.equals(curve, P256) || Arrays.equals(curve, P384));
+    }
 
     /** ECDSA on the curve P-256. */
     static KeyPair generate() {

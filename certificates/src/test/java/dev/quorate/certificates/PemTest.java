@@ -57,6 +57,17 @@ class PemTest {
         assertThatThrownBy(() -> Pem.read(folder.resolve("locked.key"))).hasMessageContaining("needs a password");
     }
 
+    /** A node would take a certificate on P-521, and be cut off once its connections are opened again. */
+    @Test
+    void refusesCurvesThatGrpcCannotUse() throws Exception {
+        for (String curve : List.of("secp521r1", "secp256k1")) {
+            Openssl.run(folder, "ecparam -name " + curve + " -genkey -out tls.key");
+            Openssl.run(folder, "req -x509 -subj /CN=shop -key tls.key -out tls.crt");
+            assertThatThrownBy(() -> Credential.read(folder.resolve("tls.crt"), folder.resolve("tls.key")))
+                    .hasMessageContaining("P-256 or P-384");
+        }
+    }
+
     @Test
     void namesWhatIsWrongWithAFile() throws Exception {
         assertRefused(new byte[0], "ca.pem is empty");

@@ -1,5 +1,6 @@
 package dev.quorate.sdk.transport;
 
+import java.security.interfaces.ECPublicKey;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,6 +32,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /** Reads a client's PEM files with the JDK alone. Each error names the file and its cause. */
 public final class PemFiles {
     private static final int MOST_BYTES = 1 << 20;
+    private static final int LARGEST_CURVE_BITS = 384;
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)(-----END \\1-----|\\z)", Pattern.DOTALL);
 
@@ -67,6 +69,10 @@ public final class PemFiles {
                 .orElseThrow(() -> new IOException(key + " holds no private key"));
         if (block.label.startsWith("ENCRYPTED") || block.body.contains("ENCRYPTED")) {
             throw new IOException("the key in " + key + " is encrypted: decrypt it with 'openssl pkey'");
+        }
+        if (chain.get(0).getPublicKey() instanceof ECPublicKey ec && ec.getParams().getCurve().getField().getFieldSize() > LARGEST_CURVE_BITS) {
+            throw new IOException("the certificate in " + certificate + " has a key on a curve that gRPC cannot use:"
+                    + " issue it for a key on P-256 or P-384, or an RSA key");
         }
         String mismatch =
                 "the key in " + key + " is damaged, or does not belong to the first certificate in " + certificate;

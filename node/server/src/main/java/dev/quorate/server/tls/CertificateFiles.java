@@ -1,5 +1,6 @@
 package dev.quorate.server.tls;
 
+import java.util.function.Consumer;
 import dev.quorate.certificates.Authority;
 import dev.quorate.certificates.Credential;
 import dev.quorate.certificates.Pem;
@@ -31,27 +32,29 @@ final class CertificateFiles {
         this.tls = node.tls().orElseThrow();
     }
 
-    /** Whether the files differ from those of the last successful {@link #load}. */
-    boolean changed() throws PemException {
-        return !contents().equals(inUse);
-    }
-
-    /** What was loaded last could not be used, so the files count as changed. */
-    void notInUse() {
-        inUse = List.of();
-    }
-
     NodeCertificate load(Instant now) throws IOException {
+        inUse = contents();
+        return checked(inUse, now);
+    }
+
+    /** Files count as changed until {@code use} has returned for them. */
+    void reloadIfChanged(Instant now, Consumer<NodeCertificate> use) throws IOException {
         List<Bytes> contents = contents();
+        if (!contents.equals(inUse)) {
+            use.accept(checked(contents, now));
+            inUse = contents;
+        }
+    }
+
+    private NodeCertificate checked(List<Bytes> contents, Instant now) throws IOException {
         Authority authority = Authority.of(tls.ca().toString(), parse(tls.ca(), contents.get(0)));
         if (authority.canIssue()) {
             requirePrivate(tls.ca());
         }
-        NodeCertificate loaded = tls.given().isEmpty()
+        return tls.given().isEmpty()
                 ? issued(authority, now)
                 : given(authority, tls.given().get(), contents, now);
-        inUse = contents;
-        return loaded;
+        
     }
 
     /** The same one, unless the node has issued it and two thirds of its life are over, or the clock was set back to before its start. */

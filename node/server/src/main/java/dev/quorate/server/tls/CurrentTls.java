@@ -70,14 +70,10 @@ final class CurrentTls {
             if (!renewed.equals(contexts.own)) {
                 present(renewed);
             }
-            if (files.changed()) {
-                present(files.load(now));
-            }
+            files.reloadIfChanged(now, this::present);
             problem = "";
         } catch (IOException | RuntimeException unusable) {
-            if (unusable instanceof RuntimeException) {
-                files.notInUse();
-            }
+            
             String words = "the node keeps its former certificates: " + unusable.getMessage();
             if (!words.equals(problem) && !Thread.currentThread().isInterrupted()) {
                 LOG.warn("{}", words);

@@ -1,5 +1,6 @@
 package dev.quorate.server.tls;
 
+import java.util.ArrayList;
 import static dev.quorate.server.tls.TestCertificates.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -72,6 +73,23 @@ class CurrentTlsTest {
         tls.look();
         assertThat(presented(tls).chain()).isEqualTo(next.chain());
         assertThat(tls.warnings()).isEmpty();
+    }
+
+    @Test
+    void filesThatTlsRefusesAreTriedAgainUntilTheyAreInUse() throws Exception {
+        CertificateFiles files = new CertificateFiles(settings(GIVEN));
+        files.load(now);
+        give(node());
+        assertThatThrownBy(() -> files.reloadIfChanged(now, refused -> {
+                    throw new IllegalStateException("TLS cannot be set up");
+                }))
+                .hasMessage("TLS cannot be set up");
+
+        List<NodeCertificate> used = new ArrayList<>();
+        files.reloadIfChanged(now, used::add);
+        files.reloadIfChanged(now, used::add);
+
+        assertThat(used).hasSize(1);
     }
 
     @Test
@@ -148,6 +166,13 @@ class CurrentTlsTest {
         assertThat(given.kindOf(admin)).isEqualTo(Caller.Kind.CLIENT);
         assertThat(given.kindOf(webServer)).isEqualTo(Caller.Kind.CLIENT);
         assertThat(given.kindOf(Subject.of(node().certificate()))).isEqualTo(Caller.Kind.NODE);
+    }
+
+    @Test
+    void aClientThatIsNamedLikeANodeIsNone() throws Exception {
+        Credential client = authority.issueClient("a.db.test", now, Duration.ofDays(1));
+
+        assertThat(open(GIVEN).contexts().own.kindOf(Subject.of(client.certificate()))).isEqualTo(Caller.Kind.CLIENT);
     }
 
     @Test
