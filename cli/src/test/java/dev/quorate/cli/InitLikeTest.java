@@ -77,6 +77,14 @@ class InitLikeTest {
                 .doesNotContain(KEY);
     }
 
+    /** As a shell leaves it when {@code kvctl cluster family} has failed. */
+    @Test
+    void anEmptyFileIsNamedAsSuch() throws IOException {
+        Files.writeString(model, "");
+
+        assertThat(init(Map.of(), "").err()).contains("n1.yaml is empty");
+    }
+
     @Test
     void lowersOnlyTheQuorumsThatDoNotFit() throws IOException {
         assertThat(init(Map.of(), " --replicas 2 --slots 1024").err())

@@ -33,6 +33,8 @@ import picocli.CommandLine.Option;
             "",
             "All seeds must run. A second 'init' makes no second cluster while one seed keeps its disk. Begin with at least as many hosts as replicas: the number of replicas cannot be changed later.",
             "",
+            "With your own authority, it prints only the token of the user 'admin' on standard output. " + WaitingNodes.LOST_TOKEN + ".",
+            "",
             "With --founders, --out, --own-hosts or --insecure, or if no node waits, it writes founding files. They hold secrets. A node at HOST:PORT also uses PORT + 1 for other nodes and PORT + 2 for administration. Nodes that join later use kvnode-join.yaml.",
             "",
             "Examples:",
@@ -181,7 +183,8 @@ public final class ClusterInitCommand extends KvctlCommand {
             return false;
         }
         report(founded.get(), token);
-        String authority = waiting.awaitService() ? " --ca ca.pem" : "";
+        boolean refused = waiting.awaitService();
+        String authority = founded.get().getAdminCreated() ? " --ca ca.crt --token-file FILE" : refused ? " --ca ca.pem" : "";
         say(
                 family.isEmpty()
                         ? "next: kvctl" + authority + " put hello world"
@@ -214,7 +217,14 @@ public final class ClusterInitCommand extends KvctlCommand {
             protectOutput();
             json.addProperty("adminToken", token.text());
         }
-        result(json, table + (cluster.getAdminCreated() ? token.text() + "\n" : ""));
+        if (cluster.getAdminCreated() && !options().json()) {
+            // As 'user add' does, so that standard output can be the token's file.
+            say(table.toString().stripTrailing());
+            printLine(token.text());
+        } else {
+            result(json, table.toString());
+        }
+        terminal().out().flush();
 
         say("founded cluster " + cluster.getName() + " ("
                 + cluster.getClusterId().substring(0, SHORT_ID) + "): " + counted(cluster.getNodesCount(), "node")
@@ -226,7 +236,7 @@ public final class ClusterInitCommand extends KvctlCommand {
                             + " replicas, and this cannot be changed later. To begin again, stop the nodes and empty their storage.dir");
         }
         if (cluster.getAdminCreated()) {
-            say("the token of the user 'admin' is shown once. Use it: KVCTL_TOKEN=... kvctl cluster status");
+            say("the token of the user 'admin' is shown once, on standard output: keep it in a file");
         }
     }
 

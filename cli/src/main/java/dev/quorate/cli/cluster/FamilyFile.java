@@ -37,6 +37,9 @@ final class FamilyFile {
         } catch (IOException unreadable) {
             return Optional.empty();
         }
+        if (text.isBlank()) {
+            throw CommandFailure.usage(file + " is empty", "write it again with 'kvctl cluster family'");
+        }
         int begin = text.indexOf(BEGIN);
         if (begin < 0) {
             return Optional.empty();

@@ -19,6 +19,9 @@ import java.util.function.Consumer;
 
 /** Asks a node without a ring to found a cluster with the others that wait. The request is safe to repeat, so it is repeated while nodes are missing. */
 final class WaitingNodes {
+    static final String LOST_TOKEN = "If the first admin's token is lost, a node's certificate gets another one:"
+            + " kvctl --ca ca.crt --certificate tls.crt --certificate-key tls.key user token admin";
+
     private static final long PAUSE_MILLIS = 250;
 
     /** A node waits ten seconds for a silent seed, and then names it. */
@@ -58,7 +61,7 @@ final class WaitingNodes {
             }
             String reason = refusal.flatMap(NodeError::reason).orElse("");
             boolean nodesMissing = reason.equals("VOTERS_UNAVAILABLE") || reason.equals("CHANGE_REFUSED");
-            known |= nodesMissing
+            known |= nodesMissing || isClosed(failure)
                     || reason.equals("REQUEST_INVALID")
                     || refusal.filter(status ->
                                     NodeError.detail(status, "founded").equals("init"))
@@ -69,7 +72,7 @@ final class WaitingNodes {
             boolean passes = nodesMissing
                     || failure.exitCode() == ExitCode.CANNOT_CONNECT
                     || failure.exitCode() == ExitCode.UNAVAILABLE;
-            if (!passes || System.nanoTime() - giveUpAtNanos > 0) {
+            if (!passes || isClosed(failure) || System.nanoTime() - giveUpAtNanos > 0) {
                 throw inOwnWords(failure);
             }
             String why = refusal.map(Status::getMessage).orElse(failure.text());
@@ -93,8 +96,12 @@ final class WaitingNodes {
 
     /** The usual next steps are for clusters that exist. */
     private CommandFailure inOwnWords(CommandFailure failure) {
-        if (needsTls(failure) || failure.exitCode() == ExitCode.DENIED) {
-            return failure;
+        if (isClosed(failure)) {
+            return new CommandFailure(
+                    failure.exitCode(),
+                    failure.text(),
+                    "the cluster is founded already, unless the node is on another machine: then run this there, or give --ca ca.pem. " + LOST_TOKEN,
+                    failure);
         }
         String nextStep = failure.exitCode() == ExitCode.CANNOT_CONNECT
                 ? "start the nodes with 'kvnode run --ca ca.pem --seeds a,b,c', and run this on one of them, or name one with -e"
@@ -102,14 +109,15 @@ final class WaitingNodes {
         return new CommandFailure(failure.exitCode(), failure.text(), nextStep, failure);
     }
 
-    private static boolean needsTls(CommandFailure failure) {
-        return failure.text().contains("requires TLS");
+    /** Whether a node has refused the caller, which one that waits does not do on its own machine. */
+    private static boolean isClosed(CommandFailure failure) {
+        return failure.text().contains("requires TLS") || failure.exitCode() == ExitCode.DENIED;
     }
 
     /**
-     * Waits until the node that was asked answers reads. Without the authority, only until it refuses plaintext, as it does once it has the ring.
+     * Waits until the node that was asked answers reads. Without credentials, only until it refuses the caller, as it does once it has the ring.
      *
-     * @return whether further commands need the authority
+     * @return whether further commands need credentials
      */
     boolean awaitService() throws InterruptedException {
         long giveUpAtNanos = System.nanoTime() + START_PATIENCE.toNanos();
@@ -119,7 +127,7 @@ final class WaitingNodes {
                     return false;
                 }
             } catch (CommandFailure notYet) {
-                if (needsTls(notYet)) {
+                if (isClosed(notYet)) {
                     return true;
                 }
             }
