@@ -1,5 +1,6 @@
 package dev.quorate.core.topology;
 
+import java.util.function.Predicate;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.Ballot;
@@ -56,6 +57,9 @@ final class Proposer {
     private final Metrics.Counter attempts;
     private final Metrics.Counter refused;
     private @Nullable Proposal current;
+
+    /** Set only during {@link #askedBy}. */
+    private @Nullable Predicate<RingState> callerIsAdmin;
     /** The round of the greatest ballot that this node made or received. */
     private long round;
 
@@ -81,8 +85,32 @@ final class Proposer {
                     Rejection.of(Rejection.Reason.OVERLOADED).with("waiting", line.size())));
             return;
         }
-        line.add(new QueuedChange(change, context.clock().nanos() + timeout.toNanos(), done));
+        Change allowed = callerIsAdmin == null ? change : onlyIf(callerIsAdmin, change);
+        line.add(new QueuedChange(allowed, context.clock().nanos() + timeout.toNanos(), done));
         next();
+    }
+
+    /**
+     * Ties the changes that {@code submitting} submits to their caller. A node that is cut off still accepts a removed admin, whose request waits there
+     * until the voters are back.
+     */
+    void askedBy(Predicate<RingState> isAdmin, Runnable submitting) {
+        Predicate<RingState> outer = callerIsAdmin;
+        callerIsAdmin = isAdmin;
+        try {
+            submitting.run();
+        } finally {
+            callerIsAdmin = outer;
+        }
+    }
+
+    private static Change onlyIf(Predicate<RingState> isAdmin, Change change) {
+        return ring -> {
+            Change.Step step = change.on(ring);
+            return step instanceof Change.Step.To && !isAdmin.test(ring)
+                    ? UserChange.refused("the caller is no longer an admin")
+                    : step;
+        };
     }
 
     /** Makes a ballot greater than all that this node knows. */

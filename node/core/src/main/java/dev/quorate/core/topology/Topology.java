@@ -207,6 +207,11 @@ public final class Topology {
         proposer.submit(Admissions.admit(newcomer, isDown), timeout, done);
     }
 
+    /** The changes that {@code submitting} begins are refused unless their caller is an admin in the ring that they would change. */
+    public void askedBy(Predicate<RingState> isAdmin, Runnable submitting) {
+        proposer.askedBy(isAdmin, submitting);
+    }
+
     /** Stages a change of one node and replaces the one staged before. It takes effect when a plan is committed. */
     public void stage(NodeId node, StagedChange change, Duration timeout, Consumer<ChangeOutcome> done) {
         proposer.submit(Changes.stage(node, change), timeout, done);

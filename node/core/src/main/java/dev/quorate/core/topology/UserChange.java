@@ -27,24 +27,15 @@ public final class UserChange {
 
     private final Edit edit;
     private final boolean requiresTls;
-    private final Predicate<RingState> allowed;
+    
 
-    private UserChange(Edit edit, boolean requiresTls, Predicate<RingState> allowed) {
-        this.allowed = allowed;
+    private UserChange(Edit edit, boolean requiresTls) {
         this.edit = edit;
         this.requiresTls = requiresTls;
     }
 
     private UserChange(Edit edit) {
-        this(edit, false, ring -> true);
-    }
-
-    /**
-     * The same change, unless its caller is no admin in the ring that it would change. A node that is cut off still accepts a removed admin, whose
-     * waiting request could otherwise add it again.
-     */
-    public UserChange askedBy(Predicate<RingState> isAdmin) {
-        return new UserChange(edit, requiresTls, isAdmin);
+        this(edit, false);
     }
 
     /** Succeeds also if the user exists with these rights and tokens, so that a request can be repeated. */
@@ -141,8 +132,7 @@ public final class UserChange {
                             ? users.with(User.of(User.ANONYMOUS, Right.write(Right.ALL_BUCKETS)))
                             : users;
                 },
-                true,
-                ring -> true);
+                true);
     }
 
     private static List<Bytes> hashes(User user) {
@@ -194,12 +184,10 @@ public final class UserChange {
         if (users.equals(ring.users()) && security == ring.security()) {
             return Step.Done.INSTANCE;
         }
-        return allowed.test(ring)
-                ? new Step.To(ring.edit().users(users).security(security).build())
-                : refused("the caller is no longer an admin");
+        return new Step.To(ring.edit().users(users).security(security).build());
     }
 
-    private static Step refused(String because) {
+    static Step refused(String because) {
         return new Step.Not(Rejection.of(Rejection.Reason.USER_REFUSED).with("because", because));
     }
 }

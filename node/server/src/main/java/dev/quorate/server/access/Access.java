@@ -1,5 +1,8 @@
 package dev.quorate.server.access;
 
+import java.util.function.Predicate;
+import java.util.function.BiConsumer;
+import dev.quorate.core.ring.RingState;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.User;
@@ -18,6 +21,7 @@ public final class Access {
     private final Credential none = new Credential(this, UserIndex::anonymous, Denial.NO_CREDENTIALS);
     private final Credential admin = new Credential(this, any -> ADMIN_CERTIFICATE, Denial.NO_CREDENTIALS);
     private UserIndex users = UserIndex.WITHOUT_RING;
+    private BiConsumer<Predicate<RingState>, Runnable> changes = (isAdmin, submitting) -> submitting.run();
 
     public Access(Metrics metrics) {
         this.unknown = metrics.counter("access_unknown_total", "Calls and operations refused: credentials of no user");
@@ -28,6 +32,15 @@ public final class Access {
     public void follow(CurrentRing ring) {
         users = users.after(ring.state());
         ring.onChange((before, now) -> users = users.after(now));
+    }
+
+    /** @param askedBy runs a task so that the changes of the ring which it submits depend on a condition */
+    public void checkChangesWith(BiConsumer<Predicate<RingState>, Runnable> askedBy) {
+        changes = askedBy;
+    }
+
+    void changing(Predicate<RingState> isAdmin, Runnable submitting) {
+        changes.accept(isAdmin, submitting);
     }
 
     UserIndex users() {

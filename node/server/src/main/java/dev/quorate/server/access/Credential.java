@@ -50,8 +50,13 @@ public final class Credential {
         return user;
     }
 
+    /** The changes of the ring that the task submits commit only while this is still the credential of an admin. */
+    public void changing(Runnable submitting) {
+        access.changing(this::isAdminIn, submitting);
+    }
+
     /** For a ring that this node may not have adopted yet. */
-    public boolean isAdminIn(RingState ring) {
+    private boolean isAdminIn(RingState ring) {
         User there = lookUp.apply(access.users().after(ring));
         return there != null && there.admin();
     }
@@ -62,15 +67,15 @@ public final class Credential {
 
     /** @param local whether the caller is on this machine */
     public @Nullable Denial objectionTo(String method, MethodRights.Need need, boolean local) {
-        if (need == MethodRights.Need.NOTHING
-                || (need == MethodRights.Need.FOUNDING && local && access.users() == UserIndex.WITHOUT_RING)) {
+        if (access.users() == UserIndex.WITHOUT_RING
+                && (need == MethodRights.Need.USER || need == MethodRights.Need.FOUNDING && local)) {
             return null;
         }
         User known = user();
         if (known == null) {
             return access.counted(ifUnknown);
         }
-        if (known.admin() || need == MethodRights.Need.KEYS) {
+        if (known.admin() || need == MethodRights.Need.KEYS || need == MethodRights.Need.USER) {
             return null;
         }
         String name = method.substring(method.indexOf('/') + 1);

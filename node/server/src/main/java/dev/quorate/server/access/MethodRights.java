@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 public final class MethodRights {
     /** What the caller of a method must be. */
     public enum Need {
-        /** Nothing: load balancers and probes have no credentials. */
-        NOTHING,
+        /** A user, even one without rights; anybody while the node has no ring. */
+        USER,
         /** A user. Each operation of the call then needs the right for its key. */
         KEYS,
         /** A user with any right. */
@@ -28,7 +28,7 @@ public final class MethodRights {
     private static final Map<String, Need> TABLE = new HashMap<>();
 
     static {
-        put("grpc.health.v1.Health", Need.NOTHING, "Check", "Watch");
+        put("grpc.health.v1.Health", Need.USER, "Check", "Watch");
         put("grpc.reflection.v1.ServerReflection", Need.ANY_RIGHT, "ServerReflectionInfo");
         put("grpc.reflection.v1alpha.ServerReflection", Need.ANY_RIGHT, "ServerReflectionInfo");
         put("grpc.channelz.v1.Channelz", Need.ADMIN, "GetTopChannels", "GetChannel", "GetSubchannel");

@@ -1,5 +1,6 @@
 package dev.quorate.server.app;
 
+import java.util.function.BiConsumer;
 import dev.quorate.core.runtime.LoadShedder;
 import dev.quorate.server.config.Address;
 import dev.quorate.server.config.NodeSettings;
@@ -56,10 +57,10 @@ final class GrpcListeners {
     private final ServerContext context;
     private final ClientConnections connections;
     private final Admission admission;
-    private final Consumer<ServerBuilder<?>> guard;
+    private final BiConsumer<Port, ServerBuilder<?>> guard;
 
-    /** @param guard puts the check of users and rights before a listener */
-    GrpcListeners(NodeSettings settings, ServerContext context, Consumer<ServerBuilder<?>> guard) {
+    /** @param guard puts the check of users and rights, and the audit log, before a listener */
+    GrpcListeners(NodeSettings settings, ServerContext context, BiConsumer<Port, ServerBuilder<?>> guard) {
         this.guard = guard;
         this.settings = settings;
         this.context = context;
@@ -84,7 +85,7 @@ final class GrpcListeners {
                 .maxConcurrentCallsPerConnection(calls)
                 .maxRstFramesPerWindow(RESETS_OF_A_CALL * calls, RESETS_SECONDS);
         return Listening.start(
-                serving(builder, services), Port.CLIENT, settings.listen().client());
+                serving(Port.CLIENT, builder, services), Port.CLIENT, settings.listen().client());
     }
 
     Server peers(int messageBytes, List<BindableService> services) throws IOException {
@@ -94,6 +95,7 @@ final class GrpcListeners {
                 .keepAliveTime(ConnectionLiveness.LISTENER_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(ConnectionLiveness.LISTENER_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .maxRstFramesPerWindow(RESETS, RESETS_SECONDS);
+        guard.accept(Port.PEER, builder);
         UnreadableRequests unreadable = new UnreadableRequests(messageBytes);
         List<PeerPortGuard> nodesOnly = context.security().hasTls() ? List.of(new PeerPortGuard()) : List.of();
         services.forEach(
@@ -110,7 +112,7 @@ final class GrpcListeners {
         // It lists the addresses of all clients, so it is on this port only.
         builder.addService(ChannelzService.newInstance(CHANNELZ_PAGE));
         return Listening.start(
-                serving(builder, services), Port.ADMIN, settings.listen().admin());
+                serving(Port.ADMIN, builder, services), Port.ADMIN, settings.listen().admin());
     }
 
     /**
@@ -118,8 +120,8 @@ final class GrpcListeners {
      * limits. Older tools and the client for Python know only v1alpha.
      */
     @SuppressWarnings("deprecation")
-    private NettyServerBuilder serving(NettyServerBuilder builder, List<BindableService> services) {
-        guard.accept(builder);
+    private NettyServerBuilder serving(Port port, NettyServerBuilder builder, List<BindableService> services) {
+        guard.accept(port, builder);
         UnreadableRequests unreadable = new UnreadableRequests(KvGrpcService.MESSAGE_BYTES);
         List<BindableService> reflection =
                 List.of(ProtoReflectionServiceV1.newInstance(), ProtoReflectionService.newInstance());

@@ -1,5 +1,8 @@
 package dev.quorate.server.app;
 
+import dev.quorate.server.tls.Port;
+import dev.quorate.server.grpc.PeerPortAudit;
+import dev.quorate.core.topology.Topology;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.runtime.EventLoop;
@@ -38,15 +41,20 @@ final class NodeAccess implements AutoCloseable {
                 () -> opened == null ? 0 : opened.divertedLines());
     }
 
-    /** For each listener of clients or operators. */
-    void guard(ServerBuilder<?> listener) {
-        new AccessInterceptor(access, audit, insecure).install(listener);
+    /** For each listener. The services of the peer port check their callers themselves. */
+    void guard(Port port, ServerBuilder<?> listener) {
+        if (port == Port.PEER) {
+            listener.intercept(new PeerPortAudit(audit));
+        } else {
+            new AccessInterceptor(access, audit, insecure).install(listener);
+        }
     }
 
     /** Call on the loop, once the ring of the disk is loaded. */
-    void follow(NodeId self, CurrentRing ring) {
+    void follow(NodeId self, CurrentRing ring, Topology topology) {
         audit.nodeIs(self.toString());
         access.follow(ring);
+        access.checkChangesWith(topology::askedBy);
     }
 
     @Override

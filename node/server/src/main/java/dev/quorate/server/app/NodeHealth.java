@@ -1,5 +1,6 @@
 package dev.quorate.server.app;
 
+import java.util.Map;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
@@ -35,6 +36,7 @@ final class NodeHealth {
     private final EventLoop loop;
     private final BooleanSupplier serves;
     private final BooleanSupplier answersAllReads;
+    private volatile boolean stopping;
 
     /** The state is NOT_SERVING until the first {@link #look}. Both suppliers are called on the loop. */
     NodeHealth(EventLoop loop, BooleanSupplier serves, BooleanSupplier answersAllReads) {
@@ -42,6 +44,11 @@ final class NodeHealth {
         this.serves = serves;
         this.answersAllReads = answersAllReads;
         say(false, false);
+    }
+
+    /** The same states by their paths on the monitoring port, for probes without credentials. Ask them on the loop. */
+    Map<String, BooleanSupplier> probes() {
+        return Map.of("/healthz", () -> true, "/readyz", () -> !stopping && serves.getAsBoolean() && answersAllReads.getAsBoolean());
     }
 
     BindableService service() {
@@ -66,6 +73,7 @@ final class NodeHealth {
 
     /** The node stops: from now on the state is NOT_SERVING, whatever {@link #look} finds. */
     void stops() {
+        stopping = true;
         statuses.enterTerminalState();
     }
 }

@@ -42,7 +42,7 @@ public final class AccessInterceptor implements ServerInterceptor {
     private static final Attributes.Key<Remote> REMOTE = Attributes.Key.create("quorate-remote");
     private static final Context.Key<Credential> CREDENTIAL = Context.key("quorate-credential");
 
-    /** Of a call that needs no credentials. Anybody can make it, so it must not hold much memory. */
+    /** Of a health check. It needs no right, and before founding no credentials, so it must not hold much memory. */
     private static final int OPEN_REQUEST_BYTES = 1 << 10;
 
     private final Access access;
@@ -89,7 +89,7 @@ public final class AccessInterceptor implements ServerInterceptor {
         if (!admits(served, need, remote, credential)) {
             return new ServerCall.Listener<>() {};
         }
-        if (need != Need.NOTHING && !remote.servedAnonymously && credential.isAnonymous()) {
+        if (!remote.servedAnonymously && credential.isAnonymous()) {
             remote.servedAnonymously = true;
             OpenConnections.servedAnonymously(call.getAttributes());
         }
@@ -97,7 +97,7 @@ public final class AccessInterceptor implements ServerInterceptor {
             served.credential = credential;
             return next.startCall(served, headers);
         }
-        if (need == Need.NOTHING) {
+        if (need == Need.USER) {
             served.allowedBytes = OPEN_REQUEST_BYTES;
         }
         Context context = Context.current().withValue(CREDENTIAL, credential);
@@ -124,23 +124,16 @@ public final class AccessInterceptor implements ServerInterceptor {
 
     /** The other end of a connection. */
     private final class Remote {
-        private final Caller caller;
         private final ConnectionCredentials credentials;
-        private final String address;
+        private final Attributes transport;
         private final boolean local;
         private boolean servedAnonymously;
 
         Remote(Attributes transport) {
-            this.caller = Caller.of(transport);
-
-            if (transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress socket) {
-                String host = socket.getAddress().getHostAddress();
-                this.address = (host.contains(":") ? "[" + host + "]" : host) + ":" + socket.getPort();
-                this.local = socket.getAddress().isLoopbackAddress();
-            } else {
-                this.address = "unknown";
-                this.local = false;
-            }
+            Caller caller = Caller.of(transport);
+            this.transport = transport;
+            this.local = transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress socket
+                    && socket.getAddress().isLoopbackAddress();
             Credential shown = switch (caller.kind()) {
                 case ADMIN, NODE -> access.adminCertificate();
                 case CLIENT -> access.clientCertificate(caller.name());
@@ -155,10 +148,7 @@ public final class AccessInterceptor implements ServerInterceptor {
             if (user != null && credential != access.adminCertificate()) {
                 fields.put("user", user.name());
             }
-            if (caller.kind() != Caller.Kind.NONE) {
-                fields.put("certificate", caller.kind().name().toLowerCase(Locale.ROOT) + " " + caller.name());
-            }
-            fields.put("address", address);
+            fields.putAll(AuditedRequests.origin(transport));
             return fields;
         }
     }
@@ -186,7 +176,7 @@ public final class AccessInterceptor implements ServerInterceptor {
 
         @Override
         public void onMessage(Q message) {
-            if (need == Need.NOTHING && message instanceof Message decompressed) {
+            if (need == Need.USER && message instanceof Message decompressed) {
                 call.limit(decompressed.getSerializedSize());
             }
             if (mayGoOn()) {
@@ -207,7 +197,11 @@ public final class AccessInterceptor implements ServerInterceptor {
                 call.whenClosed = (status, trailers) ->
                         audit.call(caller, method, AuditedRequests.fields(message), result(status, trailers));
             }
-            super.onHalfClose();
+            if (need == Need.AUDITED) {
+                credential.changing(super::onHalfClose);
+            } else {
+                super.onHalfClose();
+            }
         }
 
         private boolean mayGoOn() {
@@ -215,7 +209,8 @@ public final class AccessInterceptor implements ServerInterceptor {
         }
     }
 
-    private static String result(Status status, Metadata trailers) {
+    /** OK, or the reason of the error. */
+    static String result(Status status, Metadata trailers) {
         String reason = status.isOk() ? "" : StatusMapping.reasonOf(status.asRuntimeException(trailers));
         return reason.isEmpty() ? status.getCode().name() : reason;
     }

@@ -1,5 +1,10 @@
 package dev.quorate.server.grpc;
 
+import java.util.Locale;
+import java.net.InetSocketAddress;
+import io.grpc.Grpc;
+import io.grpc.Attributes;
+import dev.quorate.server.tls.Caller;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -10,12 +15,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** The fields of a request for the audit log. Bytes are left out, and so are texts whose name suggests a secret, also in requests that are added later. */
+/** The origin and the fields of a request for the audit log. Bytes are left out, and so are texts whose name suggests a secret, also in requests that are added later. */
 final class AuditedRequests {
     private static final String HIDDEN = "(hidden)";
     private static final Pattern SECRET = Pattern.compile("(.*_)?(key|token|secret|seed|authority|certificate)");
 
     private AuditedRequests() {}
+
+    /** The certificate and the address of the other end of a connection. */
+    static Map<String, String> origin(Attributes transport) {
+        Map<String, String> fields = new LinkedHashMap<>();
+        Caller caller = Caller.of(transport);
+        if (caller.kind() != Caller.Kind.NONE) {
+            fields.put("certificate", caller.kind().name().toLowerCase(Locale.ROOT) + " " + caller.name());
+        }
+        fields.put("address", "unknown");
+        if (transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress socket) {
+            String host = socket.getAddress().getHostAddress();
+            fields.put("address", (host.contains(":") ? "[" + host + "]" : host) + ":" + socket.getPort());
+        }
+        return fields;
+    }
 
     static Map<String, Object> fields(Message message) {
         Map<String, Object> fields = new LinkedHashMap<>();

@@ -1,5 +1,8 @@
 package dev.quorate.server.grpc;
 
+import dev.quorate.server.system.HostLookup;
+import dev.quorate.server.tls.Port;
+import java.util.function.BiConsumer;
 import dev.quorate.proto.peer.v1.JoinRequest;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.system.IdentityException;
@@ -68,7 +71,7 @@ public final class JoinClient {
         this.directory = settings.storage().directory();
         this.self = JoinCodec.request(joining, JoinedFile.uuidToAskUnder(directory), release);
         this.seeds = joining.seeds().stream().map(Object::toString).distinct().toList();
-        this.calls = new SeedCalls(self, loop, security);
+        this.calls = new SeedCalls(self, loop, security, HostLookup::findNow);
         this.membership = new NewMembership(directory);
     }
 
@@ -80,7 +83,7 @@ public final class JoinClient {
      * @throws RefusedException if a seed refuses this node for a reason that all members share, or all seeds refuse it
      * @throws IOException if no seed has admitted it in time; the message has the last answer of each
      */
-    public ClusterSettings join(Duration patience, Consumer<ServerBuilder<?>> guard)
+    public ClusterSettings join(Duration patience, BiConsumer<Port, ServerBuilder<?>> guard)
             throws IOException, IdentityException, InterruptedException {
         Optional<ClusterSettings> admitted = askSeeds();
         ClusterSettings cluster = admitted.isPresent() ? admitted.get() : await(patience, guard);
@@ -93,7 +96,7 @@ public final class JoinClient {
         return cluster;
     }
 
-    private ClusterSettings await(Duration patience, Consumer<ServerBuilder<?>> guard)
+    private ClusterSettings await(Duration patience, BiConsumer<Port, ServerBuilder<?>> guard)
             throws IOException, IdentityException, InterruptedException {
         var votes = new SeedGrpcService(self, directory, membership, callers);
         var init = new InitGrpcService(settings, seeds, calls, loop, security);
@@ -144,7 +147,7 @@ public final class JoinClient {
             try {
                 return Optional.of(membership.begin(calls.join(seed)));
             } catch (StatusRuntimeException failure) {
-                said.put(seed, SeedCalls.words(failure));
+                said.put(seed, StatusMapping.onlyWaits(failure) ? "waits" : SeedCalls.words(failure));
                 switch (failure.getStatus().getCode()) {
                     // All members would give this answer.
                     case FAILED_PRECONDITION, INVALID_ARGUMENT -> throw refused(failure);
@@ -156,11 +159,7 @@ public final class JoinClient {
                                 && !StatusMapping.reasonOf(failure).isEmpty();
                     }
                 }
-                if (StatusMapping.notFounded()
-                        .getMessage()
-                        .equals(failure.getStatus().getDescription())) {
-                    said.put(seed, "waits");
-                }
+                
                 if (refusals == seeds.size()) {
                     throw refused(failure);
                 }

@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc;
 
+import dev.quorate.core.topology.Topology;
 import dev.quorate.certificates.Pem;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.link.LinkStatus;
@@ -96,7 +97,9 @@ public final class LinkGrpcService extends LinkServiceGrpc.LinkServiceImplBase {
                         .setRingVersion(ring.version().packed())
                         .setLinkedBack(theirs.linksToYou())
                         .build());
-        core.whole().topology().addLink(link, port.own(true), theirs, request.getMerge(), Answers.patience(), done);
+        Topology topology = core.whole().topology();
+        AccessInterceptor.credential()
+                .changing(() -> topology.addLink(link, port.own(true), theirs, request.getMerge(), Answers.patience(), done));
     }
 
     @Override

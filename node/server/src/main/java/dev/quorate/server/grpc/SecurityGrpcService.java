@@ -103,7 +103,7 @@ public final class SecurityGrpcService extends SecurityServiceGrpc.SecurityServi
             core.whole()
                     .topology()
                     .changeUsers(
-                            UserChange.secure().askedBy(AccessInterceptor.credential()::isAdminIn),
+                            UserChange.secure(),
                             security.knowsAdminCertificates(),
                             Answers.patience(),
                             Answers.onceCommitted(observer, committed -> response(committed, false)));

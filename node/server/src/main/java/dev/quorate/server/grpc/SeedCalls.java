@@ -37,8 +37,10 @@ final class SeedCalls implements SeedTransport {
     private final JoinRequest self;
     private final NettyEventLoop loop;
     private final TransportSecurity security;
+    private final Function<HostPort, HostLookup.Answer> names;
 
-    SeedCalls(JoinRequest self, NettyEventLoop loop, TransportSecurity security) {
+    SeedCalls(JoinRequest self, NettyEventLoop loop, TransportSecurity security, Function<HostPort, HostLookup.Answer> names) {
+        this.names = names;
         this.self = self;
         this.loop = loop;
         this.security = security;
@@ -110,7 +112,7 @@ final class SeedCalls implements SeedTransport {
      * @return at least one answer
      */
     private <T> List<T> call(String seed, Function<MembershipServiceBlockingStub, T> call, boolean all) {
-        HostLookup.Answer found = HostLookup.findNow(HostPort.parse(seed));
+        HostLookup.Answer found = names.apply(HostPort.parse(seed));
         StatusRuntimeException worst =
                 Status.UNAVAILABLE.withDescription(found.problem()).asRuntimeException();
         List<T> answers = new ArrayList<>();

@@ -58,7 +58,7 @@ final class SeedGrpcService extends MembershipServiceGrpc.MembershipServiceImplB
             return;
         }
         if (hasOtherSeeds(request)) {
-            Answers.fail(observer, StatusMapping.notFounded(otherSeeds(request)));
+            Answers.fail(observer, StatusMapping.notFounded("seeds", otherSeeds(request)));
         } else {
             seed.asked(JoinCodec.newcomer(request));
             Answers.fail(observer, StatusMapping.notFounded());
@@ -89,7 +89,7 @@ final class SeedGrpcService extends MembershipServiceGrpc.MembershipServiceImplB
             try {
                 Answers.send(observer, carryOut(request));
             } catch (IOException | UncheckedIOException failed) {
-                Answers.fail(observer, StatusMapping.notFounded("It cannot write to its disk: " + failed.getMessage()));
+                Answers.fail(observer, StatusMapping.notFounded("disk", "It cannot write to its disk: " + failed.getMessage()));
             } catch (IllegalArgumentException malformed) {
                 Answers.invalid(observer, "charter", malformed.getMessage());
             }

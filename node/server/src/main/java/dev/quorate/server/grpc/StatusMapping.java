@@ -34,7 +34,7 @@ final class StatusMapping {
         }
     }
 
-    private static final Map<String, String> NOT_FOUNDED = Map.of("cause", "no cluster");
+    private static final String NO_CLUSTER = "no cluster";
 
     private StatusMapping() {}
 
@@ -90,18 +90,22 @@ final class StatusMapping {
 
     /** The answer of a node without a ring to all that needs one. */
     static Status notFounded() {
-        return notFounded(
-                "This node belongs to no cluster yet. Nothing was done: found one with 'kvctl cluster init', or see in the node's log why no seed admits it.");
+        String words =
+                "This node belongs to no cluster yet. Nothing was done: found one with 'kvctl cluster init', or see in the node's log why no seed admits it.";
+        return status(unavailable(1000, words), "NODE_STARTING", Map.of("cause", NO_CLUSTER));
     }
 
-    static Status notFounded(String words) {
-        return status(unavailable(1000, words), "NODE_STARTING", NOT_FOUNDED);
+    /** @param obstacle what keeps the node from founding a cluster with the caller */
+    static Status notFounded(String obstacle, String words) {
+        return status(unavailable(1000, words), "NODE_STARTING", Map.of("cause", NO_CLUSTER, "obstacle", obstacle));
     }
 
     static boolean isNotFounded(Throwable thrown) {
-        return info(thrown)
-                .filter(info -> info.getMetadataMap().equals(NOT_FOUNDED))
-                .isPresent();
+        return detailOf(thrown, "cause").equals(NO_CLUSTER);
+    }
+
+    static boolean onlyWaits(Throwable thrown) {
+        return isNotFounded(thrown) && detailOf(thrown, "obstacle").isEmpty();
     }
 
     static Status seedsUnavailable(String problems) {

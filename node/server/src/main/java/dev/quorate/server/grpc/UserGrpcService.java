@@ -125,7 +125,7 @@ public final class UserGrpcService extends UserServiceGrpc.UserServiceImplBase {
     private <T> void change(StreamObserver<T> observer, Supplier<UserChange> decoder, Function<RingState, T> response) {
         UserChange change;
         try {
-            change = decoder.get().askedBy(AccessInterceptor.credential()::isAdminIn);
+            change = decoder.get();
         } catch (IllegalArgumentException invalid) {
             Answers.invalid(observer, "user", invalid.getMessage());
             return;

@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc;
 
+import java.util.function.BiConsumer;
 import com.google.protobuf.Empty;
 import dev.quorate.proto.admin.v1.FoundingServiceGrpc;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
@@ -42,6 +43,7 @@ final class WaitingListeners {
 
     private final NettyEventLoop loop;
     private final TransportSecurity security;
+    private final BiConsumer<Port, ServerBuilder<?>> guard;
     private final HealthStatusManager health = new HealthStatusManager();
     private final List<Server> servers = new ArrayList<>();
 
@@ -50,12 +52,13 @@ final class WaitingListeners {
             NodeSettings.Addresses listen,
             NettyEventLoop loop,
             TransportSecurity security,
-            Consumer<ServerBuilder<?>> guard,
+            BiConsumer<Port, ServerBuilder<?>> guard,
             List<BindableService> forNodes,
             InitGrpcService init)
             throws IOException, InterruptedException {
         this.loop = loop;
         this.security = security;
+        this.guard = guard;
         for (String name :
                 List.of(HealthStatusManager.SERVICE_NAME_ALL_SERVICES, KvServiceGrpc.SERVICE_NAME, Listening.READY)) {
             health.setStatus(name, ServingStatus.NOT_SERVING);
@@ -66,11 +69,8 @@ final class WaitingListeners {
                     listen.peer(),
                     builder -> forNodes.forEach(
                             service -> builder.addService(ServerInterceptors.intercept(service, new PeerPortGuard()))));
-            Consumer<ServerBuilder<?>> forOperators = builder -> {
-                guard.accept(builder);
-                // The last one runs first. There are no users yet, and clients do not retry a refusal of their token.
-                builder.addService(init).intercept(new OnlyInit());
-            };
+            // The last interceptor runs first. There are no users yet, and clients do not retry a refusal of their token.
+            Consumer<ServerBuilder<?>> forOperators = builder -> builder.addService(init).intercept(new OnlyInit());
             open(Port.CLIENT, listen.client(), forOperators);
             open(Port.ADMIN, listen.admin(), forOperators);
         } catch (IOException failed) {
@@ -85,6 +85,7 @@ final class WaitingListeners {
                 .maxInboundMessageSize(SeedCalls.MESSAGE_BYTES)
                 .addService(health.getHealthService())
                 .fallbackHandlerRegistry(new AnyMethod());
+        guard.accept(port, builder);
         services.accept(builder);
         servers.add(Listening.start(builder, port, address));
     }

@@ -1,5 +1,7 @@
 package dev.quorate.server.metrics;
 
+import java.util.function.BooleanSupplier;
+import java.util.Map;
 import dev.quorate.server.system.NettyEventLoop;
 import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
@@ -33,7 +35,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /metrics} over plain HTTP, for scrapers that do not speak gRPC. Off unless {@code metrics.listen} is set.
+ * {@code GET /metrics} over plain HTTP, for scrapers that do not speak gRPC, and the paths of probes. Off unless {@code metrics.listen} is set.
  *
  * <p>The event loop serves it without blocking, so an endless request or an unread answer delays no other scraper. Such
  * a connection is closed after {@link #LIMIT}, or earlier if too many are open. One connection serves one request.
@@ -50,11 +52,14 @@ public final class MetricsListener implements AutoCloseable {
 
     private final NettyEventLoop loop;
     private final PrometheusText text;
+    private final Map<String, BooleanSupplier> probes;
     private final Channel server;
     /** Of the loop, the oldest first. */
     private final Set<Channel> open = new LinkedHashSet<>();
 
-    public MetricsListener(InetSocketAddress address, NettyEventLoop loop, PrometheusText text) throws IOException {
+    /** @param probes by path: whether the answer is 200 or 503. They are asked on the loop */
+    public MetricsListener(InetSocketAddress address, NettyEventLoop loop, PrometheusText text, Map<String, BooleanSupplier> probes) throws IOException {
+        this.probes = probes;
         this.loop = loop;
         this.text = text;
         ChannelFuture bound = new ServerBootstrap()
@@ -136,8 +141,12 @@ public final class MetricsListener implements AutoCloseable {
         private void answer(ChannelHandlerContext context, HttpRequest asked) {
             String uri = asked.uri();
             int query = uri.indexOf('?');
-            boolean known = (query < 0 ? uri : uri.substring(0, query)).equals(PATH);
-            if (!known) {
+            String path = query < 0 ? uri : uri.substring(0, query);
+            BooleanSupplier probe = probes.get(path);
+            if (probe != null) {
+                boolean good = probe.getAsBoolean();
+                answer(context, good ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE, good ? "ok\n" : "not ready\n");
+            } else if (!path.equals(PATH)) {
                 answer(context, HttpResponseStatus.NOT_FOUND, "GET " + PATH + "\n");
             } else if (!asked.method().equals(HttpMethod.GET)) {
                 answer(context, HttpResponseStatus.METHOD_NOT_ALLOWED, "GET " + PATH + "\n");

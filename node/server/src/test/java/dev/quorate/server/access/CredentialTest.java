@@ -35,8 +35,10 @@ class CredentialTest {
         assertThat(access.clientCertificate("shop").objectionTo("Found", Need.FOUNDING, false))
                 .isNotNull();
         assertThat(access.none().objectionTo("GetConfig", Need.ADMIN, true)).isNotNull();
+        assertThat(access.none().objectionTo("Check", Need.USER, false)).isNull();
 
         access.follow(ring(UserCatalog.NONE));
+        assertThat(access.none().objectionTo("Check", Need.USER, true)).isNotNull();
 
         assertThat(access.none().objectionTo("Found", Need.FOUNDING, true)).isNotNull();
     }

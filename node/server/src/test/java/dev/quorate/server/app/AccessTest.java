@@ -426,8 +426,9 @@ class AccessTest {
                 String forUsers = strangers.contains(credential) || credential.equals("no right") ? refusal : SERVED;
                 String what = method + " with " + credential;
                 if (method.startsWith("grpc.health.")) {
-                    assertThat(reaches(client.keys(), method)).as(what).isEqualTo(SERVED);
-                    assertThat(reaches(client.admin(), method)).as(what).isEqualTo(SERVED);
+                    String forAnyUser = strangers.contains(credential) ? UNKNOWN : SERVED;
+                    assertThat(reaches(client.keys(), method)).as(what).isEqualTo(forAnyUser);
+                    assertThat(reaches(client.admin(), method)).as(what).isEqualTo(forAnyUser);
                 } else if (method.startsWith("grpc.reflection.") || method.endsWith("/GetTopology")) {
                     // Reflection answers an empty request with an error in a message.
                     assertThat(reaches(client.keys(), method)).as(what).isEqualTo(forUsers);
@@ -451,8 +452,8 @@ class AccessTest {
 
     @ParameterizedTest
     @CsvSource({"identity", "gzip"})
-    void aCallWithoutCredentialsHoldsLittleMemory(String compression) {
-        var health = HealthGrpc.newBlockingStub(plain.keys()).withCompression(compression);
+    void aCallWithoutARightHoldsLittleMemory(String compression) {
+        var health = HealthGrpc.newBlockingStub(clients.get("no right").keys()).withCompression(compression);
         var request =
                 HealthCheckRequest.newBuilder().setService("x".repeat(100_000)).build();
 

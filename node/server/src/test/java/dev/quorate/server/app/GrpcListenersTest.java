@@ -72,7 +72,7 @@ class GrpcListenersTest {
         server = new GrpcListeners(
                         settings(folder, limits),
                         TestContext.of(loop, new SystemClock(), capacity, metrics),
-                        open -> {})
+                        (port, open) -> {})
                 .clients(List.of(new Taking()));
         channel = newChannel();
         return KvServiceGrpc.newFutureStub(channel).withDeadlineAfter(30, TimeUnit.SECONDS);
@@ -120,7 +120,7 @@ class GrpcListenersTest {
     @Test
     void aHostWithoutAnAddressIsNamed(@TempDir Path folder) throws Exception {
         NodeSettings settings = settings(folder, "insecure: true\n", "no_such_host.invalid:0");
-        assertThatThrownBy(() -> new GrpcListeners(settings, TestContext.of(loop, metrics), open -> {})
+        assertThatThrownBy(() -> new GrpcListeners(settings, TestContext.of(loop, metrics), (port, open) -> {})
                         .peers(8 << 20, List.of()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("host 'no_such_host.invalid' has no known address");
@@ -253,7 +253,7 @@ class GrpcListenersTest {
                 usual.defects(),
                 metrics,
                 usual.security());
-        server = new GrpcListeners(settings(folder, ""), context, open -> {}).clients(List.of(new Taking()));
+        server = new GrpcListeners(settings(folder, ""), context, (port, open) -> {}).clients(List.of(new Taking()));
         PipelineRequest large = PipelineRequest.newBuilder()
                 .addOperations(PipelineRequest.Operation.newBuilder().setPut(LARGE))
                 .build();
@@ -277,7 +277,7 @@ class GrpcListenersTest {
     /** As a host that vanished: it took the connection, and will never close it. What is owed to it would be missed by the other peers. */
     @Test
     void theConnectionOfASilentPeerIsClosed(@TempDir Path folder) throws Exception {
-        server = new GrpcListeners(settings(folder, ""), TestContext.of(loop, metrics), open -> {})
+        server = new GrpcListeners(settings(folder, ""), TestContext.of(loop, metrics), (port, open) -> {})
                 .peers(8 << 20, List.of());
         try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), server.getPort())) {
             silent.setSoTimeout(30_000);

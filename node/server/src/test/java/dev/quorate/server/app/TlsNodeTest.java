@@ -46,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TlsNodeTest {
     private static final String TLS = "tls: {ca: ../ca.pem}\n";
+    private static final String AUDIT = "logging: {audit: audit.jsonl}\n";
 
     private final Instant now = Instant.now();
     private final Authority authority = Authority.create(now);
@@ -58,7 +59,7 @@ class TlsNodeTest {
         folder = temporary;
         write(folder.resolve("ca.pem"), authority.pem());
         write(folder.resolve("other.pem"), Authority.create(now).pem());
-        nodes = LocalNodes.start(folder, 2, "");
+        nodes = LocalNodes.start(folder, 2, AUDIT);
         upgrade(nodes.admin(1));
     }
 
@@ -177,6 +178,16 @@ class TlsNodeTest {
 
     @Test
     @Order(7)
+    void theAuditLogHasTheJoinAndTheRefusalsOfThePeerPort() {
+        eventually(() -> assertThat(Files.readString(folder.resolve("n1/audit.jsonl"))
+                        + Files.readString(folder.resolve("n2/audit.jsonl")))
+                .containsPattern("\"call\",\"certificate\":\"node .*/Join\".*\"host\":\"h3\".*\"result\":\"OK\"")
+                .containsPattern("\"refused call\",\"address\":\"127.*/Join\",\"result\":\"JOIN_REFUSED\"")
+                .containsPattern("\"refused call\",.*/Exchange\",\"result\":\"JOIN_REFUSED\""));
+    }
+
+    @Test
+    @Order(8)
     void aMemberOfASecureClusterDoesNotStartWithoutTls() {
         assertThatThrownBy(() -> restart(2, "")).hasMessageContaining("the cluster requires TLS");
     }

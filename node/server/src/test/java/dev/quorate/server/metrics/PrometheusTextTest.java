@@ -1,5 +1,6 @@
 package dev.quorate.server.metrics;
 
+import java.util.Map;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -111,11 +112,13 @@ class PrometheusTextTest {
         NettyEventLoop loop = new NettyEventLoop("test", thrown -> {});
         try (PrometheusText text = new PrometheusText(metrics, loop);
                 MetricsListener listener =
-                        new MetricsListener(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), loop, text)) {
+                        new MetricsListener(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), loop, text, Map.of("/healthz", () -> true, "/readyz", () -> false))) {
             String root = "http://127.0.0.1:" + listener.port();
 
             assertThat(get(root + "/metrics").body()).contains("quorate_x_total 1.0");
             assertThat(get(root + "/").statusCode()).isEqualTo(404);
+            assertThat(get(root + "/healthz").statusCode()).isEqualTo(200);
+            assertThat(get(root + "/readyz?from=probe").statusCode()).isEqualTo(503);
         } finally {
             loop.stop();
         }
@@ -128,7 +131,7 @@ class PrometheusTextTest {
         List<Socket> stuck = new ArrayList<>();
         try (PrometheusText text = new PrometheusText(metrics, loop);
                 MetricsListener listener =
-                        new MetricsListener(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), loop, text)) {
+                        new MetricsListener(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), loop, text, Map.of())) {
             for (int i = 0; i <= MetricsListener.CONNECTIONS; i++) {
                 Socket socket = new Socket(InetAddress.getLoopbackAddress(), listener.port());
                 stuck.add(socket);

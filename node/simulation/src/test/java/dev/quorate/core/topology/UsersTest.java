@@ -1,5 +1,7 @@
 package dev.quorate.core.topology;
 
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.Bucket;
 import static dev.quorate.core.Seeds.forEachSeed;
 import static dev.quorate.core.topology.TopologyWorld.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -72,20 +74,31 @@ class UsersTest {
     }
 
     @Test
-    void aRemovedAdminCannotComeBackThroughANodeThatWasCutOff() {
+    void aRemovedAdminChangesNothingThroughANodeThatWasCutOff() {
         TopologyWorld world = upgraded(3);
         User former = withToken(User.admin("former"), 1);
         change(world, 1, UserChange.add(former));
         world.separate((from, to) -> from == 3 || to == 3);
         change(world, 1, UserChange.remove("former"));
-        world.separate((from, to) -> false);
+        RingState committed = world.node(1).ring();
         assertThat(world.node(3).ring().users().named("former")).isEqualTo(former);
 
-        UserChange comeback = UserChange.put(withToken(former, 2))
-                .askedBy(ring -> ring.users().named("former") != null);
+        Topology cutOff = world.node(3).topology();
+        Bucket carts = new Bucket("carts", 7, 3, 2, 2, Bucket.BlindWrites.SIBLING);
+        List<ChangeOutcome> outcomes = new ArrayList<>();
+        cutOff.askedBy(ring -> ring.users().named("former") != null, () -> {
+            cutOff.changeUsers(UserChange.put(withToken(former, 2)), false, TIMEOUT, outcomes::add);
+            cutOff.createBucket(carts, true, TIMEOUT, outcomes::add);
+            cutOff.split(TIMEOUT, outcomes::add);
+        });
+        world.separate((from, to) -> false);
+        world.pass(TIMEOUT);
 
-        assertThat(change(world, 3, comeback).toString()).contains("no longer an admin");
-        assertThat(world.nodes()).extracting(node -> node.ring().users()).containsOnly(UserCatalog.OPEN);
+        assertThat(outcomes).hasSize(3).allMatch(outcome -> outcome.toString().contains("no longer an admin"));
+        assertThat(world.nodes()).extracting(TopologyWorld.Node::ring).containsOnly(committed);
+        assertThat(change(world, 3, UserChange.add(User.of("shop"))))
+                .as("of another caller")
+                .isInstanceOf(ChangeOutcome.Committed.class);
     }
 
     @Test
