@@ -1,5 +1,9 @@
 package dev.quorate.cli;
 
+import dev.quorate.proto.admin.v1.BucketSettings;
+import dev.quorate.proto.admin.v1.UpdateBucketRequest;
+import java.time.Duration;
+import java.nio.file.attribute.FileTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -158,6 +162,39 @@ class BackupCommandsTest {
 
         assertThat(restore().exitCode()).isZero();
         assertRestored("carts");
+    }
+
+    /** By then the bucket may be in use, and the rest of the restore would bring back keys that were deleted. */
+    @Test
+    void restoreIsNotContinuedUnaskedAfterADay() throws IOException {
+        create();
+        target.putsLeft.set(50);
+        restore("--parallel", "1", "--retries", "0");
+        target.putsLeft.set(Integer.MAX_VALUE);
+        try (Stream<Path> journals = Files.list(folder.resolve(".local/state/quorate"))) {
+            Files.setLastModifiedTime(journals.findFirst().orElseThrow(), FileTime.from(Instant.now().minus(Duration.ofHours(25))));
+        }
+        target.requests.clear();
+
+        assertThat(restore().err()).contains("nothing was written", "--resume");
+        assertThat(target.received(PutRequest.class)).isEmpty();
+        assertThat(restore("--resume").exitCode()).isZero();
+        assertRestored("carts");
+    }
+
+    /** With R=1, a value that only two replicas have could be missed. */
+    @Test
+    void bucketGetsItsLargeWBeforeItIsFilledAndItsSmallRAfterwards() {
+        on(source, "bucket", "set", "carts", "--w", "3", "--r", "1");
+        create();
+        target.putsLeft.set(50);
+
+        restore("--bucket", "carts", "--parallel", "1", "--retries", "0");
+        assertThat(target.buckets.get("carts").getSettings()).extracting(BucketSettings::getR, BucketSettings::getW).containsExactly(2, 3);
+
+        target.putsLeft.set(Integer.MAX_VALUE);
+        restore("--bucket", "carts");
+        assertThat(target.buckets.get("carts").getSettings()).extracting(BucketSettings::getR, BucketSettings::getW).containsExactly(1, 3);
     }
 
     @Test

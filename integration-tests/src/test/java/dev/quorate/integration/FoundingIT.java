@@ -1,5 +1,9 @@
 package dev.quorate.integration;
 
+import java.net.http.HttpResponse;
+import java.net.http.HttpRequest;
+import java.net.http.HttpClient;
+import java.net.URI;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -91,9 +95,9 @@ class FoundingIT {
         SeededNode second = nodes.get(1);
         String ca = secretFile("ca.pem", Authority.create(Instant.now()).pem());
         String[] words = {"--ca", ca, "--seeds", second.host};
-        for (SeededNode node : nodes) {
-            node.start(Map.of(), words);
-        }
+        first.start(Map.of("QUORATE_METRICS_LISTEN", first.host + ":7403", "QUORATE_LOGGING_LEVEL", "debug"), words);
+        second.start(Map.of(), words);
+        nodes.get(2).start(Map.of(), words);
         nodes.forEach(node -> node.awaitLine("JoinClient"));
         assertThat(kvctl(first, "get k").err()).contains("belongs to no cluster yet", "kvctl cluster init");
 
@@ -114,6 +118,8 @@ class FoundingIT {
         assertThat(kvctl(first, "get k").err()).contains("requires TLS");
         assertThat(kvctl(first, "--ca ca.pem cluster init").err()).contains("ALREADY_FOUNDED");
         succeeds(first, "--ca ca.pem put k v --w 3");
+        onlyMonitoringAnswersStrangers(first, second);
+        noSecretIsShown(first, nodes);
 
         // It votes, and it is the only seed.
         second.kill();
@@ -130,6 +136,49 @@ class FoundingIT {
         second.start(Map.of(), words[0], words[1], words[2], words[3], "--dir", formerDisk.toString());
         assertThat(second.awaitEnd()).isOne();
         assertThat(second.log()).contains("another data directory has taken the place of n2");
+    }
+
+    private void onlyMonitoringAnswersStrangers(SeededNode monitored, SeededNode plain) throws Exception {
+        assertThat(plain.openPorts()).containsExactlyInAnyOrder(7400, 7401, 7402);
+        assertThat(monitored.openPorts()).containsExactlyInAnyOrder(7400, 7401, 7402, 7403);
+        new Stranger(plain.host, Authority.read(folder.resolve("ca.pem"))).assertIsRefusedEverything(plain.openPorts());
+        await().atMost(PATIENCE).until(() -> monitoring(monitored, "/readyz").equals("ok\n"));
+    }
+
+    private void noSecretIsShown(SeededNode monitored, List<SeededNode> nodes) throws Exception {
+        Map<String, String> admin = Map.of("KVCTL_ENDPOINTS", monitored.host, "KVCTL_CA", "ca.pem", "KVCTL_TIMEOUT", "20s");
+        String token = InProcessKvctl.run(folder, admin, "user add shop --write default/eu-".split(" ")).out().strip();
+        secretFile("shop.token", token);
+        secretFile("wrong.token", token + "x");
+        StringBuilder shown = new StringBuilder();
+        Map.of(
+                        "shop.token put eu-confidential confidential", 0,
+                        "shop.token put us-confidential confidential", 7,
+                        "shop.token put eu-confidential confidential --w 4", 2,
+                        "shop.token get us-confidential", 7,
+                        "wrong.token get eu-confidential", 7)
+                .forEach((line, exitCode) -> {
+                    Ended ended = InProcessKvctl.run(folder, admin, ("--token-file " + line).split(" "));
+                    assertThat(ended.exitCode()).as("%s", ended).isEqualTo(exitCode);
+                    shown.append(ended.err());
+                });
+        shown.append(monitoring(monitored, "/metrics"));
+        for (SeededNode node : nodes) {
+            shown.append(node.log()).append(node.commandLine());
+        }
+        String keyOfAuthority = Files.readString(folder.resolve("ca.pem")).split("PRIVATE KEY-----\n", -1)[1].substring(0, 64);
+        assertThat(shown)
+                .contains("RIGHT_MISSING", "TOKEN_UNKNOWN", "quorate_access_denied_total", "--seeds")
+                .doesNotContain(token, "confidential", keyOfAuthority);
+    }
+
+    private static String monitoring(SeededNode node, String path) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + node.host + ":7403" + path)).build();
+        return HttpClient.newBuilder()
+                .proxy(HttpClient.Builder.NO_PROXY)
+                .build()
+                .send(request, HttpResponse.BodyHandlers.ofString())
+                .body();
     }
 
     @Test

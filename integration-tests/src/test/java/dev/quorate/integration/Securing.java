@@ -35,7 +35,7 @@ import java.util.stream.Collectors;
 final class Securing {
     private static final Path PAGE = Path.of(System.getProperty("repository", ".."), "docs/security.md");
     private static final Pattern BLOCK = Pattern.compile("(?m)(^    kvctl .*\\n)+");
-    private static final String HEALTH = "grpc.health.v1.Health/";
+    
     private static final int OPERATIONS = 100;
 
     private final Trial trial;
@@ -51,6 +51,8 @@ final class Securing {
         this.blocksLeft = BLOCK.matcher(Files.readString(PAGE))
                 .results()
                 .map(block -> block.group().stripIndent())
+                // OwnAuthorityIT runs these.
+                .filter(block -> !block.contains("admin.token"))
                 .collect(Collectors.toList());
     }
 
@@ -69,7 +71,9 @@ final class Securing {
         changeAuthority();
         assertThat(blocksLeft).as("commands of the page that were not run").isEmpty();
 
-        answersNothingButHealthChecks(cluster.node(2));
+        ClusterNode second = cluster.node(2);
+        new Stranger("127.0.0.1", Authority.read(folder.resolve("ca.crt")))
+                .assertIsRefusedEverything(List.of(second.clientPort(), second.peerPort(), second.adminPort()));
         String key = Files.readString(folder.resolve("ca.pem"))
                 .lines()
                 .dropWhile(line -> !line.contains("PRIVATE KEY"))
@@ -107,7 +111,7 @@ final class Securing {
         documented("--add-to");
         copyAuthority();
         Authority next = Authority.read(folder.resolve("ca.pem")).withoutOthers();
-        awaitOnAllNodes(trusting(next), true);
+        awaitOnAllNodes(next, true);
         reconnect(
                 "clients know only the former one",
                 builder -> builder.ca(former).token(token));
@@ -116,66 +120,16 @@ final class Securing {
         trial.phase("the former authority is removed", Duration.ZERO);
         documented("--remove-old");
         copyAuthority();
-        awaitOnAllNodes(trusting(Authority.read(former)), false);
+        awaitOnAllNodes(Authority.read(former), false);
         reconnect("clients connect again", withToken());
     }
 
-    private void answersNothingButHealthChecks(ClusterNode node) throws IOException {
-        ChannelCredentials withoutUser = trusting(Authority.read(folder.resolve("ca.crt")));
-        for (int port : List.of(node.clientPort(), node.peerPort(), node.adminPort())) {
-            assertThat(answered(port, InsecureChannelCredentials.create(), MethodRights.methods()))
-                    .as("methods that port %d answers in plaintext", port)
-                    .isEmpty();
-            assertThat(answered(port, withoutUser, MethodRights.methods()))
-                    .as("methods that port %d answers without credentials", port)
-                    .allMatch(method -> method.startsWith(HEALTH) && port != node.peerPort());
-        }
-    }
-
-    private void awaitOnAllNodes(ChannelCredentials client, boolean accepted) {
+    private void awaitOnAllNodes(Authority trusted, boolean accepted) {
+        Stranger client = new Stranger("127.0.0.1", trusted);
         await("the nodes have loaded the file")
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(250))
-                .until(() -> cluster.nodes().stream()
-                        .allMatch(node -> accepted
-                                != answered(node.clientPort(), client, Set.of(HEALTH + "Check"))
-                                        .isEmpty()));
-    }
-
-    /** The methods that are served when called with an empty request; a complaint about the request counts too. */
-    private static Set<String> answered(int port, ChannelCredentials credentials, Set<String> methods) {
-        return ClusterNode.ask(
-                port,
-                credentials,
-                channel -> methods.stream()
-                        .filter(method -> isAnswered(channel, method))
-                        .collect(Collectors.toCollection(TreeSet::new)));
-    }
-
-    private static boolean isAnswered(Channel channel, String name) {
-        MethodDescriptor.Marshaller<Empty> any = ProtoUtils.marshaller(Empty.getDefaultInstance());
-        MethodDescriptor<Empty, Empty> method = MethodDescriptor.newBuilder(any, any)
-                .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
-                .setFullMethodName(name)
-                .build();
-        CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS);
-        try {
-            var unused = ClientCalls.blockingServerStreamingCall(channel, method, options, Empty.getDefaultInstance())
-                    .hasNext();
-            return true;
-        } catch (StatusRuntimeException refused) {
-            return switch (refused.getStatus().getCode()) {
-                case UNAUTHENTICATED, PERMISSION_DENIED, UNIMPLEMENTED -> false;
-                // Only a failed connection has a cause.
-                default -> refused.getStatus().getCause() == null;
-            };
-        }
-    }
-
-    private static ChannelCredentials trusting(Authority authority) {
-        return TlsChannelCredentials.newBuilder()
-                .trustManager(authority.trustManager())
-                .build();
+                .until(() -> cluster.nodes().stream().allMatch(node -> accepted == client.completesHandshake(node.clientPort())));
     }
 
     private void reconnect(String phase, UnaryOperator<QuorateClient.Builder> credentials) {
@@ -212,8 +166,12 @@ final class Securing {
         return ended;
     }
 
+    /** Defines {@code kvctl} for a shell script. */
+    static String kvctlFunction() {
+        return Programs.kvctl().stream().map(word -> "'" + word + "'").collect(Collectors.joining(" ", "kvctl() { ", " \"$@\"; }\n"));
+    }
+
     private Ended shell(String script) throws IOException, InterruptedException {
-        String kvctl = Programs.kvctl().stream().map(word -> "'" + word + "'").collect(Collectors.joining(" "));
         Map<String, String> environment = Map.of(
                 "KVCTL_ENDPOINTS",
                 cluster.seeds(),
@@ -224,7 +182,7 @@ final class Securing {
                 "XDG_CACHE_HOME",
                 folder.resolve("cache").toString());
         return Programs.run(
-                List.of("sh", "-c", "kvctl() { " + kvctl + " \"$@\"; }\n" + script),
+                List.of("sh", "-c", kvctlFunction() + script),
                 environment,
                 folder,
                 Duration.ofMinutes(3));

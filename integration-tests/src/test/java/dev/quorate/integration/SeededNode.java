@@ -1,5 +1,7 @@
 package dev.quorate.integration;
 
+import java.nio.file.NoSuchFileException;
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -87,6 +89,38 @@ final class SeededNode {
 
     String clusterId() throws IOException {
         return Files.readAllLines(data().resolve("identity")).get(1);
+    }
+
+    /** What {@code ps} shows to every user of the machine. */
+    String commandLine() throws IOException {
+        return Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"));
+    }
+
+    /** Those on which the process listens for TCP, or has a socket for UDP. */
+    List<Integer> openPorts() throws IOException {
+        Path own = Path.of("/proc/" + process.pid());
+        List<String> sockets = new ArrayList<>();
+        try (Stream<Path> descriptors = Files.list(own.resolve("fd"))) {
+            for (Path descriptor : descriptors.toList()) {
+                try {
+                    sockets.add(Files.readSymbolicLink(descriptor).toString());
+                } catch (NoSuchFileException closedMeanwhile) {
+                    continue;
+                }
+            }
+        }
+        List<Integer> ports = new ArrayList<>();
+        for (String table : List.of("tcp", "tcp6", "udp", "udp6")) {
+            Path file = own.resolve("net").resolve(table);
+            for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
+                // Number, local address, remote address, state, five others, inode.
+                String[] columns = line.strip().split(" +", -1);
+                if (sockets.contains("socket:[" + columns[9] + "]") && (table.startsWith("udp") || columns[3].equals("0A"))) {
+                    ports.add(Integer.parseInt(columns[1].substring(columns[1].indexOf(':') + 1), 16));
+                }
+            }
+        }
+        return ports;
     }
 
     int awaitEnd() throws InterruptedException {

@@ -25,23 +25,8 @@ import java.util.stream.Collectors;
 record Site(String name, Cluster cluster) {
     private static final int KEYS_PER_READ = 500;
 
-    /** In this process, which saves the start of a JVM for each command. */
     Ended kvctl(String... arguments) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
-        Terminal terminal = new Terminal(
-                InputStream.nullInputStream(),
-                new PrintStream(out, true, StandardCharsets.UTF_8),
-                new PrintStream(err, true, StandardCharsets.UTF_8),
-                Map.of("KVCTL_ENDPOINTS", cluster.seeds(), "KVCTL_TIMEOUT", "20s"),
-                cluster.node(1).folder(),
-                false);
-        int exitCode = Kvctl.run(terminal, arguments);
-        return new Ended(
-                List.of(arguments),
-                exitCode,
-                out.toString(StandardCharsets.UTF_8),
-                err.toString(StandardCharsets.UTF_8));
+        return InProcessKvctl.run(cluster.node(1).folder(), Map.of("KVCTL_ENDPOINTS", cluster.seeds(), "KVCTL_TIMEOUT", "20s"), arguments);
     }
 
     String succeeds(String... arguments) {

@@ -169,22 +169,12 @@ final class UsersIT {
     }
 
     private Ended kvctl(String token, String line) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        
         Map<String, String> environment =
                 new HashMap<>(Map.of("KVCTL_ENDPOINTS", cluster.seeds(), "KVCTL_TIMEOUT", "20s"));
         if (!token.isEmpty()) {
             environment.put("KVCTL_TOKEN", token);
         }
-        Terminal terminal = new Terminal(
-                InputStream.nullInputStream(),
-                new PrintStream(out, true, StandardCharsets.UTF_8),
-                new PrintStream(err, true, StandardCharsets.UTF_8),
-                environment,
-                cluster.node(1).folder(),
-                false);
-        int exitCode = Kvctl.run(terminal, line.split(" "));
-        return new Ended(
-                List.of(line), exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+        return InProcessKvctl.run(cluster.node(1).folder(), environment, line.split(" "));
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorate.cli.connect;
 
+import picocli.CommandLine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -52,12 +53,31 @@ class ClusterConnectionTest {
     void defaultAuthorityLeavesAPlaintextClusterInReach(@TempDir Path folder) throws IOException {
         Path ca = Files.writeString(
                 folder.resolve("ca.pem"), Authority.create(Instant.now()).pem());
-        Terminal terminal =
-                new Terminal(InputStream.nullInputStream(), System.out, System.err, Map.of(), folder, false);
+        
         try (NamedNode plain = new NamedNode("shop")) {
-            put(List.of(plain.endpoint().with(Credentials.of(new GlobalOptions(terminal), ca))), PATIENCE);
+            put(List.of(plain.endpoint().with(Credentials.of(options(folder, Map.of()), ca))), PATIENCE);
             assertThat(plain.puts).hasValue(1);
         }
+    }
+
+    @Test
+    void defaultAuthorityGivesWayToPlaintextOnAnotherMachineOnlyWithCaNone(@TempDir Path folder) throws IOException {
+        Path ca = Files.writeString(folder.resolve("ca.pem"), Authority.create(Instant.now()).pem());
+        Endpoint elsewhere = new Endpoint("db.invalid", 1);
+
+        Credentials guessed = Credentials.of(options(folder, Map.of()), ca);
+        assertThat(guessed.fallBackToPlaintext(elsewhere)).isFalse();
+        assertThat(guessed.tls(elsewhere)).isNotNull();
+
+        assertThat(Credentials.of(options(folder, Map.of("KVCTL_CA", "none")), ca).tls(elsewhere)).isNull();
+        assertThat(Credentials.of(options(folder, Map.of("KVCTL_CA", "ca.pem"), "--ca", "none"), ca).tls(elsewhere)).isNull();
+    }
+
+    private static GlobalOptions options(Path folder, Map<String, String> environment, String... arguments) {
+        Terminal terminal = new Terminal(InputStream.nullInputStream(), System.out, System.err, environment, folder, false);
+        GlobalOptions options = new GlobalOptions(terminal);
+        new CommandLine(options).parseArgs(arguments);
+        return options;
     }
 
     @Test

@@ -51,10 +51,10 @@ final class JoinAddresses {
      * node with a new disk must come to the same name as before, whatever DNS knows at the moment.
      */
     static Optional<String> ownName(List<Address> seeds) {
-        if (seeds.stream().allMatch(JoinAddresses::isWrittenAsLoopback)) {
-            return Optional.empty();
-        }
-        Optional<InetAddress> machine = machine();
+        return seeds.stream().allMatch(JoinAddresses::isWrittenAsLoopback) ? Optional.empty() : Optional.of(ownName(seeds, machine()));
+    }
+
+    static String ownName(List<Address> seeds, Optional<InetAddress> machine) {
         String shortName = firstLabel(machine.map(InetAddress::getHostName).orElse(""));
         List<String> own = seeds.stream()
                 .filter(seed -> !isWrittenAsLoopback(seed))
@@ -64,14 +64,13 @@ final class JoinAddresses {
                 .map(Address::host)
                 .distinct()
                 .toList();
-        return Optional.of(
-                own.size() == 1
+        return own.size() == 1
                         ? own.get(0)
                         : machine.filter(address -> !address.isLoopbackAddress())
                                 .map(InetAddress::getCanonicalHostName)
                                 .orElseGet(() -> new Address("0.0.0.0", PEER_PORT)
                                         .advertised()
-                                        .host()));
+                                        .host());
     }
 
     private static String firstLabel(String name) {

@@ -71,14 +71,15 @@ final class TlsContexts {
         return Authority.of(source, Pem.parse(source, link.authority().unsafeArray()));
     }
 
-    /** Nodes that issue their certificates name their role. Of an operator's authority, the servers at the link's addresses count. */
     private static Trust nodesOf(ClusterLink link, Authority theirs) {
-        return new Trust(
-                theirs,
-                subject -> subject.role() == Role.NODE
-                        || link.addresses().stream()
-                                .anyMatch(address -> subject.isValidFor(
-                                        HostPort.parse(address).host())));
+        return new Trust(theirs, subject -> isNodeOf(link, subject));
+    }
+
+    /** Nodes that issue their certificates name their role. Of an operator's authority, the servers at the link's addresses count. */
+    static boolean isNodeOf(ClusterLink link, Subject subject) {
+        return subject.role() == Role.NODE
+                || link.addresses().stream()
+                        .anyMatch(address -> subject.isValidFor(HostPort.parse(address).host()));
     }
 
     SslContext listening(Port port) {

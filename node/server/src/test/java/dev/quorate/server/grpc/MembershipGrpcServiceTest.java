@@ -34,7 +34,7 @@ class MembershipGrpcServiceTest {
     private static final String TOKEN = "a-token-of-this-test";
     private static final String UUID = "6c3f8a52-0000-4000-8000-000000000004";
     private static final RingState RING = PeerFixture.ring(2);
-    private static final ClusterSettings SETTINGS = new ClusterSettings(
+    static final ClusterSettings SETTINGS = new ClusterSettings(
             N1,
             RING,
             PeerFixture.CLUSTER,
@@ -74,7 +74,7 @@ class MembershipGrpcServiceTest {
                 .build();
     }
 
-    private static JoinRequest.Builder request() {
+    static JoinRequest.Builder request() {
         return JoinRequest.newBuilder()
                 .setUuid(UUID)
                 .setToken(TOKEN)
