@@ -1,5 +1,8 @@
 package dev.quorate.cli;
 
+import dev.quorate.cli.local.ClusterFile;
+import dev.quorate.cli.local.ClusterFolder;
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -161,6 +164,8 @@ class DevCommandsTest {
         nodeIs("exit 1");
         assertThat(kvctl("dev", "add").exitCode()).isEqualTo(4);
         kvctl("dev", "up", "--nodes", "2");
+        // It has returned when the first node ended.
+        await().until(() -> new ClusterFolder(folder.resolve(".quorate/dev")).read().orElseThrow().nodes().stream().noneMatch(ClusterFile.Node::alive));
         Run run = kvctl("dev", "add");
         assertThat(run.exitCode()).isEqualTo(3);
         assertThat(run.err()).contains("no other node runs", "next: start the cluster: kvctl dev up");

@@ -1,5 +1,6 @@
 package dev.quorate.integration;
 
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import dev.quorate.cli.local.ClusterFile;
@@ -95,6 +96,25 @@ final class AutoscaleIT {
             System.out.println("n5 and n6 have their share after " + cluster.awaitOwners(5, SOON));
             assertThat(cluster.members(MemberStatus.MEMBER_STATUS_JOINING)).containsExactly("n4");
             assertThat(cluster.log()).contains("does commit join n5, join n6").doesNotContain("join n4");
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = FULL, matches = "true")
+    void aMachineThatFailsIsOrderedAgainAndOneThatLosesItsPortGetsAnother() throws Exception {
+        String failsOnceThenWaits = "case $PWD in */n4) mkdir ../../failed 2>/dev/null && echo 'no luck' && exit 1;"
+                + " touch ../../waits; until [ -e ../../taken ]; do sleep 0.05; done; esac";
+        try (ScaledFolder cluster = new ScaledFolder(folder, 8, failsOnceThenWaits)) {
+            cluster.up("--autoscale --most 4 --join-after 1s --at-least 4 --for 1h --interval 1s");
+            await().atMost(SOON).until(() -> Files.exists(folder.resolve("waits")));
+            int port = cluster.machines().get(3).peerPort();
+            try (java.net.ServerSocket taken = new java.net.ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+                Files.createFile(folder.resolve("taken"));
+                cluster.awaitOwners(4, SOON);
+                assertThat(cluster.machines().get(3).peerPort()).isNotEqualTo(taken.getLocalPort());
+            }
+            assertThat(cluster.log()).contains("no luck", "does release n4: its node ended before it joined");
+            assertThat(cluster.members(MemberStatus.MEMBER_STATUS_NORMAL)).containsExactly("n1", "n2", "n3", "n4");
         }
     }
 

@@ -240,11 +240,9 @@ final class Step {
                 spare.add(member);
             } else if (isListed(member) && isOverdue(member)) {
                 failed.add(member);
-            } else if (Look.isDown(member) || !member.hasStaged()) {
-                continue;
-            } else if (isReady(member) && !joining.isEmpty()) {
+            } else if (member.hasStaged() && isReady(member) && !joining.isEmpty()) {
                 foreign.add(member);
-            } else {
+            } else if (member.hasStaged() && !Look.isDown(member)) {
                 note(isReady(member)
                         ? "a commit would include the join of " + member.getId()
                                 + ", which is on no listed machine: run 'kvctl cluster commit' or 'kvctl cluster clear'"
