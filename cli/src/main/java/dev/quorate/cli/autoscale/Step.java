@@ -319,7 +319,8 @@ final class Step {
             boolean oldMachine = look.machineOf(member)
                     .filter(machine -> memory.age(machine, look.now()).compareTo(time) >= 0)
                     .isPresent();
-            return isTroubledFor(member, time) || oldMachine && member.getHeartbeat() >= time.toSeconds();
+            boolean neverHeard = Look.isDown(member) && !member.hasHeartbeatAge();
+            return isTroubledFor(member, time) || oldMachine && (neverHeard || member.getHeartbeat() >= time.toSeconds());
         });
     }
 

@@ -132,6 +132,16 @@ class StepTest {
         assertThat(done()).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource({"539,wait", "540,commit leave n4"})
+    void aNodeThatEndedBeforeItsFirstHeartbeatGoesWhenItsMachineIsOld(int seconds, String expected) {
+        given("silent:" + seconds);
+        GetClusterResponse.Builder members = cluster.members().toBuilder();
+        members.getMembersBuilder(3).clearHeartbeat().clearHeartbeatAge();
+        Look look = new Look(new Inventory(machines), members.build(), cluster.decision(), null, cluster.now);
+        assertThat(Step.after(look, memory.after(look), TIMING).stream().map(Action::words).findFirst().orElse("wait")).isEqualTo(expected);
+    }
+
     @Test
     void nothingIsDoneWhileAutoscalingIsOff() {
         given("left");
