@@ -59,8 +59,26 @@
             <protobuf.oldest>${protobuf.oldest}</protobuf.oldest>
             <local.repository>${settings.localRepository}</local.repository>
             <protoc>${settings.localRepository}/com/google/protobuf/protoc/${protobuf.version}</protoc>
+            <fork>${surefire.forkNumber}</fork>
           </systemPropertyVariables>
         </configuration>
+        <executions>
+          <!-- Most of the time of these tests is waiting, so two run at once. -->
+          <execution>
+            <id>default</id>
+            <configuration>
+              <forkCount>2</forkCount>
+              <excludedGroups>alone</excludedGroups>
+            </configuration>
+          </execution>
+          <execution>
+            <id>alone</id>
+            <goals><goal>integration-test</goal></goals>
+            <configuration>
+              <groups>alone</groups>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -11,6 +11,11 @@
   <artifactId>quorate-core</artifactId>
   <name>Quorate core</name>
 
+  <properties>
+    <!-- These tests share neither ports nor files, and each uses one core. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><scope>test</scope></dependency>

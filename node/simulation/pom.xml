@@ -10,6 +10,11 @@
   </parent>
   <artifactId>quorate-simulation</artifactId>
   <name>Quorate simulation</name>
+  <properties>
+    <!-- These tests share neither ports nor files, and each uses one core. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>

@@ -11,10 +11,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whether {@code kvctl bench scale} runs to its end. What it measures here means nothing. */
 @Timeout(value = 11, unit = TimeUnit.MINUTES)
+@ExtendWith(DevPorts.class)
 final class BenchScaleIT {
     @Test
     void measuresEveryCase(@TempDir Path folder) throws Exception {

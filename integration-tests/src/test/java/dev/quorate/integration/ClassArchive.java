@@ -36,8 +36,8 @@ final class ClassArchive {
     }
 
     private static List<String> record() throws IOException, InterruptedException {
-        Path classes = Path.of("target/nodes.classes").toAbsolutePath();
-        String archive = "-XX:SharedArchiveFile=" + classes.resolveSibling("nodes.jsa");
+        Path classes = Path.of("target/nodes-" + FreePorts.FORK + ".classes").toAbsolutePath();
+        String archive = "-XX:SharedArchiveFile=" + classes.resolveSibling("nodes-" + FreePorts.FORK + ".jsa");
         Path sample = Files.createTempDirectory(classes.getParent(), "recording");
         try {
             boolean made = succeeds(List.of("-XX:DumpLoadedClassList=" + classes), sample)

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIfSystemProperty(named = "lifecycle.soak", matches = "true")
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 24, unit = TimeUnit.HOURS)
+@Alone
 final class CollectionSoakIT {
     private static final String TEST = "CollectionSoakIT";
     private static final String TOKEN = "a-token-of-this-test";

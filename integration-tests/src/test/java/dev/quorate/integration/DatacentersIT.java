@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** One cluster over several datacenters. {@code -Ddistance.requests=1000} measures latencies more exactly, and of 3+3 too. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Alone
 final class DatacentersIT {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final Duration ROUND_TRIP = Duration.ofMillis(40);

@@ -23,10 +23,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The faults of {@code kvctl dev}, with real nodes and a real proxy. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@ExtendWith(DevPorts.class)
 final class DevFaultsIT {
     private static final Duration SOON = Duration.ofSeconds(30);
 

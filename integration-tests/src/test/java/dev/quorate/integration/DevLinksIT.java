@@ -16,10 +16,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kvctl dev up --clusters}, with the launchers and jars of this build. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@ExtendWith(DevPorts.class)
 final class DevLinksIT {
     @TempDir
     private Path folder;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
+@Alone
 final class ElasticIT {
     private static final int KEYS = Integer.getInteger("keys", 3_000);
     private static final int SLOTS = Integer.getInteger("slots", 64);

@@ -13,8 +13,11 @@ import java.util.concurrent.ThreadLocalRandom;
  * which that peer has to listen again.
  */
 final class FreePorts {
-    private static final int FROM = 20_000;
-    private static final int TO_EXCLUSIVE = 32_000;
+    /** Which of the two JVMs of the build this is: 0 or 1. Each has its own ports, since a port is free while its node is down. */
+    static final int FORK = Integer.getInteger("fork", 0) % 2;
+
+    private static final int FROM = 20_000 + 6_000 * FORK;
+    private static final int TO_EXCLUSIVE = FROM + 6_000;
     private static final int TRIES = 1_000;
 
     private static final Set<Integer> TAKEN = new HashSet<>();

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A node on a small disk that fills up. Needs root, to mount it. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Alone
 final class FullDiskIT {
     private static final Duration SOON = Duration.ofSeconds(40);
     private static final Duration UNTIL_KNOWN = Duration.ofSeconds(2);

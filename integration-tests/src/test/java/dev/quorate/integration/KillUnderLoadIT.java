@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * node after another; {@code -Dtimeout=2} gives requests the client's usual deadline.
  */
 @ExtendWith(NodeLogs.class)
+@Alone
 final class KillUnderLoadIT {
     private static final int CLIENTS = 64;
     private static final Duration FAILURES_ALLOWED_FOR = Duration.ofSeconds(2);

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Buckets, expiry, conditions, scans and collection on real processes. {@code -Dlifecycle.full=true} runs them at full size, for half an hour. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 45, unit = TimeUnit.MINUTES)
+@Alone
 final class LifecycleIT {
     private static final String TEST = "LifecycleIT";
     private static final boolean FULL = Boolean.getBoolean("lifecycle.full");

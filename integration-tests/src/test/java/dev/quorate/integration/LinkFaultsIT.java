@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three nodes under load with one kind of link fault after the other. Clients reach all nodes. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Alone
 final class LinkFaultsIT {
     private static final int CLIENTS = 24;
     private static final Duration LONG_ENOUGH = Duration.ofSeconds(4);

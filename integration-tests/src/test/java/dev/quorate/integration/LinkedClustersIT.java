@@ -68,6 +68,7 @@ final class LinkedClustersIT {
     }
 
     @Test
+    @Alone
     void writesArriveWithinASecond() throws Exception {
         linkTwo(NODES, NODES);
         sites.disturb(FAR);

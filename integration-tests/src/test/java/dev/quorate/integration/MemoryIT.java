@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Alone
 final class MemoryIT {
     private static final int SIBLINGS = 32;
     private static final int SIBLING_BYTES = 10_000;

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** One of three nodes is paused and later killed under load, and returns each time. {@code -Dseconds=120} leaves it dead for that long. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Alone
 final class OutageIT {
     private static final int CLIENTS = 24;
     private static final Duration FAILURES_ALLOWED_FOR = Duration.ofSeconds(2);

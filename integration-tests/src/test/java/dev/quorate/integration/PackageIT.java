@@ -22,10 +22,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The tar.gz, unpacked: its programs need nothing of the checkout. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@ExtendWith(DevPorts.class)
 final class PackageIT {
     private static final Path BUILT = Path.of(System.getProperty("repository"), "distribution/target");
 

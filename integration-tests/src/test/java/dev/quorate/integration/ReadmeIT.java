@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * exit code 0 and print what the README shows: {@code ...} matches any text, alone on a line any number of lines, and columns may be wider.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@ExtendWith(DevPorts.class)
 final class ReadmeIT {
     private static final Path REPOSITORY = Path.of(System.getProperty("repository"));
     private static final Pattern BLOCK =

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Nodes of the {@link FormerRelease} are replaced one by one under load. Then the cluster gets TLS, see {@link Securing}. As in a rolling restart, no request may fail. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Alone
 final class RollingUpgradeIT {
     private static final int OPERATIONS = 300;
     private static final ReadOptions LOCAL = ReadOptions.DEFAULT.withConsistency(Consistency.LOCAL_QUORUM);

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIfSystemProperty(named = "lifecycle.full", matches = "true")
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Alone
 final class ScanUnderLoadIT {
     private static final String TEST = "ScanUnderLoadIT";
     private static final int KEYS = Integer.getInteger("keys", 1_000_000);

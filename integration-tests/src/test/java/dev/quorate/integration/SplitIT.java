@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Alone
 final class SplitIT {
     private static final int CLIENTS = 20;
     private static final List<Integer> THREE = List.of(1, 2, 3);

@@ -23,10 +23,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens data of each storage format. Never write an archive anew: a new format gets one of its own. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@ExtendWith(DevPorts.class)
 final class StorageFormatIT {
     private static final Path REPOSITORY = Path.of(System.getProperty("repository"));
     private static final String KVCTL = REPOSITORY.resolve("kvctl").toString();

@@ -22,10 +22,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two projects on one machine: a command in one folder never acts on the cluster of the other. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@ExtendWith(DevPorts.class)
 final class TwoFoldersIT {
     @TempDir
     private Path temporary;

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** One of three nodes loses its disk under load and comes back empty. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Alone
 final class WipedDiskIT {
     private static final int CLIENTS = 16;
     private static final Duration FAILURES_ALLOWED_FOR = Duration.ofSeconds(2);
