@@ -26,13 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class RingHousekeeper {
     /**
-     * Reports that arrive within this time go into one change. Voters write the whole ring for each change, so a large
-     * ring waits a little longer.
+     * Reports that arrive within this time go into one change. For each change every node builds and writes the whole
+     * ring, which costs more than copying a small slot; further slots are copied meanwhile.
      */
-    static final Duration COLLECT = Duration.ofMillis(100);
-
-    private static final Duration COLLECT_IF_LARGE = Duration.ofMillis(200);
-    private static final int LARGE_SLOTS = 4096;
+    static final Duration COLLECT = Duration.ofMillis(300);
 
     static final Duration TICK = Duration.ofSeconds(1);
     static final int MAX_REPORTS = 4096;
@@ -213,8 +210,7 @@ final class RingHousekeeper {
 
     private void flushLater() {
         flushing = true;
-        boolean large = keeper.state().table().slots() > LARGE_SLOTS;
-        context.timers().after(large ? COLLECT_IF_LARGE : COLLECT, this::flush);
+        context.timers().after(COLLECT, this::flush);
     }
 
     private void flush() {

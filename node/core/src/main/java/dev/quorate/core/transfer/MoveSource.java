@@ -146,9 +146,18 @@ final class MoveSource {
         return new MoveAttempt(move.id(), move.attempt());
     }
 
-    /** Whether the move counts towards the limit of running ones. */
     boolean isRunning() {
         return phase != MovePhase.WAITING && !isGone();
+    }
+
+    /** Whether the receiver has accepted the move, which may have ended since. */
+    boolean isAccepted() {
+        return phase != MovePhase.WAITING && phase != MovePhase.BEGINNING;
+    }
+
+    /** Whether the move has nothing left to copy, and waits for a change of the ring. */
+    boolean waitsForRing() {
+        return phase.asksForRingChange();
     }
 
     boolean forwards() {

@@ -20,6 +20,7 @@ import dev.quorate.core.storage.WriteBatch;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -37,6 +38,11 @@ final class MoveTarget {
 
     private static final Storage.KeyRange KEYS = Storage.KeyRange.below("receives");
 
+    private static final int MOST_WAITING = 64;
+
+    /** A request to begin that waits for room, or until its slot is cleared. */
+    private record Waiting(NodeId from, PeerRequest.MoveBegin request, Consumer<PeerReply> answer, long untilNanos) {}
+
     /** Clears slots for this class. */
     interface Clearing {
         /** Calls {@code done}, perhaps at once, when the slot contains only records with hints; never if that fails. */
@@ -50,6 +56,12 @@ final class MoveTarget {
     private final SortedMap<Integer, MoveAttempt> markers;
     private final SortedMap<Integer, MoveAttempt> clearingFor = new TreeMap<>();
     private final SortedMap<Integer, Long> heardAtNanos;
+    // Slots whose old owner has sent everything, and waits for the ring. They do not count towards the limit.
+    private final BitSet complete = new BitSet();
+    // In the order of arrival, so that old owners take turns: with refusals, the one that frees a place would always
+    // get it again.
+    private final List<Waiting> waiting = new ArrayList<>();
+    private final long longestWaitNanos;
     private final MovePermits permits;
     private final Metrics.Counter begun;
     private final Metrics.Counter refused;
@@ -62,6 +74,8 @@ final class MoveTarget {
         Metrics metrics = node.metrics();
         this.begun = metrics.counter("transfers_received_total", "Transfers begun to this node");
         this.refused = metrics.counter("transfers_refused_total", "Transfers to this node postponed");
+        metrics.gauge("transfers_waiting", "Transfers to this node that wait for their turn", waiting::size);
+        this.longestWaitNanos = config.callTimeout().toNanos() / 2;
         this.markers = local.moving().markers();
         this.heardAtNanos = local.moving().heardAtNanos();
         this.permits = new MovePermits(local, NodeServices.MoveSide.TARGET, config);
@@ -99,6 +113,7 @@ final class MoveTarget {
     /** The slots have been split that many times since: the parts of a received slot count as received. */
     void cut(int times) {
         clearingFor.clear();
+        complete.clear();
         if (times == 0 || markers.isEmpty()) {
             return;
         }
@@ -131,6 +146,31 @@ final class MoveTarget {
     }
 
     void begin(NodeId from, PeerRequest.MoveBegin request, Consumer<PeerReply> answer) {
+        serve(new Waiting(from, request, answer, node.clock().nanos() + longestWaitNanos));
+        if (request.held()) {
+            serveWaiting();
+        }
+    }
+
+    private void serveWaiting() {
+        List<Waiting> all = new ArrayList<>(waiting);
+        waiting.clear();
+        all.forEach(this::serve);
+    }
+
+    /** The refusal must arrive before the old owner's call times out. It then tries another slot, perhaps for another receiver. */
+    private void waitOrRefuse(Waiting asking, PeerReply.Refusal refusal) {
+        if (waiting.size() < MOST_WAITING && asking.untilNanos - node.clock().nanos() > 0) {
+            waiting.add(asking);
+        } else {
+            refused.increment();
+            refuse(asking.answer, refusal);
+        }
+    }
+
+    private void serve(Waiting asking) {
+        PeerRequest.MoveBegin request = asking.request;
+        Consumer<PeerReply> answer = asking.answer;
         int slot = request.slot();
         MoveAttempt moveAttempt = request.moveAttempt();
         boolean known = local.ownership().isInRange(slot);
@@ -143,7 +183,7 @@ final class MoveTarget {
                 answer.accept(PeerReply.MoveBegun.INSTANCE);
             } else {
                 local.moving().refusedUnknown();
-                local.whole().fetchRing(from, () -> {});
+                local.whole().fetchRing(asking.from, () -> {});
                 refuse(answer, PeerReply.Refusal.NO_MOVE);
             }
             return;
@@ -154,6 +194,7 @@ final class MoveTarget {
             return;
         }
         heardAtNanos.put(slot, node.clock().nanos());
+        complete.set(slot, request.held());
         if (marker != null && marker.moveId() == moveAttempt.moveId()) {
             // Data of earlier attempts is kept: the old owner finds out what is missing.
             if (marker.equals(moveAttempt)) {
@@ -175,8 +216,7 @@ final class MoveTarget {
         }
         boolean clearingAlready = clearingFor.containsKey(slot);
         if (!clearingAlready && !permits.take(running())) {
-            refused.increment();
-            refuse(answer, PeerReply.Refusal.OVERLOADED);
+            waitOrRefuse(asking, PeerReply.Refusal.OVERLOADED);
             return;
         }
         clearingFor.put(slot, moveAttempt);
@@ -186,8 +226,7 @@ final class MoveTarget {
         CompletionStage<Storage.Durable> durable =
                 moveAttempt.equals(markers.get(slot)) ? node.storage().barrier() : null;
         if (durable == null) {
-            // The old owner asks again in a while; the slot is clear by then.
-            refuse(answer, PeerReply.Refusal.NOT_READY);
+            waitOrRefuse(asking, PeerReply.Refusal.NOT_READY);
         } else {
             answerWhenDurable(durable, answer);
         }
@@ -197,7 +236,7 @@ final class MoveTarget {
         MoveAttempt moveAttempt = clearingFor.remove(slot);
         if (moveAttempt != null && isWanted(slot, moveAttempt)) {
             begun.increment();
-            Watched.whenComplete(mark(slot, moveAttempt), node.loop(), (durable, failure) -> {});
+            Watched.whenComplete(mark(slot, moveAttempt), node.loop(), (durable, failure) -> serveWaiting());
         }
     }
 
@@ -210,12 +249,14 @@ final class MoveTarget {
         int running = clearingFor.size();
         for (int slot : markers.keySet()) {
             Long heard = heardAtNanos.get(slot);
-            running += isToReceive(slot) && heard != null && heard - idle > 0 ? 1 : 0;
+            running += !complete.get(slot) && isToReceive(slot) && heard != null && heard - idle > 0 ? 1 : 0;
         }
         return running;
     }
 
-    void releaseUnusedPermits() {
+    /** Call several times a second. */
+    void look() {
+        serveWaiting();
         permits.releaseUnused(running());
     }
 

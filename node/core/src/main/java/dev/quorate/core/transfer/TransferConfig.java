@@ -6,7 +6,7 @@ import java.time.Duration;
 /**
  * Settings of transfers.
  *
- * @param outgoing slots that this node sends at a time
+ * @param outgoing slots that this node copies to others at a time; a few more may wait for the ring
  * @param incoming slots that it receives at a time
  * @param forwardTimeout for the receiver to store a change; after that the transfer begins again, and clients no longer
  *     wait for it

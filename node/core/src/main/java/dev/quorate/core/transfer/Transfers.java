@@ -31,6 +31,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,13 @@ public final class Transfers implements ChangeForwarder {
     private static final Duration LONGEST_TICK = Duration.ofMillis(250);
     /** Slots that are cleared at a time, besides those that this node will receive next. */
     private static final int PURGES = 2;
+    /** Between the beginnings of two moves, and of two purges: each has a cost that no pace of keys and bytes counts. */
+    private static final Duration SPACING = Duration.ofMillis(20);
+    /**
+     * So many moves beyond {@link TransferConfig#outgoing} may wait for the ring, which then changes once for all of them. They are few, since their
+     * reads and writes need the receiver.
+     */
+    private static final int EXTRA_FLIPPING = 32;
 
     private final LocalReplica local;
     private final NodeContext node;
@@ -49,6 +57,7 @@ public final class Transfers implements ChangeForwarder {
     private final TransferConfig config;
     private final AntiEntropy antiEntropy;
     private final MovePermits permits;
+    private final int mostRunning;
     private final Duration tick;
     private final HeldSlots held;
     private final MoveTarget target;
@@ -61,6 +70,8 @@ public final class Transfers implements ChangeForwarder {
     private final Metrics.Counter purged;
     private final BitSet forwarding = new BitSet();
     private boolean loaded;
+    private boolean started;
+    private boolean advancing;
 
     public Transfers(LocalReplica local, TransferConfig config, AntiEntropy antiEntropy) {
         this.local = local;
@@ -70,6 +81,7 @@ public final class Transfers implements ChangeForwarder {
         this.antiEntropy = antiEntropy;
         this.leftovers = local.moving().leftovers();
         this.permits = new MovePermits(local, NodeServices.MoveSide.SOURCE, config);
+        this.mostRunning = config.outgoing() + local.range().share(EXTRA_FLIPPING);
         pace(config.bytesPerSecond());
         Duration retry = config.retry();
         this.tick = retry.compareTo(LONGEST_TICK) < 0 ? retry : LONGEST_TICK;
@@ -78,7 +90,9 @@ public final class Transfers implements ChangeForwarder {
         this.target = new MoveTarget(local, config, held, this::clear);
         this.counters = MoveSource.Counters.of(metrics);
         this.purged = metrics.counter("transfer_records_purged_total", "Records deleted after a transfer");
-        metrics.gauge("transfers_outgoing", "Current transfers from this node", this::outgoing);
+        metrics.gauge("transfers_outgoing", "Current transfers from this node", () -> count(MoveSource::isRunning));
+        metrics.gauge(
+                "transfers_flipping", "Copied slots that wait for the ring", () -> count(MoveSource::waitsForRing));
         metrics.gauge("transfer_leftover_slots", "Transferred slots not yet deleted here", leftovers::size);
         node.ring().onChange(this::follow);
     }
@@ -134,6 +148,7 @@ public final class Transfers implements ChangeForwarder {
 
     /** Call once the node serves. */
     public void start() {
+        started = true;
         node.timers().after(tick, this::tick);
     }
 
@@ -203,14 +218,22 @@ public final class Transfers implements ChangeForwarder {
         local.moving().proxyReads(source.slot(), present && source.proxiesReads() ? source::read : null);
         forwarding.set(source.slot(), present && source.forwards());
         local.records().follow(forwarding.isEmpty() ? null : this);
+        if (source.isAccepted()) {
+            advanceSoon();
+        }
     }
 
-    private int outgoing() {
-        int running = 0;
+    private int count(Predicate<MoveSource> which) {
+        int count = 0;
         for (MoveSource source : sources.values()) {
-            running += source.isRunning() ? 1 : 0;
+            count += which.test(source) ? 1 : 0;
         }
-        return running;
+        return count;
+    }
+
+    /** The moves that count towards {@link TransferConfig#outgoing}. */
+    private int copying() {
+        return count(source -> source.isRunning() && !source.waitsForRing());
     }
 
     private void follow(RingState before, RingState now) {
@@ -336,36 +359,53 @@ public final class Transfers implements ChangeForwarder {
 
     private void tick() {
         node.timers().after(tick, this::tick);
-        RingState ring = node.ring().state();
         for (MoveSource source : new ArrayList<>(sources.values())) {
             source.look();
         }
-        permits.releaseUnused(outgoing());
-        target.releaseUnusedPermits();
-        if (!ring.paused()) {
-            beginDue(ring);
-        }
-        purgeDue();
+        permits.releaseUnused(copying());
+        target.look();
+        advance();
     }
 
-    private void purgeDue() {
+    /** After progress, so that small slots do not wait for the next tick. Refusals do wait for it. */
+    private void advanceSoon() {
+        if (started && !advancing) {
+            advancing = true;
+            node.timers().after(SPACING, () -> {
+                advancing = false;
+                advance();
+            });
+        }
+    }
+
+    private void advance() {
+        RingState ring = node.ring().state();
+        if (!ring.paused()) {
+            beginNext(ring);
+        }
+        purgeNext();
+    }
+
+    private void purgeNext() {
+        if (purges.size() >= PURGES) {
+            return;
+        }
         long nowNanos = node.clock().nanos();
         RingVersion notUsedEverywhere = null;
-        for (Map.Entry<Integer, MovingSlots.Leftover> entry : new TreeMap<>(leftovers).entrySet()) {
+        for (Map.Entry<Integer, MovingSlots.Leftover> entry : leftovers.entrySet()) {
             MovingSlots.Leftover leftover = entry.getValue();
             boolean late =
                     nowNanos - leftover.sinceNanos() >= config.purgeDelay().toNanos();
-            boolean room = purges.size() < PURGES && !purges.containsKey(entry.getKey());
             // The members are searched once for all slots that wait for one of them.
             boolean heldUp = notUsedEverywhere != null && leftover.version().compareTo(notUsedEverywhere) >= 0;
-            if (!late || !room || heldUp) {
+            if (!late || purges.containsKey(entry.getKey()) || heldUp) {
                 continue;
             }
             if (usedEverywhere(leftover.version())) {
                 purge(entry.getKey(), false);
-            } else {
-                notUsedEverywhere = leftover.version();
+                return;
             }
+            notUsedEverywhere = leftover.version();
         }
     }
 
@@ -373,17 +413,19 @@ public final class Transfers implements ChangeForwarder {
         return local.whole().oldestRingInUse() >= version.packed();
     }
 
-    /** Begins moves in the order of the plan. */
-    private void beginDue(RingState ring) {
-        int running = outgoing();
+    /** Moves begin in the order of the plan. */
+    private void beginNext(RingState ring) {
+        int copying = copying();
+        if (copying >= config.outgoing() || copying + count(MoveSource::waitsForRing) >= mostRunning) {
+            return;
+        }
         for (Move move : ring.moves()) {
-            if (running >= config.outgoing()) {
-                return;
-            }
             MoveSource source = sources.get(move.slot());
-            if (source != null && source.move().equals(move) && source.isDue() && permits.take(running)) {
-                source.begin();
-                running += source.isRunning() ? 1 : 0;
+            if (source != null && source.move().equals(move) && source.isDue()) {
+                if (permits.take(copying)) {
+                    source.begin();
+                }
+                return;
             }
         }
     }
@@ -441,6 +483,7 @@ public final class Transfers implements ChangeForwarder {
 
     private void cleared(int slot) {
         leftovers.remove(slot);
+        advanceSoon();
         Check.state(!ownership.mayOwn(slot), "slot %d counts as empty, but this node holds it", slot);
         held.remove(slot);
         MoveSource gone = sources.get(slot);
