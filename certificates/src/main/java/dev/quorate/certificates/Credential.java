@@ -41,8 +41,9 @@ public record Credential(List<X509Certificate> chain, PrivateKey key) {
         }
         X509Certificate first = certificates.certificates().get(0);
         if (!Keys.hasUsableCurve(first.getPublicKey())) {
-            throw new PemException("the certificate in " + certificateFile + " has a key on a curve that gRPC cannot use:"
-                    + " issue it for a key on P-256 or P-384, or an RSA key");
+            throw new PemException(
+                    "the certificate in " + certificateFile + " has a key on a curve that gRPC cannot use:"
+                            + " issue it for a key on P-256 or P-384, or an RSA key");
         }
         for (PrivateKey key : keys.keys()) {
             if (Keys.belongs(key, first)) {

@@ -1,19 +1,18 @@
 package dev.quorate.cli;
 
-import dev.quorate.proto.admin.v1.BucketSettings;
-import dev.quorate.proto.admin.v1.UpdateBucketRequest;
-import java.time.Duration;
-import java.nio.file.attribute.FileTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.proto.admin.v1.BucketSettings;
 import dev.quorate.proto.admin.v1.TokenHash;
 import dev.quorate.proto.admin.v1.User;
 import dev.quorate.proto.kv.v1.PutRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -172,7 +171,9 @@ class BackupCommandsTest {
         restore("--parallel", "1", "--retries", "0");
         target.putsLeft.set(Integer.MAX_VALUE);
         try (Stream<Path> journals = Files.list(folder.resolve(".local/state/quorate"))) {
-            Files.setLastModifiedTime(journals.findFirst().orElseThrow(), FileTime.from(Instant.now().minus(Duration.ofHours(25))));
+            Files.setLastModifiedTime(
+                    journals.findFirst().orElseThrow(),
+                    FileTime.from(Instant.now().minus(Duration.ofHours(25))));
         }
         target.requests.clear();
 
@@ -190,11 +191,15 @@ class BackupCommandsTest {
         target.putsLeft.set(50);
 
         restore("--bucket", "carts", "--parallel", "1", "--retries", "0");
-        assertThat(target.buckets.get("carts").getSettings()).extracting(BucketSettings::getR, BucketSettings::getW).containsExactly(2, 3);
+        assertThat(target.buckets.get("carts").getSettings())
+                .extracting(BucketSettings::getR, BucketSettings::getW)
+                .containsExactly(2, 3);
 
         target.putsLeft.set(Integer.MAX_VALUE);
         restore("--bucket", "carts");
-        assertThat(target.buckets.get("carts").getSettings()).extracting(BucketSettings::getR, BucketSettings::getW).containsExactly(1, 3);
+        assertThat(target.buckets.get("carts").getSettings())
+                .extracting(BucketSettings::getR, BucketSettings::getW)
+                .containsExactly(1, 3);
     }
 
     @Test

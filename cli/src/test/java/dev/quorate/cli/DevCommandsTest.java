@@ -1,12 +1,12 @@
 package dev.quorate.cli;
 
-import dev.quorate.cli.local.ClusterFile;
-import dev.quorate.cli.local.ClusterFolder;
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.quorate.cli.local.ClusterFile;
+import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.ProcessIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,7 +88,9 @@ class DevCommandsTest {
         assertThat(kvctl("dev", "up", "--autoscale", "--most", "17").err()).contains("at most 16");
         assertThat(kvctl("dev", "up", "--autoscale", "--clusters", "a,b").err()).contains("for a single cluster");
         assertThat(kvctl("autoscale", "run", "--machines", "local").err()).contains("no cluster in");
-        assertThat(kvctl("autoscale", "run", "--machines", "local", "--program", "x").err()).contains("--program is for --machines command");
+        assertThat(kvctl("autoscale", "run", "--machines", "local", "--program", "x")
+                        .err())
+                .contains("--program is for --machines command");
         assertThat(folder.resolve(".quorate")).doesNotExist();
     }
 
@@ -165,7 +167,8 @@ class DevCommandsTest {
         assertThat(kvctl("dev", "add").exitCode()).isEqualTo(4);
         kvctl("dev", "up", "--nodes", "2");
         // It has returned when the first node ended.
-        await().until(() -> new ClusterFolder(folder.resolve(".quorate/dev")).read().orElseThrow().nodes().stream().noneMatch(ClusterFile.Node::alive));
+        await().until(() -> new ClusterFolder(folder.resolve(".quorate/dev"))
+                .read().orElseThrow().nodes().stream().noneMatch(ClusterFile.Node::alive));
         Run run = kvctl("dev", "add");
         assertThat(run.exitCode()).isEqualTo(3);
         assertThat(run.err()).contains("no other node runs", "next: start the cluster: kvctl dev up");

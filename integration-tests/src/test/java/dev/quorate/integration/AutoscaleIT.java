@@ -1,29 +1,33 @@
 package dev.quorate.integration;
 
-import java.net.InetAddress;
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import dev.quorate.cli.local.ClusterFile;
-import java.time.Duration;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import java.nio.file.Files;
-import java.time.Instant;
-import com.google.gson.JsonParser;
-import java.util.List;
-import dev.quorate.proto.admin.v1.MemberStatus;
-import dev.quorate.proto.admin.v1.MemberVerdict;
-import java.util.Objects;
-import java.nio.file.Path;
-import dev.quorate.cli.local.ProcessIdentity;
-import java.util.Random;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonParser;
+import dev.quorate.cli.local.ClusterFile;
+import dev.quorate.cli.local.ProcessIdentity;
+import dev.quorate.proto.admin.v1.MemberStatus;
+import dev.quorate.proto.admin.v1.MemberVerdict;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
 /** The autoscaler with real nodes. {@code -Dautoscale.full=true} runs all tests; {@code -Dautoscale.slots} and {@code -Dautoscale.minutes} shorten them. */
 @Timeout(value = 2, unit = TimeUnit.HOURS)
+@ExtendWith(DevPorts.class)
 final class AutoscaleIT {
     private static final String FULL = "autoscale.full";
     private static final int SLOTS = Integer.getInteger("autoscale.slots", 1024);
@@ -36,11 +40,13 @@ final class AutoscaleIT {
     @Test
     void aSecuredClusterGrowsAndShrinksAgain() throws Exception {
         try (ScaledFolder cluster = new ScaledFolder(folder, 8, "")) {
-            cluster.up("--secure --autoscale --most 4 --join-after 1s --leave-after 2s --at-least 4 --for 1h --interval 500ms");
+            cluster.up(
+                    "--secure --autoscale --most 4 --join-after 1s --leave-after 2s --at-least 4 --for 1h --interval 500ms");
             cluster.succeeds("put hello world");
             cluster.awaitOwners(4, SOON);
             assertThat(cluster.kvctl("dev status").err()).contains("the autoscaler runs as process");
-            ProcessIdentity added = Objects.requireNonNull(cluster.machines().get(3).process());
+            ProcessIdentity added =
+                    Objects.requireNonNull(cluster.machines().get(3).process());
 
             cluster.succeeds("autoscale set --at-least 0");
             await().atMost(SOON).until(() -> cluster.log().contains("does release n4: n4 has left"));
@@ -49,7 +55,10 @@ final class AutoscaleIT {
             assertThat(cluster.members(MemberStatus.MEMBER_STATUS_NORMAL)).containsExactly("n1", "n2", "n3");
             assertThat(cluster.succeeds("get hello --r 3")).contains("world");
 
-            long autoscaler = JsonParser.parseString(cluster.succeeds("dev status -o json")).getAsJsonObject().get("autoscalerPid").getAsLong();
+            long autoscaler = JsonParser.parseString(cluster.succeeds("dev status -o json"))
+                    .getAsJsonObject()
+                    .get("autoscalerPid")
+                    .getAsLong();
             cluster.succeeds("dev down");
             assertThat(ProcessIdentity.of(autoscaler)).isEmpty();
         }
@@ -63,26 +72,41 @@ final class AutoscaleIT {
         double seconds = PERIOD.toSeconds();
         try (ScaledFolder cluster = new ScaledFolder(folder, SLOTS, "")) {
             cluster.up("");
-            cluster.succeeds("autoscale set --least 3 --most 6 --capacity 1000 --join-after 20s --leave-after " + Math.max(20, PERIOD.toSeconds() / 20) + "s");
+            cluster.succeeds("autoscale set --least 3 --most 6 --capacity 1000 --join-after 20s --leave-after "
+                    + Math.max(20, PERIOD.toSeconds() / 20) + "s");
             List<Process> copies = new ArrayList<>(List.of(cluster.startController(), cluster.startController()));
             Instant end = Instant.now().plus(PERIOD);
             AtomicInteger most = new AtomicInteger();
             try (PacedLoad load = new PacedLoad(
-                    cluster.seeds(), "default", time -> 330 - 270 * Math.cos(2 * Math.PI * Math.min(1, time / seconds)), false)) {
-                await().atMost(PERIOD.plusMinutes(20)).pollInterval(Duration.ofSeconds(30)).until(() -> {
-                    int victim = random.nextInt(2);
-                    copies.get(victim).destroyForcibly().waitFor();
-                    copies.set(victim, cluster.startController());
-                    most.accumulateAndGet(cluster.members(MemberStatus.MEMBER_STATUS_NORMAL).size(), Math::max);
-                    return Instant.now().isAfter(end) && cluster.machines().size() == 3;
-                });
+                    cluster.seeds(),
+                    "default",
+                    time -> 330 - 270 * Math.cos(2 * Math.PI * Math.min(1, time / seconds)),
+                    false)) {
+                await().atMost(PERIOD.plusMinutes(20))
+                        .pollInterval(Duration.ofSeconds(30))
+                        .until(() -> {
+                            int victim = random.nextInt(2);
+                            copies.get(victim).destroyForcibly().waitFor();
+                            copies.set(victim, cluster.startController());
+                            most.accumulateAndGet(
+                                    cluster.members(MemberStatus.MEMBER_STATUS_NORMAL)
+                                            .size(),
+                                    Math::max);
+                            return Instant.now().isAfter(end)
+                                    && cluster.machines().size() == 3;
+                        });
                 load.judge();
             }
             assertThat(most).hasValue(6);
-            assertThat(cluster.log().lines().filter(line -> line.contains(" does commit "))).hasSizeLessThanOrEqualTo(8);
+            assertThat(cluster.log().lines().filter(line -> line.contains(" does commit ")))
+                    .hasSizeLessThanOrEqualTo(8);
             assertThat(cluster.members(MemberStatus.MEMBER_STATUS_NORMAL))
-                    .isEqualTo(cluster.machines().stream().map(ClusterFile.Node::id).toList());
-            assertThat(cluster.ring().getNextNodeNumber()).as("no machine came for nothing").isEqualTo(7);
+                    .isEqualTo(cluster.machines().stream()
+                            .map(ClusterFile.Node::id)
+                            .toList());
+            assertThat(cluster.ring().getNextNodeNumber())
+                    .as("no machine came for nothing")
+                    .isEqualTo(7);
         }
     }
 
@@ -125,16 +149,22 @@ final class AutoscaleIT {
             cluster.up("--nodes 4 --autoscale --least 4 --most 6 --join-after 8s --leave-after 2s --interval 1s");
             cluster.succeeds("dev kill 2");
             Instant killed = Instant.now();
-            await().atMost(SOON).until(() -> cluster.ring().getMembers(1).getVerdict() == MemberVerdict.MEMBER_VERDICT_DOWN);
+            await().atMost(SOON)
+                    .until(() -> cluster.ring().getMembers(1).getVerdict() == MemberVerdict.MEMBER_VERDICT_DOWN);
             cluster.succeeds("autoscale set --least 3");
-            await().during(Duration.ofSeconds(15)).atMost(SOON).until(() -> !cluster.log().contains(" does "));
+            await().during(Duration.ofSeconds(15))
+                    .atMost(SOON)
+                    .until(() -> !cluster.log().contains(" does "));
             System.out.print(cluster.succeeds("autoscale status"));
 
             cluster.succeeds("autoscale set --at-least 5 --for 1h");
             await().atMost(SOON).until(() -> cluster.machines().size() == 5);
-            assertThat(Duration.between(killed, Instant.now())).as("five times join-after").isGreaterThan(Duration.ofSeconds(38));
-            await().atMost(SOON).until(() -> cluster.ring().getMembersList().stream()
-                    .anyMatch(member -> member.getId().equals("n5") && member.getSlots() > 0));
+            assertThat(Duration.between(killed, Instant.now()))
+                    .as("five times join-after")
+                    .isGreaterThan(Duration.ofSeconds(38));
+            await().atMost(SOON)
+                    .until(() -> cluster.ring().getMembersList().stream()
+                            .anyMatch(member -> member.getId().equals("n5") && member.getSlots() > 0));
             assertThat(cluster.members(MemberStatus.MEMBER_STATUS_NORMAL)).hasSize(5);
         }
     }
@@ -143,13 +173,17 @@ final class AutoscaleIT {
     @EnabledIfSystemProperty(named = FULL, matches = "true")
     void aHotKeyAddsNoNodeAndIsNamed() throws Exception {
         try (ScaledFolder cluster = new ScaledFolder(folder, SLOTS, "")) {
-            
+
             cluster.up("--nodes 4 --autoscale --least 4 --most 6 --capacity 300 --join-after 5s --interval 1s");
             // One replica, so that a single node does the work of the key.
             cluster.succeeds("bucket create single --n 1 --r 1 --w 1");
             try (PacedLoad load = new PacedLoad(cluster.seeds(), "single", time -> 200, true)) {
-                await().atMost(SOON).pollInterval(Duration.ofSeconds(5)).until(() -> cluster.succeeds("autoscale status").contains("will not help"));
-                await().during(Duration.ofSeconds(70)).atMost(SOON).until(() -> cluster.machines().size() == 4);
+                await().atMost(SOON)
+                        .pollInterval(Duration.ofSeconds(5))
+                        .until(() -> cluster.succeeds("autoscale status").contains("will not help"));
+                await().during(Duration.ofSeconds(70))
+                        .atMost(SOON)
+                        .until(() -> cluster.machines().size() == 4);
                 String status = cluster.succeeds("autoscale status");
                 System.out.print(status);
                 assertThat(status).containsPattern("n[1-4] does [0-9.]+ times");
@@ -164,18 +198,23 @@ final class AutoscaleIT {
         try (ScaledFolder cluster = new ScaledFolder(folder, 16, "")) {
             cluster.up("--secure");
             cluster.succeeds("autoscale set --most 6 --join-after 1s --at-least 5 --for 1h");
-            await().atMost(SOON).untilAsserted(() -> assertThat(cluster.succeeds("autoscale run --machines local --once"))
-                    .contains("would ask for 5 machines in rack1: 5 nodes are wanted, and there are 3"));
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(cluster.succeeds("autoscale run --machines local --once"))
+                            .contains("would ask for 5 machines in rack1: 5 nodes are wanted, and there are 3"));
             assertThat(cluster.machines()).hasSize(3);
-            await().atMost(SOON).untilAsserted(() -> assertThat(cluster.explanations()).hasSize(1));
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(cluster.explanations()).hasSize(1));
             System.out.println(cluster.explanations());
 
             // As a user with a token, and with the machines of a program.
             Files.writeString(folder.resolve("token"), cluster.succeeds("user add scaler --admin"));
             cluster.script("machines", "if [ $1 = list ]; then echo '[]'; else echo \"$@\" >>\"$0.calls\"; fi");
-            String run = "autoscale run --machines command --program machines --once --ca dev/ca.crt -e " + cluster.seeds();
-            await().atMost(SOON).until(() -> cluster.kvctl(run + " --token-file token").exitCode() == 0);
-            assertThat(cluster.kvctl(run + " --act --token-file dev/token").out()).contains("fails cannot look");
+            String run =
+                    "autoscale run --machines command --program machines --once --ca dev/ca.crt -e " + cluster.seeds();
+            await().atMost(SOON)
+                    .until(() -> cluster.kvctl(run + " --token-file token").exitCode() == 0);
+            assertThat(cluster.kvctl(run + " --act --token-file dev/token").out())
+                    .contains("fails cannot look");
             assertThat(folder.resolve("machines.calls")).doesNotExist();
             cluster.succeeds(run + " --act --token-file token");
             assertThat(folder.resolve("machines.calls")).hasContent("total rack1 2");

@@ -1,9 +1,5 @@
 package dev.quorate.integration;
 
-import java.net.http.HttpResponse;
-import java.net.http.HttpRequest;
-import java.net.http.HttpClient;
-import java.net.URI;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -23,6 +19,10 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -146,8 +146,11 @@ class FoundingIT {
     }
 
     private void noSecretIsShown(SeededNode monitored, List<SeededNode> nodes) throws Exception {
-        Map<String, String> admin = Map.of("KVCTL_ENDPOINTS", monitored.host, "KVCTL_CA", "ca.pem", "KVCTL_TIMEOUT", "20s");
-        String token = InProcessKvctl.run(folder, admin, "user add shop --write default/eu-".split(" ")).out().strip();
+        Map<String, String> admin =
+                Map.of("KVCTL_ENDPOINTS", monitored.host, "KVCTL_CA", "ca.pem", "KVCTL_TIMEOUT", "20s");
+        String token = InProcessKvctl.run(folder, admin, "user add shop --write default/eu-".split(" "))
+                .out()
+                .strip();
         secretFile("shop.token", token);
         secretFile("wrong.token", token + "x");
         StringBuilder shown = new StringBuilder();
@@ -166,14 +169,17 @@ class FoundingIT {
         for (SeededNode node : nodes) {
             shown.append(node.log()).append(node.commandLine());
         }
-        String keyOfAuthority = Files.readString(folder.resolve("ca.pem")).split("PRIVATE KEY-----\n", -1)[1].substring(0, 64);
+        String keyOfAuthority = Files.readString(folder.resolve("ca.pem"))
+                .split("PRIVATE KEY-----\n", -1)[1]
+                .substring(0, 64);
         assertThat(shown)
                 .contains("RIGHT_MISSING", "TOKEN_UNKNOWN", "quorate_access_denied_total", "--seeds")
                 .doesNotContain(token, "confidential", keyOfAuthority);
     }
 
     private static String monitoring(SeededNode node, String path) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + node.host + ":7403" + path)).build();
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + node.host + ":7403" + path))
+                .build();
         return HttpClient.newBuilder()
                 .proxy(HttpClient.Builder.NO_PROXY)
                 .build()

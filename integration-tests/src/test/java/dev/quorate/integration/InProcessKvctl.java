@@ -27,6 +27,9 @@ final class InProcessKvctl {
                 false);
         int exitCode = Kvctl.run(terminal, arguments);
         return new Ended(
-                List.of(arguments), exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+                List.of(arguments),
+                exitCode,
+                out.toString(StandardCharsets.UTF_8),
+                err.toString(StandardCharsets.UTF_8));
     }
 }

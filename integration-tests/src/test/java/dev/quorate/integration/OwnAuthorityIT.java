@@ -1,7 +1,6 @@
 package dev.quorate.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorate.integration.Programs.Ended;
@@ -15,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -68,7 +66,8 @@ class OwnAuthorityIT {
             client.bucket("default").put("open", new byte[0]);
         }
         for (SeededNode node : nodes) {
-            assertThat(shell("openssl s_client -CAfile ca.crt -verify_return_error -connect " + node.host + ":7400").out())
+            assertThat(shell("openssl s_client -CAfile ca.crt -verify_return_error -connect " + node.host + ":7400")
+                            .out())
                     .containsPattern("subject=.*CN ?= ?[ab]2");
         }
         assertThat(kvctl("--token-file admin.token get k --r 2").out()).startsWith("v");
@@ -94,7 +93,9 @@ class OwnAuthorityIT {
 
         assertThat(Files.getPosixFilePermissions(folder.resolve("admin.token")))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
-        assertThat(kvctl("--token-file admin.token user add shop --write default --no-token").exitCode()).isZero();
+        assertThat(kvctl("--token-file admin.token user add shop --write default --no-token")
+                        .exitCode())
+                .isZero();
     }
 
     private void certificatesNameUsers() throws Exception {
@@ -102,8 +103,11 @@ class OwnAuthorityIT {
             sec1 shop; issue shop shop extendedKeyUsage=clientAuth
             sec1 named; issue named a.db.test 'subjectAltName=DNS:a.db.test\\nextendedKeyUsage=clientAuth'
             """);
-        assertThat(kvctl("--certificate shop.crt --certificate-key shop.key user ls").err()).contains("RIGHT_MISSING");
-        assertThat(kvctl("--certificate named.crt --certificate-key named.key user ls").err())
+        assertThat(kvctl("--certificate shop.crt --certificate-key shop.key user ls")
+                        .err())
+                .contains("RIGHT_MISSING");
+        assertThat(kvctl("--certificate named.crt --certificate-key named.key user ls")
+                        .err())
                 .as("a client's certificate with the name of a node")
                 .contains("TOKEN_UNKNOWN");
     }
@@ -114,7 +118,8 @@ class OwnAuthorityIT {
 
         succeeds("cp $A/tls.* .; " + documented("user token admin"));
 
-        assertThat(kvctl("--token-file admin.token user token admin --revoke 1").exitCode()).isZero();
+        assertThat(kvctl("--token-file admin.token user token admin --revoke 1").exitCode())
+                .isZero();
     }
 
     private QuorateClient shop() {
@@ -139,7 +144,15 @@ class OwnAuthorityIT {
     private Map<String, String> environment() {
         return nodes.isEmpty()
                 ? Map.of()
-                : Map.of("A", nodes.get(0).host, "B", nodes.get(1).host, "KVCTL_ENDPOINTS", nodes.get(0).host, "KVCTL_TIMEOUT", "20s");
+                : Map.of(
+                        "A",
+                        nodes.get(0).host,
+                        "B",
+                        nodes.get(1).host,
+                        "KVCTL_ENDPOINTS",
+                        nodes.get(0).host,
+                        "KVCTL_TIMEOUT",
+                        "20s");
     }
 
     private Ended kvctl(String line) {
@@ -152,6 +165,7 @@ class OwnAuthorityIT {
     }
 
     private Ended shell(String script) throws Exception {
-        return Programs.run(List.of("sh", "-c", Securing.kvctlFunction() + FUNCTIONS + script), environment(), folder, PATIENCE);
+        return Programs.run(
+                List.of("sh", "-c", Securing.kvctlFunction() + FUNCTIONS + script), environment(), folder, PATIENCE);
     }
 }

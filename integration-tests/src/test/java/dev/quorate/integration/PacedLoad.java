@@ -1,21 +1,23 @@
 package dev.quorate.integration;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.sdk.Bucket;
+import dev.quorate.sdk.Codec;
+import dev.quorate.sdk.QuorateClient;
+import dev.quorate.sdk.QuorateException;
+import dev.quorate.sdk.ReadOptions;
+import dev.quorate.sdk.Sibling;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.DoubleUnaryOperator;
-import dev.quorate.sdk.Sibling;
-import dev.quorate.sdk.ReadOptions;
-import dev.quorate.sdk.QuorateException;
-import dev.quorate.sdk.QuorateClient;
-import dev.quorate.sdk.Codec;
-import dev.quorate.sdk.Bucket;
+
 /** Half reads and half writes at a rate that may change with time, however fast the answers come, as long as a thread is free. */
 final class PacedLoad implements AutoCloseable {
     private static final int THREADS = 32;
@@ -38,7 +40,10 @@ final class PacedLoad implements AutoCloseable {
      * @param hasHotKey whether all reads are of one key
      */
     PacedLoad(String seeds, String bucketName, DoubleUnaryOperator rate, boolean hasHotKey) {
-        this.client = QuorateClient.builder().seeds(seeds).requestTimeout(Trial.TIMEOUT).build();
+        this.client = QuorateClient.builder()
+                .seeds(seeds)
+                .requestTimeout(Trial.TIMEOUT)
+                .build();
         this.bucket = client.bucket(bucketName, Codec.utf8());
         this.rate = rate;
         this.hasHotKey = hasHotKey;
@@ -82,7 +87,9 @@ final class PacedLoad implements AutoCloseable {
             List<String> some = keys.subList(from, Math.min(keys.size(), from + KEYS_PER_READ));
             assertThat(bucket.multiGet(some, ReadOptions.DEFAULT))
                     .hasSameSizeAs(some)
-                    .allSatisfy((key, found) -> assertThat(found.orElseThrow().siblings()).extracting(Sibling::value).containsOnly(key));
+                    .allSatisfy((key, found) -> assertThat(found.orElseThrow().siblings())
+                            .extracting(Sibling::value)
+                            .containsOnly(key));
         }
         assertThat(failures).isEmpty();
     }

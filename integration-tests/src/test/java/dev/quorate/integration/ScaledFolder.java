@@ -1,35 +1,37 @@
 package dev.quorate.integration;
 
-import dev.quorate.cli.connect.AdminConnection;
-import java.util.ArrayList;
-import dev.quorate.cli.cluster.ClusterChanges;
-import dev.quorate.cli.local.ClusterFile;
-import dev.quorate.cli.local.ClusterFolder;
-import java.util.stream.Collectors;
-import dev.quorate.cli.terminal.CommandFailure;
-import java.time.Duration;
-import dev.quorate.cli.connect.Endpoint;
-import java.nio.file.Files;
-import dev.quorate.proto.admin.v1.GetClusterResponse;
-import java.util.HashSet;
-import java.io.IOException;
-import java.io.InputStream;
-import dev.quorate.cli.Kvctl;
-import java.util.List;
-import java.util.Map;
-import dev.quorate.proto.admin.v1.Member;
-import dev.quorate.proto.admin.v1.MemberStatus;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import dev.quorate.cli.connect.Stubs;
-import dev.quorate.cli.terminal.Terminal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import dev.quorate.cli.Kvctl;
+import dev.quorate.cli.cluster.ClusterChanges;
+import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.connect.Stubs;
+import dev.quorate.cli.local.ClusterFile;
+import dev.quorate.cli.local.ClusterFolder;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.proto.admin.v1.GetClusterResponse;
+import dev.quorate.proto.admin.v1.Member;
+import dev.quorate.proto.admin.v1.MemberStatus;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /** A cluster of {@code kvctl dev} with real nodes, and what an operator sees of its autoscaling. */
 final class ScaledFolder implements AutoCloseable {
     private final Path folder;
@@ -45,7 +47,8 @@ final class ScaledFolder implements AutoCloseable {
                 .collect(Collectors.joining(" "));
         script(
                 "kvnode",
-                "grep -q '^members:' kvnode.yaml && export QUORATE_SLOTS=" + slots + "\n" + beforeStart + "\nexec " + kvnode + " \"$@\"");
+                "grep -q '^members:' kvnode.yaml && export QUORATE_SLOTS=" + slots + "\n" + beforeStart + "\nexec "
+                        + kvnode + " \"$@\"");
     }
 
     Path script(String name, String lines) throws IOException {
@@ -55,12 +58,14 @@ final class ScaledFolder implements AutoCloseable {
 
     /** As a process, because the autoscaler that it starts gets its class path. */
     void up(String options) throws IOException, InterruptedException {
-        Programs.Ended ended = Programs.run(command("dev up --wait 3m " + options), environment, folder, Duration.ofMinutes(4));
+        Programs.Ended ended =
+                Programs.run(command("dev up --wait 3m " + options), environment, folder, Duration.ofMinutes(4));
         assertThat(ended.exitCode()).as(ended.toString()).isZero();
     }
 
     private static List<String> command(String line) {
-        return Stream.concat(Programs.kvctl().stream(), Stream.of(line.split(" +"))).toList();
+        return Stream.concat(Programs.kvctl().stream(), Stream.of(line.split(" +")))
+                .toList();
     }
 
     /** Another copy of the autoscaler, with the log of the first. */
@@ -68,7 +73,8 @@ final class ScaledFolder implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(command("autoscale run --machines local --act"))
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("dev/autoscaler.log").toFile()));
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        folder.resolve("dev/autoscaler.log").toFile()));
         builder.environment().keySet().removeIf(name -> name.startsWith("KVCTL_"));
         builder.environment().putAll(environment);
         Process process = builder.start();
@@ -89,7 +95,8 @@ final class ScaledFolder implements AutoCloseable {
                 folder,
                 false);
         int exitCode = Kvctl.run(terminal, line.split(" +"));
-        return new Programs.Ended(List.of(line), exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+        return new Programs.Ended(
+                List.of(line), exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     }
 
     String succeeds(String line) {
@@ -122,27 +129,41 @@ final class ScaledFolder implements AutoCloseable {
         Set<List<String>> answers = new HashSet<>();
         List<Endpoint> endpoints = Endpoint.of(cluster(), cluster().read().orElseThrow(), machines());
         try (AdminConnection admin = AdminConnection.of(endpoints, Duration.ofSeconds(20))) {
-            assertThat(admin.askAll(Stubs::getAutoscale, (node, answer) -> answers.add(answer.getExplanationList()))).isEmpty();
+            assertThat(admin.askAll(Stubs::getAutoscale, (node, answer) -> answers.add(answer.getExplanationList())))
+                    .isEmpty();
         }
         return answers;
     }
 
     List<String> members(MemberStatus status) {
-        return ring().getMembersList().stream().filter(member -> member.getStatus() == status).map(Member::getId).toList();
+        return ring().getMembersList().stream()
+                .filter(member -> member.getStatus() == status)
+                .map(Member::getId)
+                .toList();
     }
 
     /** Waits until so many nodes own their share, and returns how long that took. */
     Duration awaitOwners(int nodes, Duration patience) {
         long beganNanos = System.nanoTime();
-        await(nodes + " owners").atMost(patience).pollInterval(Duration.ofMillis(500)).ignoreException(CommandFailure.class).until(() -> {
-            GetClusterResponse ring = ring();
-            return ring.getMoves() == 0 && ring.getMembersList().stream().filter(member -> member.getSlots() > 0).count() == nodes;
-        });
+        await(nodes + " owners")
+                .atMost(patience)
+                .pollInterval(Duration.ofMillis(500))
+                .ignoreException(CommandFailure.class)
+                .until(() -> {
+                    GetClusterResponse ring = ring();
+                    return ring.getMoves() == 0
+                            && ring.getMembersList().stream()
+                                            .filter(member -> member.getSlots() > 0)
+                                            .count()
+                                    == nodes;
+                });
         return Duration.ofNanos(System.nanoTime() - beganNanos);
     }
 
     String log() throws IOException {
-        return Files.exists(cluster().autoscalerLog()) ? Files.readString(cluster().autoscalerLog()) : "";
+        return Files.exists(cluster().autoscalerLog())
+                ? Files.readString(cluster().autoscalerLog())
+                : "";
     }
 
     @Override

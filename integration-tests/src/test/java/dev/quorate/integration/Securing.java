@@ -3,20 +3,9 @@ package dev.quorate.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.protobuf.Empty;
 import dev.quorate.certificates.Authority;
 import dev.quorate.integration.Programs.Ended;
 import dev.quorate.sdk.QuorateClient;
-import dev.quorate.server.access.MethodRights;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ChannelCredentials;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.MethodDescriptor;
-import io.grpc.StatusRuntimeException;
-import io.grpc.TlsChannelCredentials;
-import io.grpc.protobuf.ProtoUtils;
-import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,9 +13,6 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -35,7 +21,7 @@ import java.util.stream.Collectors;
 final class Securing {
     private static final Path PAGE = Path.of(System.getProperty("repository", ".."), "docs/security.md");
     private static final Pattern BLOCK = Pattern.compile("(?m)(^    kvctl .*\\n)+");
-    
+
     private static final int OPERATIONS = 100;
 
     private final Trial trial;
@@ -129,7 +115,8 @@ final class Securing {
         await("the nodes have loaded the file")
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(250))
-                .until(() -> cluster.nodes().stream().allMatch(node -> accepted == client.completesHandshake(node.clientPort())));
+                .until(() -> cluster.nodes().stream()
+                        .allMatch(node -> accepted == client.completesHandshake(node.clientPort())));
     }
 
     private void reconnect(String phase, UnaryOperator<QuorateClient.Builder> credentials) {
@@ -168,7 +155,9 @@ final class Securing {
 
     /** Defines {@code kvctl} for a shell script. */
     static String kvctlFunction() {
-        return Programs.kvctl().stream().map(word -> "'" + word + "'").collect(Collectors.joining(" ", "kvctl() { ", " \"$@\"; }\n"));
+        return Programs.kvctl().stream()
+                .map(word -> "'" + word + "'")
+                .collect(Collectors.joining(" ", "kvctl() { ", " \"$@\"; }\n"));
     }
 
     private Ended shell(String script) throws IOException, InterruptedException {
@@ -181,10 +170,6 @@ final class Securing {
                 "30s",
                 "XDG_CACHE_HOME",
                 folder.resolve("cache").toString());
-        return Programs.run(
-                List.of("sh", "-c", kvctlFunction() + script),
-                environment,
-                folder,
-                Duration.ofMinutes(3));
+        return Programs.run(List.of("sh", "-c", kvctlFunction() + script), environment, folder, Duration.ofMinutes(3));
     }
 }

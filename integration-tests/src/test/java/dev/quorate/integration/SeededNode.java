@@ -1,13 +1,12 @@
 package dev.quorate.integration;
 
-import java.nio.file.NoSuchFileException;
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +16,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A node that is started with seeds and no file. It has a loopback address of its own, so it can use the default ports as on a machine of its own. */
@@ -115,7 +115,8 @@ final class SeededNode {
             for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
                 // Number, local address, remote address, state, five others, inode.
                 String[] columns = line.strip().split(" +", -1);
-                if (sockets.contains("socket:[" + columns[9] + "]") && (table.startsWith("udp") || columns[3].equals("0A"))) {
+                if (sockets.contains("socket:[" + columns[9] + "]")
+                        && (table.startsWith("udp") || columns[3].equals("0A"))) {
                     ports.add(Integer.parseInt(columns[1].substring(columns[1].indexOf(':') + 1), 16));
                 }
             }

@@ -2,18 +2,12 @@ package dev.quorate.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.cli.Kvctl;
-import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.integration.Programs.Ended;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.ReadOptions;
 import dev.quorate.sdk.Sibling;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +20,10 @@ record Site(String name, Cluster cluster) {
     private static final int KEYS_PER_READ = 500;
 
     Ended kvctl(String... arguments) {
-        return InProcessKvctl.run(cluster.node(1).folder(), Map.of("KVCTL_ENDPOINTS", cluster.seeds(), "KVCTL_TIMEOUT", "20s"), arguments);
+        return InProcessKvctl.run(
+                cluster.node(1).folder(),
+                Map.of("KVCTL_ENDPOINTS", cluster.seeds(), "KVCTL_TIMEOUT", "20s"),
+                arguments);
     }
 
     String succeeds(String... arguments) {

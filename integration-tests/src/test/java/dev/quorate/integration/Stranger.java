@@ -46,9 +46,12 @@ record Stranger(String host, Authority trusted) {
     }
 
     private List<String> answered(int port, ChannelCredentials credentials) {
-        return with(port, credentials, channel -> MethodRights.methods().stream()
-                .filter(method -> call(channel, method) == Outcome.ANSWERED)
-                .toList());
+        return with(
+                port,
+                credentials,
+                channel -> MethodRights.methods().stream()
+                        .filter(method -> call(channel, method) == Outcome.ANSWERED)
+                        .toList());
     }
 
     private static Outcome call(Channel channel, String name) {
@@ -72,7 +75,9 @@ record Stranger(String host, Authority trusted) {
     }
 
     private ChannelCredentials tls() {
-        return TlsChannelCredentials.newBuilder().trustManager(trusted.trustManager()).build();
+        return TlsChannelCredentials.newBuilder()
+                .trustManager(trusted.trustManager())
+                .build();
     }
 
     private <T> T with(int port, ChannelCredentials credentials, Function<Channel, T> calls) {

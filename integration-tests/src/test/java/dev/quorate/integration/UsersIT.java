@@ -4,19 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.cli.Kvctl;
-import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.integration.Programs.Ended;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.QuorateException;
-import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -169,7 +163,7 @@ final class UsersIT {
     }
 
     private Ended kvctl(String token, String line) {
-        
+
         Map<String, String> environment =
                 new HashMap<>(Map.of("KVCTL_ENDPOINTS", cluster.seeds(), "KVCTL_TIMEOUT", "20s"));
         if (!token.isEmpty()) {

@@ -1,11 +1,12 @@
 package dev.quorate.cli.autoscale;
 
-import java.util.stream.Collectors;
 import dev.quorate.cli.machines.Inventory;
-import java.util.List;
-import java.util.Locale;
 import dev.quorate.cli.machines.Machine;
 import dev.quorate.proto.admin.v1.StagedChange;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
 /** One thing that the controller does, with its reason in words. */
 sealed interface Action {
     String because();
@@ -38,7 +39,8 @@ sealed interface Action {
         if (this instanceof Commit commit) {
             return "commit "
                     + commit.changes().stream()
-                            .map(change -> change.getChangeCase().name().toLowerCase(Locale.ROOT) + " " + change.getNode())
+                            .map(change ->
+                                    change.getChangeCase().name().toLowerCase(Locale.ROOT) + " " + change.getNode())
                             .collect(Collectors.joining(", "));
         }
         return "wait";

@@ -1,31 +1,32 @@
 package dev.quorate.cli.autoscale;
 
-import java.util.function.BooleanSupplier;
-import java.time.temporal.ChronoUnit;
-import dev.quorate.cli.local.ClusterFolder;
-import picocli.CommandLine.Command;
-import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.cli.machines.CommandMachines;
-import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.cli.terminal.ExitCode;
-import com.sun.net.httpserver.HttpServer;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.time.Instant;
 import com.google.gson.JsonObject;
+import com.sun.net.httpserver.HttpServer;
+import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.dev.LocalMachines;
+import dev.quorate.cli.local.ClusterFolder;
+import dev.quorate.cli.local.LinkedFile;
+import dev.quorate.cli.machines.CommandMachines;
 import dev.quorate.cli.machines.KubernetesApi;
 import dev.quorate.cli.machines.KubernetesMachines;
-import dev.quorate.cli.terminal.KvctlCommand;
-import dev.quorate.cli.local.LinkedFile;
-import java.util.List;
-import dev.quorate.cli.dev.LocalMachines;
-import java.util.Locale;
 import dev.quorate.cli.machines.Machines;
-import picocli.CommandLine.Mixin;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Option;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.KvctlCommand;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
 /** Runs the {@link Controller} until the process is ended. */
 @Command(
         name = "run",
@@ -73,7 +74,10 @@ public final class AutoscaleRunCommand extends KvctlCommand {
             description = "Datacenter of the machines. Needed if the cluster has several.")
     private @Nullable String datacenter;
 
-    @Option(names = "--metrics", paramLabel = "HOST:PORT", description = "Serve /metrics for Prometheus at this address.")
+    @Option(
+            names = "--metrics",
+            paramLabel = "HOST:PORT",
+            description = "Serve /metrics for Prometheus at this address.")
     private @Nullable String metricsAddress;
 
     @Mixin
@@ -89,10 +93,16 @@ public final class AutoscaleRunCommand extends KvctlCommand {
             description = "kubernetes: the StatefulSet of the nodes, or one for each rack.")
     private List<String> statefulSets = List.of();
 
-    @Option(names = "--namespace", paramLabel = "NAME", description = "kubernetes: its namespace. Default: that of this pod.")
+    @Option(
+            names = "--namespace",
+            paramLabel = "NAME",
+            description = "kubernetes: its namespace. Default: that of this pod.")
     private @Nullable String namespace;
 
-    @Option(names = "--api-server", paramLabel = "URL", description = "kubernetes: the API server. Default: that of this pod.")
+    @Option(
+            names = "--api-server",
+            paramLabel = "URL",
+            description = "kubernetes: the API server. Default: that of this pod.")
     private @Nullable String apiServer;
 
     @Option(
@@ -113,7 +123,8 @@ public final class AutoscaleRunCommand extends KvctlCommand {
         for (Provider other : Provider.values()) {
             for (String option : other.options) {
                 CommandFailure.require(
-                        other == provider || !spec().commandLine().getParseResult().hasMatchedOption(option),
+                        other == provider
+                                || !spec().commandLine().getParseResult().hasMatchedOption(option),
                         option + " is for --machines " + other);
             }
         }
@@ -121,8 +132,10 @@ public final class AutoscaleRunCommand extends KvctlCommand {
             CommandFailure.require(
                     options().endpoints().isEmpty(),
                     "--machines local scales the cluster of a folder: leave out --endpoints and KVCTL_ENDPOINTS");
-            ClusterFolder folder = LinkedFile.select(ClusterFolder.chosen(directory, terminal()), options().cluster());
-            LocalMachines machines = new LocalMachines(folder, terminal(), options().timeout());
+            ClusterFolder folder = LinkedFile.select(
+                    ClusterFolder.chosen(directory, terminal()), options().cluster());
+            LocalMachines machines =
+                    new LocalMachines(folder, terminal(), options().timeout());
             return control(machines, machines::endpoints, machines::exists);
         }
         Machines machines = provider == Provider.kubernetes ? kubernetes() : command();
@@ -142,7 +155,8 @@ public final class AutoscaleRunCommand extends KvctlCommand {
         if (program == null) {
             throw CommandFailure.usage("--machines command needs --program FILE");
         }
-        return new CommandMachines(terminal().workingDirectory().resolve(program).normalize(), CommandMachines.TIME_LIMIT);
+        return new CommandMachines(
+                terminal().workingDirectory().resolve(program).normalize(), CommandMachines.TIME_LIMIT);
     }
 
     /** @param exists false once the cluster is deleted */
@@ -151,7 +165,8 @@ public final class AutoscaleRunCommand extends KvctlCommand {
         Controller.Settings settings = new Controller.Settings(timing.timing(), datacenter, act);
         boolean json = options().json();
         try (FollowedCluster cluster = new FollowedCluster(seeds, options().timeout())) {
-            Controller controller = new Controller(cluster, machines, settings, Instant::now, event -> log(event, json));
+            Controller controller =
+                    new Controller(cluster, machines, settings, Instant::now, event -> log(event, json));
             HttpServer server = metricsAddress == null ? null : serve(controller.metrics(), metricsAddress);
             try {
                 if (!act) {
@@ -175,13 +190,17 @@ public final class AutoscaleRunCommand extends KvctlCommand {
     }
 
     private static HttpServer serve(ControllerMetrics metrics, String address) {
-        CommandFailure.require(address.matches(".+:[0-9]+"), "--metrics '" + address + "' is not HOST:PORT, such as 0.0.0.0:7404");
+        CommandFailure.require(
+                address.matches(".+:[0-9]+"), "--metrics '" + address + "' is not HOST:PORT, such as 0.0.0.0:7404");
         Endpoint at = Endpoint.parse(address);
         try {
             return metrics.serve(new InetSocketAddress(at.host(), at.port()));
         } catch (IOException e) {
             throw new CommandFailure(
-                    ExitCode.FAILURE, "cannot serve metrics at " + at + ": " + e.getMessage(), "choose another --metrics", e);
+                    ExitCode.FAILURE,
+                    "cannot serve metrics at " + at + ": " + e.getMessage(),
+                    "choose another --metrics",
+                    e);
         }
     }
 

@@ -1,22 +1,23 @@
 package dev.quorate.cli.autoscale;
 
-import java.util.stream.Collectors;
-import dev.quorate.cli.terminal.CommandFailure;
-import java.util.function.Consumer;
-import dev.quorate.proto.admin.v1.GetClusterResponse;
-import dev.quorate.proto.admin.v1.GetPlanResponse;
-import java.util.HashSet;
-import java.io.IOException;
-import java.time.Instant;
+import dev.quorate.certificates.PemException;
 import dev.quorate.cli.machines.Inventory;
-import java.util.List;
 import dev.quorate.cli.machines.Machine;
 import dev.quorate.cli.machines.Machines;
-import org.jspecify.annotations.Nullable;
-import dev.quorate.certificates.PemException;
-import java.util.Set;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.proto.admin.v1.GetClusterResponse;
+import dev.quorate.proto.admin.v1.GetPlanResponse;
 import dev.quorate.proto.admin.v1.StagedChange;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
 /** Looks, asks {@link Step}, and carries its actions out. No error of a node or a provider ends it: the next step begins with a new look. */
 final class Controller {
     private final ScaledCluster cluster;
@@ -48,7 +49,8 @@ final class Controller {
         }
     }
 
-    Controller(ScaledCluster cluster, Machines machines, Settings settings, Supplier<Instant> clock, Consumer<Event> log) {
+    Controller(
+            ScaledCluster cluster, Machines machines, Settings settings, Supplier<Instant> clock, Consumer<Event> log) {
         this.cluster = cluster;
         this.machines = machines;
         this.settings = settings;
@@ -73,7 +75,8 @@ final class Controller {
             report(
                     Event.Kind.SEES,
                     look.decision().getNodes() + " nodes, " + look.decision().getNeeded() + " needed, "
-                            + look.decision().getWanted() + " wanted; " + inventory.machines().size() + " machines");
+                            + look.decision().getWanted() + " wanted; "
+                            + inventory.machines().size() + " machines");
             carryOut(look, Step.after(look, memory, settings.timing()));
             return true;
         });

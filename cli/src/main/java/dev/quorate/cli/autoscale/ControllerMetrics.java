@@ -1,11 +1,12 @@
 package dev.quorate.cli.autoscale;
 
-import java.util.concurrent.atomic.AtomicLong;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.Instant;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.concurrent.atomic.AtomicLong;
+
 /** The numbers of one controller, for Prometheus. The controller writes them, and the thread of the HTTP server reads them. */
 final class ControllerMetrics {
     private final AtomicLong machines = new AtomicLong();
@@ -28,9 +29,17 @@ final class ControllerMetrics {
 
     String page() {
         return metric("machines", "gauge", "Machines that the provider listed last", machines)
-                + metric("machines_failed_total", "counter", "Machines given up because their node did not join", failedMachines)
+                + metric(
+                        "machines_failed_total",
+                        "counter",
+                        "Machines given up because their node did not join",
+                        failedMachines)
                 + metric("autoscale_errors_total", "counter", "Failed calls to nodes or to the provider", errors)
-                + metric("autoscale_last_look_seconds", "gauge", "Unix time at which provider and cluster last answered", lastLookSeconds);
+                + metric(
+                        "autoscale_last_look_seconds",
+                        "gauge",
+                        "Unix time at which provider and cluster last answered",
+                        lastLookSeconds);
     }
 
     private static String metric(String name, String type, String help, AtomicLong value) {

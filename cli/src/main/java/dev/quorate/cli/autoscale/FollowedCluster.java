@@ -1,31 +1,31 @@
 package dev.quorate.cli.autoscale;
 
-import dev.quorate.cli.connect.AdminConnection;
-import java.util.ArrayList;
 import dev.quorate.cli.cluster.ClusterChanges;
-import java.util.Collections;
-import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.proto.admin.v1.CommitPlanRequest;
-import java.util.Comparator;
-import java.time.Duration;
+import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.connect.ExpectedNode;
-import dev.quorate.proto.admin.v1.GetAutoscaleRequest;
+import dev.quorate.cli.connect.Stubs;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.admin.v1.CommitPlanRequest;
 import dev.quorate.proto.admin.v1.GetAutoscaleResponse;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetPlanRequest;
 import dev.quorate.proto.admin.v1.GetPlanResponse;
+import dev.quorate.proto.admin.v1.Member;
+import dev.quorate.proto.admin.v1.StagedChange;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import dev.quorate.proto.admin.v1.Member;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.Set;
-import dev.quorate.proto.admin.v1.StagedChange;
-import java.util.stream.Stream;
-import dev.quorate.cli.connect.Stubs;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /** A cluster at the addresses of its present members, since those that the command was given may leave. */
 final class FollowedCluster implements ScaledCluster, AutoCloseable {
     private final Supplier<List<Endpoint>> seeds;
@@ -84,13 +84,17 @@ final class FollowedCluster implements ScaledCluster, AutoCloseable {
 
     @Override
     public GetPlanResponse plan(List<StagedChange> changes) {
-        GetPlanRequest request = GetPlanRequest.newBuilder().addAllChanges(changes).build();
+        GetPlanRequest request =
+                GetPlanRequest.newBuilder().addAllChanges(changes).build();
         return admin().call(stubs -> stubs.cluster().getPlan(request));
     }
 
     @Override
     public void commit(String planId, List<StagedChange> changes) {
-        CommitPlanRequest request = CommitPlanRequest.newBuilder().setPlanId(planId).addAllChanges(changes).build();
+        CommitPlanRequest request = CommitPlanRequest.newBuilder()
+                .setPlanId(planId)
+                .addAllChanges(changes)
+                .build();
         admin().change(stubs -> stubs.cluster().commitPlan(request));
     }
 
@@ -116,7 +120,9 @@ final class FollowedCluster implements ScaledCluster, AutoCloseable {
             }
         }
         throw new CommandFailure(
-                ExitCode.UNAVAILABLE, "no majority of the voters confirms the members: " + String.join("; ", silent), null);
+                ExitCode.UNAVAILABLE,
+                "no majority of the voters confirms the members: " + String.join("; ", silent),
+                null);
     }
 
     @Override

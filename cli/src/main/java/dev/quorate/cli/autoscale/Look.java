@@ -1,19 +1,20 @@
 package dev.quorate.cli.autoscale;
 
 import dev.quorate.cli.cluster.ClusterChanges;
-import java.time.Duration;
+import dev.quorate.cli.machines.Inventory;
+import dev.quorate.cli.machines.Machine;
 import dev.quorate.proto.admin.v1.GetAutoscaleResponse;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
-import java.time.Instant;
-import dev.quorate.cli.machines.Inventory;
-import java.util.List;
-import dev.quorate.cli.machines.Machine;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.admin.v1.MemberVerdict;
-import org.jspecify.annotations.Nullable;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
 /**
  * All that the controller sees at one moment. The machines are read before the cluster, so a machine without a member had none after it was listed.
  *
@@ -32,7 +33,9 @@ record Look(
 
     /** Of our datacenter, those that have left or were removed included. */
     List<Member> members() {
-        return cluster.getMembersList().stream().filter(member -> isOurs(member.getDatacenter())).toList();
+        return cluster.getMembersList().stream()
+                .filter(member -> isOurs(member.getDatacenter()))
+                .toList();
     }
 
     /** Of our datacenter. */
@@ -80,7 +83,9 @@ record Look(
     /** Those in which the provider can start machines. */
     List<String> racks() {
         return inventory.racks().isEmpty()
-                ? racksOf(Inventory.ALL_RACKS).stream().map(GetAutoscaleResponse.Rack::getRack).toList()
+                ? racksOf(Inventory.ALL_RACKS).stream()
+                        .map(GetAutoscaleResponse.Rack::getRack)
+                        .toList()
                 : inventory.racks();
     }
 
@@ -111,6 +116,7 @@ record Look(
 
     /** Zero if the answering node has never seen its heartbeat grow. */
     static Duration silence(Member member) {
-        return Duration.ofSeconds(member.getHeartbeatAge().getSeconds(), member.getHeartbeatAge().getNanos());
+        return Duration.ofSeconds(
+                member.getHeartbeatAge().getSeconds(), member.getHeartbeatAge().getNanos());
     }
 }

@@ -1,16 +1,17 @@
 package dev.quorate.cli.autoscale;
 
-import java.util.ArrayList;
-import java.util.Collections;
+import dev.quorate.cli.machines.Machine;
+import dev.quorate.proto.admin.v1.Member;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import dev.quorate.cli.machines.Machine;
 import java.util.Map;
-import dev.quorate.proto.admin.v1.Member;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+
 /**
  * What one controller has seen, for the times that neither provider nor cluster tells. A controller that starts without it only waits longer before it gives
  * a machine up, and orders again after failures.

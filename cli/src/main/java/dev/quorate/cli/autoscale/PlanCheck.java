@@ -2,13 +2,14 @@ package dev.quorate.cli.autoscale;
 
 import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.proto.admin.v1.GetPlanResponse;
-import java.util.List;
-import java.util.Map;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberStatus;
-import java.util.Optional;
 import dev.quorate.proto.admin.v1.StagedChange;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+
 /** Compares a plan with the look that led to it. A plan has all staged changes, and the cluster may have changed since the look. Pure. */
 final class PlanCheck {
     private static final double FULLEST_DISK = 0.85;
@@ -30,7 +31,9 @@ final class PlanCheck {
         look.cluster().getMembersList().forEach(member -> seen.put(member.getId(), member));
         boolean shrinks = plan.getNodesList().stream()
                 .anyMatch(node -> node.getStatusBefore() == MemberStatus.MEMBER_STATUS_NORMAL
-                        && asked.stream().anyMatch(change -> change.hasLeave() && change.getNode().equals(node.getId())));
+                        && asked.stream()
+                                .anyMatch(change ->
+                                        change.hasLeave() && change.getNode().equals(node.getId())));
         for (GetPlanResponse.Node node : plan.getNodesList()) {
             Member member = seen.get(node.getId());
             if (member == null || member.getStatus() != node.getStatusBefore()) {

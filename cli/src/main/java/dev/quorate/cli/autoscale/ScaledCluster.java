@@ -4,8 +4,9 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.proto.admin.v1.GetAutoscaleResponse;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetPlanResponse;
-import java.util.List;
 import dev.quorate.proto.admin.v1.StagedChange;
+import java.util.List;
+
 /** What the controller needs of a cluster. Methods throw {@link CommandFailure}. */
 interface ScaledCluster {
     /** Begins a step: the calls up to the next one of this method go to the same node, if it answers. */

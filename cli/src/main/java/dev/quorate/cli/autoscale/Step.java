@@ -1,24 +1,25 @@
 package dev.quorate.cli.autoscale;
 
-import java.util.ArrayList;
-import java.time.temporal.ChronoUnit;
 import dev.quorate.cli.cluster.ClusterChanges;
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import java.time.Duration;
-import dev.quorate.proto.admin.v1.GetAutoscaleResponse;
-import java.time.Instant;
 import dev.quorate.cli.machines.Inventory;
-import java.util.LinkedHashSet;
-import java.util.List;
 import dev.quorate.cli.machines.Machine;
+import dev.quorate.proto.admin.v1.GetAutoscaleResponse;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberVerdict;
-import org.jspecify.annotations.Nullable;
+import dev.quorate.proto.admin.v1.StagedChange;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import dev.quorate.proto.admin.v1.StagedChange;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What the controller does after one look: a pure function. Machines are ordered in totals, and nodes are chosen by their numbers, so two controllers that see
  * the same do the same.
@@ -68,9 +69,11 @@ final class Step {
                 .distinct()
                 .toList();
         if (datacenters.stream().filter(look::isOurs).count() != 1) {
-            return "name the datacenter of these machines with --datacenter: the cluster has " + String.join(", ", datacenters);
+            return "name the datacenter of these machines with --datacenter: the cluster has "
+                    + String.join(", ", datacenters);
         }
-        long nodes = look.cluster().getMembersList().stream().filter(Look::isNormal).count();
+        long nodes =
+                look.cluster().getMembersList().stream().filter(Look::isNormal).count();
         return nodes == decision.getNodes() ? null : "the members changed between two requests";
     }
 
@@ -83,8 +86,10 @@ final class Step {
                 .filter(rack -> !racks.contains(rack))
                 .forEach(this::decideRack);
         for (GetAutoscaleResponse.Rack rack : look.racksOf(Inventory.ALL_RACKS)) {
-            if (rack.getWanted() != rack.getNodes() && racks.stream().noneMatch(own -> Look.serves(own, rack.getRack()))) {
-                note(rack.getRack() + " should have " + rack.getWanted() + " nodes, but this provider has no machines there");
+            if (rack.getWanted() != rack.getNodes()
+                    && racks.stream().noneMatch(own -> Look.serves(own, rack.getRack()))) {
+                note(rack.getRack() + " should have " + rack.getWanted()
+                        + " nodes, but this provider has no machines there");
             }
         }
         decideCommits();
@@ -92,9 +97,14 @@ final class Step {
     }
 
     private void decideRack(String rack) {
-        int nodes = look.racksOf(rack).stream().mapToInt(GetAutoscaleResponse.Rack::getNodes).sum();
-        int wanted = look.racksOf(rack).stream().mapToInt(GetAutoscaleResponse.Rack::getWanted).sum();
-        boolean grows = wanted > nodes && look.racks().contains(rack) && joinsHeld().isEmpty();
+        int nodes = look.racksOf(rack).stream()
+                .mapToInt(GetAutoscaleResponse.Rack::getNodes)
+                .sum();
+        int wanted = look.racksOf(rack).stream()
+                .mapToInt(GetAutoscaleResponse.Rack::getWanted)
+                .sum();
+        boolean grows =
+                wanted > nodes && look.racks().contains(rack) && joinsHeld().isEmpty();
         Vacancies vacancies = new Vacancies(look, memory, timing, rack, wanted > nodes);
         if (askBack(rack)) {
             return;
@@ -116,7 +126,9 @@ final class Step {
                 .orElse(null);
         if (last != null) {
             actions.add(new Action.Order(
-                    rack, look.totalWith(rack, last), "the machine of " + last.getId() + " was removed, and it holds data"));
+                    rack,
+                    look.totalWith(rack, last),
+                    "the machine of " + last.getId() + " was removed, and it holds data"));
         }
         return last != null;
     }
@@ -169,7 +181,8 @@ final class Step {
     /** Those that an operator has started come first, because no plan can drop them. */
     private List<Member> joinersOf(String rack, List<Member> listed) {
         Stream<Member> unlisted = look.active().stream()
-                .filter(member -> Look.serves(rack, member.getRack()) && look.machineOf(member).isEmpty());
+                .filter(member -> Look.serves(rack, member.getRack())
+                        && look.machineOf(member).isEmpty());
         return Stream.concat(unlisted, listed.stream()).filter(Look::isJoining).toList();
     }
 
@@ -191,7 +204,8 @@ final class Step {
             note("nodes leave when the present transfers are complete");
             return;
         }
-        int floor = Math.max(look.cluster().getReplicas(), look.decision().getSettings().getLeast());
+        int floor = Math.max(
+                look.cluster().getReplicas(), look.decision().getSettings().getLeast());
         int count = Math.max(0, Math.min(surplus, look.decision().getNodes() - leaving.size() - floor));
         List<Member> candidates = oldestFirst(rack).stream()
                 .filter(member -> Look.isNormal(member) && Look.serves(rack, member.getRack()))
@@ -216,13 +230,15 @@ final class Step {
         if (!joining.isEmpty() || !staying.isEmpty() || moreAreComing) {
             leaving.clear();
         }
-        List<Member> dead = look.active().stream().filter(this::diedWhileJoining).toList();
+        List<Member> dead =
+                look.active().stream().filter(this::diedWhileJoining).toList();
         List<Member> others = look.cluster().getMembersList().stream()
                 .filter(member -> Look.isJoining(member) && !joining.contains(member))
                 .toList();
         boolean urgent = !staying.isEmpty() || !leaving.isEmpty() || !dead.isEmpty();
         if (!joining.isEmpty() && !urgent && moreAreComing && !hasWaited(joining, timing.gathering())) {
-            note(ids(joining) + " will join together with the nodes that still start, or after " + words(timing.gathering()));
+            note(ids(joining) + " will join together with the nodes that still start, or after "
+                    + words(timing.gathering()));
             return;
         }
         if (urgent || !joining.isEmpty() || others.stream().anyMatch(member -> isListed(member) && isOverdue(member))) {
@@ -243,14 +259,16 @@ final class Step {
             } else if (member.hasStaged() && isReady(member) && !joining.isEmpty()) {
                 foreign.add(member);
             } else if (member.hasStaged() && !Look.isDown(member)) {
-                note(isReady(member)
-                        ? "a commit would include the join of " + member.getId()
-                                + ", which is on no listed machine: run 'kvctl cluster commit' or 'kvctl cluster clear'"
-                        : member.getId() + " waits to join, and is neither heard steadily nor DOWN");
+                note(
+                        isReady(member)
+                                ? "a commit would include the join of " + member.getId()
+                                        + ", which is on no listed machine: run 'kvctl cluster commit' or 'kvctl cluster clear'"
+                                : member.getId() + " waits to join, and is neither heard steadily nor DOWN");
                 return;
             }
         }
-        String size = look.decision().getWanted() + " nodes are wanted, and there are " + look.decision().getNodes();
+        String size = look.decision().getWanted() + " nodes are wanted, and there are "
+                + look.decision().getNodes();
         Draft draft = new Draft();
         draft.add(joining, StagedChange.newBuilder().setJoin(StagedChange.Join.getDefaultInstance()), size);
         draft.add(foreign, StagedChange.newBuilder().setJoin(StagedChange.Join.getDefaultInstance()), size);
@@ -264,7 +282,8 @@ final class Step {
             draft.add(
                     dead,
                     StagedChange.newBuilder().setReplace(StagedChange.Replace.getDefaultInstance()),
-                    ids(dead) + " died with less than half of the slots to come, and stayed DOWN for " + words(timing.patience()));
+                    ids(dead) + " died with less than half of the slots to come, and stayed DOWN for "
+                            + words(timing.patience()));
             actions.add(draft.commit(failed.size() + dead.size()));
         }
         // Also after a replacement, which the cluster refuses if it could lose writes.
@@ -320,12 +339,14 @@ final class Step {
                     .filter(machine -> memory.age(machine, look.now()).compareTo(time) >= 0)
                     .isPresent();
             boolean neverHeard = Look.isDown(member) && !member.hasHeartbeatAge();
-            return isTroubledFor(member, time) || oldMachine && (neverHeard || member.getHeartbeat() >= time.toSeconds());
+            return isTroubledFor(member, time)
+                    || oldMachine && (neverHeard || member.getHeartbeat() >= time.toSeconds());
         });
     }
 
     private boolean isTroubledFor(Member member, Duration time) {
-        return memory.troubledFor(member, look.now()).compareTo(time) >= 0 || Look.silence(member).compareTo(time) >= 0;
+        return memory.troubledFor(member, look.now()).compareTo(time) >= 0
+                || Look.silence(member).compareTo(time) >= 0;
     }
 
     private boolean diedWhileJoining(Member member) {

@@ -1,6 +1,7 @@
 package dev.quorate.cli.autoscale;
 
 import java.time.Duration;
+
 /** The two times of the controller. All others follow from them. */
 record Timing(Duration interval, Duration patience) {
     static final int MOST_FAILURES = 3;

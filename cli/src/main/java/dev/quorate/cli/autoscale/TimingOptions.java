@@ -1,11 +1,12 @@
 package dev.quorate.cli.autoscale;
 
-import java.util.ArrayList;
-import java.time.Duration;
 import dev.quorate.cli.terminal.DurationConverter;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
+
 /** How often the controller looks, and how long it waits. */
 public final class TimingOptions {
     @Option(
@@ -17,12 +18,14 @@ public final class TimingOptions {
     @Option(
             names = "--patience",
             paramLabel = "DURATION",
-            description = "Time after which the autoscaler gives up a machine whose node does not join, or died while it joined. Default: 10m.")
+            description =
+                    "Time after which the autoscaler gives up a machine whose node does not join, or died while it joined. Default: 10m.")
     private @Nullable Duration patience;
 
     Timing timing() {
         return new Timing(
-                interval == null ? Duration.ofSeconds(10) : interval, patience == null ? Duration.ofMinutes(10) : patience);
+                interval == null ? Duration.ofSeconds(10) : interval,
+                patience == null ? Duration.ofMinutes(10) : patience);
     }
 
     /** Those that were given, for another process. */

@@ -1,15 +1,16 @@
 package dev.quorate.cli.autoscale;
 
-import java.util.ArrayList;
 import dev.quorate.cli.cluster.ClusterChanges;
-import java.util.Collections;
-import java.util.Comparator;
-import dev.quorate.proto.admin.v1.HoldReason;
-import java.util.List;
 import dev.quorate.cli.machines.Machine;
+import dev.quorate.proto.admin.v1.HoldReason;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberStatus;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
+
 /** Judges the machines of one rack that have no member: some still start, and the others are released. Pure. */
 final class Vacancies {
     private final Look look;
@@ -37,7 +38,9 @@ final class Vacancies {
                 actions.add(action);
                 released += action instanceof Action.Release ? 1 : 0;
             }
-            if (!(action instanceof Action.Release) && blocker == null && look.inventory().series().containsKey(rack)) {
+            if (!(action instanceof Action.Release)
+                    && blocker == null
+                    && look.inventory().series().containsKey(rack)) {
                 blocker = machine;
             }
         }
@@ -74,7 +77,8 @@ final class Vacancies {
         }
         // A wrong host in the provider's list looks the same, and releasing that machine would lose a replica.
         List<String> unplaced = look.active().stream()
-                .filter(member -> Look.number(member) > seen.membersBefore() && look.machineOf(member).isEmpty())
+                .filter(member -> Look.number(member) > seen.membersBefore()
+                        && look.machineOf(member).isEmpty())
                 .map(member -> member.getId() + " (host " + member.getHost() + ")")
                 .toList();
         if (!unplaced.isEmpty()) {
@@ -87,14 +91,16 @@ final class Vacancies {
                 true,
                 machine.ended()
                         ? "its node ended before it joined"
-                        : "no node has joined from it within " + ClusterChanges.duration(timing.patience().toMillis()));
+                        : "no node has joined from it within "
+                                + ClusterChanges.duration(timing.patience().toMillis()));
     }
 
     private Action afterMember(Machine machine, Member former) {
         if (former.getStatus() == MemberStatus.MEMBER_STATUS_LEFT) {
             return new Action.Release(machine, false, former.getId() + " has left");
         }
-        boolean recovering = look.hold(hold -> hold.getReason() == HoldReason.HOLD_REASON_RECOVERING).isPresent();
+        boolean recovering = look.hold(hold -> hold.getReason() == HoldReason.HOLD_REASON_RECOVERING)
+                .isPresent();
         return recovering
                 ? new Action.Wait(machine.name() + " stays until the slots of " + former.getId() + " are restored")
                 : new Action.Release(machine, false, former.getId() + " was replaced");

@@ -33,7 +33,8 @@ import picocli.CommandLine.Option;
             "",
             "All seeds must run. A second 'init' makes no second cluster while one seed keeps its disk. Begin with at least as many hosts as replicas: the number of replicas cannot be changed later.",
             "",
-            "With your own authority, it prints only the token of the user 'admin' on standard output. " + WaitingNodes.LOST_TOKEN + ".",
+            "With your own authority, it prints only the token of the user 'admin' on standard output. "
+                    + WaitingNodes.LOST_TOKEN + ".",
             "",
             "With --founders, --out, --own-hosts or --insecure, or if no node waits, it writes founding files. They hold secrets. A node at HOST:PORT also uses PORT + 1 for other nodes and PORT + 2 for administration. Nodes that join later use kvnode-join.yaml.",
             "",
@@ -184,7 +185,8 @@ public final class ClusterInitCommand extends KvctlCommand {
         }
         report(founded.get(), token);
         boolean refused = waiting.awaitService();
-        String authority = founded.get().getAdminCreated() ? " --ca ca.crt --token-file FILE" : refused ? " --ca ca.pem" : "";
+        String authority =
+                founded.get().getAdminCreated() ? " --ca ca.crt --token-file FILE" : refused ? " --ca ca.pem" : "";
         say(
                 family.isEmpty()
                         ? "next: kvctl" + authority + " put hello world"

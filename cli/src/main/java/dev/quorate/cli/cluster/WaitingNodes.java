@@ -61,7 +61,8 @@ final class WaitingNodes {
             }
             String reason = refusal.flatMap(NodeError::reason).orElse("");
             boolean nodesMissing = reason.equals("VOTERS_UNAVAILABLE") || reason.equals("CHANGE_REFUSED");
-            known |= nodesMissing || isClosed(failure)
+            known |= nodesMissing
+                    || isClosed(failure)
                     || reason.equals("REQUEST_INVALID")
                     || refusal.filter(status ->
                                     NodeError.detail(status, "founded").equals("init"))
@@ -100,7 +101,8 @@ final class WaitingNodes {
             return new CommandFailure(
                     failure.exitCode(),
                     failure.text(),
-                    "the cluster is founded already, unless the node is on another machine: then run this there, or give --ca ca.pem. " + LOST_TOKEN,
+                    "the cluster is founded already, unless the node is on another machine: then run this there, or give --ca ca.pem. "
+                            + LOST_TOKEN,
                     failure);
         }
         String nextStep = failure.exitCode() == ExitCode.CANNOT_CONNECT

@@ -1,10 +1,10 @@
 package dev.quorate.cli.dev;
 
-import java.io.OutputStream;
 import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +53,12 @@ final class DetachedProcess {
      * @param detached false for the session of this command, whose signals the process then gets as well
      */
     static ProcessIdentity launchRecorded(
-            List<String> command, boolean detached, Path directory, Map<String, String> variables, Path log, Recorder recorder)
+            List<String> command,
+            boolean detached,
+            Path directory,
+            Map<String, String> variables,
+            Path log,
+            Recorder recorder)
             throws IOException {
         List<String> gated = new ArrayList<>(List.of("sh", "-c", "read -r go && exec \"$@\" </dev/null", "sh"));
         gated.addAll(command);

@@ -8,7 +8,6 @@ import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.proto.admin.v1.Member;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package dev.quorate.cli.dev;
 
-import dev.quorate.cli.terminal.Terminal;
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
 import dev.quorate.cli.cluster.ClusterChanges;
@@ -14,6 +13,7 @@ import dev.quorate.cli.local.RunningClusters;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.proto.admin.v1.GetPlanResponse;
 import java.io.IOException;
 import java.nio.file.Files;

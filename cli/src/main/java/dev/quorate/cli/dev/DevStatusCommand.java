@@ -1,9 +1,9 @@
 package dev.quorate.cli.dev;
 
-import dev.quorate.cli.local.AutoscalerFile;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import dev.quorate.cli.local.AutoscalerFile;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.ProcStat;
@@ -79,8 +79,10 @@ public final class DevStatusCommand extends DevCommand {
                 .filter(proxy -> !proxy.alive())
                 .ifPresent(proxy -> say("the proxy between the nodes does not run; start it with: kvctl dev up"));
         AutoscalerFile.read(folder)
-                .ifPresent(autoscaler -> say(autoscaler.running()
-                        .map(process -> "the autoscaler runs as process " + process.pid() + "; its log: " + folder.autoscalerLog())
+                .ifPresent(autoscaler -> say(autoscaler
+                        .running()
+                        .map(process -> "the autoscaler runs as process " + process.pid() + "; its log: "
+                                + folder.autoscalerLog())
                         .orElse("the autoscaler does not run; start it with: kvctl dev up")));
         cluster.faults().disturbances().forEach((direction, fault) -> say(direction + " " + fault));
         folder.original()
@@ -167,7 +169,9 @@ public final class DevStatusCommand extends DevCommand {
                 .ifPresent(process -> json.addProperty("proxyPid", process.pid()));
         Optional<AutoscalerFile> autoscaler = AutoscalerFile.read(folder);
         json.addProperty("autoscaled", autoscaler.isPresent());
-        autoscaler.flatMap(AutoscalerFile::running).ifPresent(process -> json.addProperty("autoscalerPid", process.pid()));
+        autoscaler
+                .flatMap(AutoscalerFile::running)
+                .ifPresent(process -> json.addProperty("autoscalerPid", process.pid()));
         json.add("disturbances", faults.toJson());
         JsonArray nodes = new JsonArray();
         for (NodeCondition condition : conditions) {

@@ -1,28 +1,26 @@
 package dev.quorate.cli.dev;
 
-import dev.quorate.cli.autoscale.SettingsOptions;
-import dev.quorate.cli.connect.Stubs;
-import dev.quorate.proto.admin.v1.AutoscaleSettings;
-import dev.quorate.proto.admin.v1.GetAutoscaleRequest;
-import picocli.CommandLine.Mixin;
-import dev.quorate.cli.local.ProcessIdentity;
-import dev.quorate.cli.autoscale.TimingOptions;
-import dev.quorate.proto.admin.v1.UpdateAutoscaleRequest;
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
 import com.google.gson.JsonObject;
+import dev.quorate.cli.autoscale.SettingsOptions;
+import dev.quorate.cli.autoscale.TimingOptions;
 import dev.quorate.cli.bucket.BucketChanges;
 import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.Credentials;
 import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
+import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.cli.local.RunningClusters;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Table;
+import dev.quorate.proto.admin.v1.AutoscaleSettings;
+import dev.quorate.proto.admin.v1.UpdateAutoscaleRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -32,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Creates the cluster if there is none, and starts the nodes that do not run. */
@@ -156,7 +155,8 @@ public final class DevUpCommand extends DevCommand {
             setScaling(cluster, isNew);
         }
         if (autoscale || Files.exists(top().autoscaler())) {
-            ProcessIdentity process = LocalAutoscaler.start(top(), timing.arguments(), launcher().resolveSibling("."));
+            ProcessIdentity process =
+                    LocalAutoscaler.start(top(), timing.arguments(), launcher().resolveSibling("."));
             say("the autoscaler runs as process " + process.pid() + "; see 'kvctl autoscale status', and its log "
                     + top().autoscalerLog());
         }
@@ -184,13 +184,14 @@ public final class DevUpCommand extends DevCommand {
     private void setScaling(LocalCluster cluster, boolean isNew) throws InterruptedException {
         try (AdminConnection admin = admin(cluster, cluster.file().nodes())) {
             Retries.within(isNew ? patience : Duration.ZERO, () -> {
-                AutoscaleSettings present = admin.call(Stubs::getAutoscale)
-                        .getSettings();
+                AutoscaleSettings present = admin.call(Stubs::getAutoscale).getSettings();
                 AutoscaleSettings.Builder settings = scaling.toMessage().toBuilder();
                 if (!settings.hasMost()) {
                     settings.setMost(present.getMost() > 0 ? present.getMost() : DEFAULT_MOST);
                 }
-                UpdateAutoscaleRequest request = UpdateAutoscaleRequest.newBuilder().setSettings(settings).build();
+                UpdateAutoscaleRequest request = UpdateAutoscaleRequest.newBuilder()
+                        .setSettings(settings)
+                        .build();
                 admin.change(stubs -> stubs.autoscale().updateAutoscale(request));
             });
         }

@@ -43,10 +43,7 @@ final class LinkProxy {
         Files.deleteIfExists(folder.faultsInForce());
         List<String> command = new ArrayList<>(DetachedProcess.java("64m", FaultProxyProcess.class.getName()));
         command.add(folder.root().toString());
-        Process started = DetachedProcess.launch(command,
-                folder.root(),
-                Map.of(),
-                folder.proxyLog());
+        Process started = DetachedProcess.launch(command, folder.root(), Map.of(), folder.proxyLog());
         ProcessIdentity process = ProcessIdentity.of(started.pid())
                 .orElseThrow(() -> new CommandFailure(
                         ExitCode.FAILURE,

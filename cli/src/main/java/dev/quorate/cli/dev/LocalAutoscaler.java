@@ -1,14 +1,15 @@
 package dev.quorate.cli.dev;
 
-import java.util.ArrayList;
 import dev.quorate.cli.local.AutoscalerFile;
 import dev.quorate.cli.local.ClusterFolder;
-import java.time.Duration;
+import dev.quorate.cli.local.ProcessIdentity;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.nio.file.Path;
-import dev.quorate.cli.local.ProcessIdentity;
+
 /** Starts and stops {@code kvctl autoscale run} for a local cluster. Call with the lock of the folder. */
 final class LocalAutoscaler {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -38,7 +39,12 @@ final class LocalAutoscaler {
         command.addAll(List.of("autoscale", "run", "--act", "--machines=local", "--dir=" + root));
         command.addAll(chosen);
         Map<String, String> variables = Map.of(
-                LocalCluster.HOME_VARIABLE, home.toAbsolutePath().toString(), "KVCTL_ENDPOINTS", "", "KVCTL_OUTPUT", "");
+                LocalCluster.HOME_VARIABLE,
+                home.toAbsolutePath().toString(),
+                "KVCTL_ENDPOINTS",
+                "",
+                "KVCTL_OUTPUT",
+                "");
         return DetachedProcess.launchRecorded(
                 command,
                 true,
@@ -50,7 +56,8 @@ final class LocalAutoscaler {
 
     /** @return whether one was running */
     static boolean stop(ClusterFolder folder) throws IOException, InterruptedException {
-        ProcessIdentity process = AutoscalerFile.read(folder).flatMap(AutoscalerFile::running).orElse(null);
+        ProcessIdentity process =
+                AutoscalerFile.read(folder).flatMap(AutoscalerFile::running).orElse(null);
         if (process != null) {
             DetachedProcess.signal("KILL", process);
             DetachedProcess.awaitEnd(process, PATIENCE);

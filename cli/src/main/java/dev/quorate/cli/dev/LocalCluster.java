@@ -1,6 +1,5 @@
 package dev.quorate.cli.dev;
 
-import dev.quorate.proto.admin.v1.GetClusterResponse;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
@@ -9,6 +8,7 @@ import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.cli.local.SecretFile;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.admin.v1.GetClusterResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -323,10 +323,11 @@ public final class LocalCluster implements ProxiedNetwork {
                 "run",
                 "--config",
                 folder.configuration(node).toString());
-        return node.with(DetachedProcess.launchRecorded(command, !attached, folder.nodeFolder(node), withHeap, log, process -> {
-            cluster = cluster.with(node.with(process));
-            folder.write(cluster);
-        }));
+        return node.with(
+                DetachedProcess.launchRecorded(command, !attached, folder.nodeFolder(node), withHeap, log, process -> {
+                    cluster = cluster.with(node.with(process));
+                    folder.write(cluster);
+                }));
     }
 
     public static boolean paused(ClusterFile.Node node) {

@@ -1,30 +1,31 @@
 package dev.quorate.cli.dev;
 
-import dev.quorate.cli.connect.AdminConnection;
-import java.util.ArrayList;
 import dev.quorate.cli.cluster.ClusterChanges;
+import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
-import dev.quorate.cli.terminal.CommandFailure;
-import java.util.Comparator;
-import java.util.function.Consumer;
-import java.time.Duration;
-import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.cli.terminal.ExitCode;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.time.Instant;
 import dev.quorate.cli.machines.Inventory;
-import java.util.List;
 import dev.quorate.cli.machines.Machine;
 import dev.quorate.cli.machines.Machines;
-import java.util.regex.Matcher;
-import java.nio.file.NoSuchFileException;
-import java.util.Objects;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.cli.terminal.TokenFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /**
  * The processes of a local cluster, as machines of the autoscaler. They start one after the other, so that each node gets the id that its folder is named
  * for. Each change holds the lock of the folder, and leaves a state that the next controller completes if this one is killed.
@@ -107,8 +108,10 @@ public final class LocalMachines implements Machines {
         boolean ended = !node.alive() && folder.userOfData(node).isEmpty();
         try {
             Matcher rack = RACK.matcher(TokenFile.decode(Files.readAllBytes(folder.configuration(node))));
-            Instant since = Files.getLastModifiedTime(folder.configuration(node)).toInstant();
-            return new Machine(node.id(), host, rack.find() ? rack.group(1) : NodeConfiguration.DEFAULT_RACK, since, ended);
+            Instant since =
+                    Files.getLastModifiedTime(folder.configuration(node)).toInstant();
+            return new Machine(
+                    node.id(), host, rack.find() ? rack.group(1) : NodeConfiguration.DEFAULT_RACK, since, ended);
         } catch (NoSuchFileException halfReleased) {
             return new Machine(node.id(), host, NodeConfiguration.DEFAULT_RACK, null, ended);
         }
@@ -137,7 +140,9 @@ public final class LocalMachines implements Machines {
     }
 
     private static ClusterFile.Node newest(ClusterFile file) {
-        return file.nodes().stream().max(Comparator.comparingInt(ClusterFile.Node::number)).orElseThrow();
+        return file.nodes().stream()
+                .max(Comparator.comparingInt(ClusterFile.Node::number))
+                .orElseThrow();
     }
 
     /** Until the node that was started last serves clients, has ended, or is late. */
@@ -175,7 +180,8 @@ public final class LocalMachines implements Machines {
             number = LocalCluster.nextNumber(ClusterChanges.cluster(admin));
         }
         if (number <= newest.number()) {
-            throw new NotYet(newest.id() + " has not joined, and the next node would get its id; see " + folder.log(newest));
+            throw new NotYet(
+                    newest.id() + " has not joined, and the next node would get its id; see " + folder.log(newest));
         }
         cluster.launchAll(List.of(cluster.prepare(number, newest.heap(), rack, "1")));
     }

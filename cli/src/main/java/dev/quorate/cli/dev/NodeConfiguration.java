@@ -99,14 +99,14 @@ record NodeConfiguration(String name, int number, Family family, String joinToke
                 new StringBuilder(head + family.storageYaml() + TRANSFER + family.recordsYaml(cluster.replicas()));
         yaml.append("members:\n");
         for (ClusterFile.Node member : cluster.nodes()) {
-            yaml.append(
-                    """
+            yaml.append("""
                   - id: %1$s
                     client: %2$s
                     peer: %3$s
                     admin: %4$s
                     host: %5$s
-                """.formatted(member.id(), member.clientAddress(), member.peerAddress(), member.adminAddress(), host(member)));
+                """.formatted(
+                    member.id(), member.clientAddress(), member.peerAddress(), member.adminAddress(), host(member)));
             // All nodes publish the same address of a member; the proxy's port is only for this node.
             int way = cluster.peerPort(self, member);
             if (way != member.peerPort()) {

@@ -1,7 +1,7 @@
 package dev.quorate.cli.dev;
 
-import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
 import java.time.Duration;
 
 /** For changes of a cluster that has just started, and may refuse them until its nodes have met. */

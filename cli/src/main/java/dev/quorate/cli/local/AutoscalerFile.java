@@ -1,16 +1,17 @@
 package dev.quorate.cli.local;
 
-import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.cli.terminal.ExitCode;
-import java.nio.file.Files;
-import java.io.IOException;
-import dev.quorate.cli.terminal.Json;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Json;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The autoscaler of a local cluster. The file stays when the cluster stops, so that {@code dev up} starts the autoscaler again.
  *
@@ -18,7 +19,8 @@ import java.util.Optional;
  * @param root the folder that it was started for, which may have been renamed since
  * @param process the one last started, alive or not; null if it belongs to another folder
  */
-public record AutoscalerFile(List<String> options, String root, @Nullable ProcessIdentity process) {
+public record AutoscalerFile(
+        List<String> options, String root, @Nullable ProcessIdentity process) {
     public AutoscalerFile {
         options = List.copyOf(options);
     }
@@ -29,10 +31,13 @@ public record AutoscalerFile(List<String> options, String root, @Nullable Proces
             return Optional.empty();
         }
         try {
-            JsonObject json = JsonParser.parseString(Files.readString(folder.autoscaler())).getAsJsonObject();
+            JsonObject json = JsonParser.parseString(Files.readString(folder.autoscaler()))
+                    .getAsJsonObject();
             ProcessIdentity process = ClusterFile.process(json);
             return Optional.of(new AutoscalerFile(
-                    json.getAsJsonArray("options").asList().stream().map(JsonElement::getAsString).toList(),
+                    json.getAsJsonArray("options").asList().stream()
+                            .map(JsonElement::getAsString)
+                            .toList(),
                     json.get("root").getAsString(),
                     ClusterFolder.strange(process, folder.root()) ? null : process));
         } catch (IOException | RuntimeException e) {

@@ -445,7 +445,10 @@ public final class ClusterFolder {
                 faults(),
                 faultsInForce(),
                 relocation(),
-                proxyLog(), autoscaler(), autoscalerLog(), linkedFile(),
+                proxyLog(),
+                autoscaler(),
+                autoscalerLog(),
+                linkedFile(),
                 token(),
                 publicAuthority(),
                 authority())) {

@@ -1,18 +1,19 @@
 package dev.quorate.cli.machines;
 
-import java.util.ArrayList;
 import dev.quorate.cli.terminal.CommandFailure;
-import java.time.Duration;
 import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.TokenFile;
 import java.io.File;
-import java.nio.file.Files;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.List;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
-import dev.quorate.cli.terminal.TokenFile;
+
 /** Machines of a program of the operator, which is called with {@code list}, {@code total RACK N} or {@code release NAME}. */
 public final class CommandMachines implements Machines {
     public static final Duration TIME_LIMIT = Duration.ofSeconds(60);

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+
 /**
  * The machines that a provider has now.
  *
@@ -34,7 +35,8 @@ public record Inventory(List<Machine> machines, List<String> racks, Map<String, 
         if (name == null) {
             return 0;
         }
-        Matcher ordinal = Pattern.compile(Pattern.quote(name) + "-(0|[1-9][0-9]{0,3})(\\..*)?").matcher(host);
+        Matcher ordinal = Pattern.compile(Pattern.quote(name) + "-(0|[1-9][0-9]{0,3})(\\..*)?")
+                .matcher(host);
         return ordinal.matches() ? Integer.parseInt(ordinal.group(1)) + 1 : 0;
     }
 }

@@ -1,36 +1,37 @@
 package dev.quorate.cli.machines;
 
-import java.util.Arrays;
-import dev.quorate.certificates.Authority;
-import dev.quorate.cli.terminal.CommandFailure;
-import java.util.concurrent.CompletableFuture;
-import java.net.ConnectException;
-import java.time.Duration;
-import dev.quorate.cli.terminal.DurationConverter;
-import java.util.concurrent.ExecutionException;
-import dev.quorate.cli.terminal.ExitCode;
-import java.nio.file.Files;
-import java.security.GeneralSecurityException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.io.IOException;
-import dev.quorate.cli.terminal.Json;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
+import dev.quorate.certificates.Authority;
 import dev.quorate.certificates.Pem;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.DurationConverter;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.TokenFile;
-import javax.net.ssl.TrustManager;
+import java.io.IOException;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+
 /** Reads and changes the scale of StatefulSets. Two requests do not justify the official client, which has 28 jars. */
 public final class KubernetesApi {
     public static final Duration TIME_LIMIT = Duration.ofSeconds(10);
@@ -99,7 +100,8 @@ public final class KubernetesApi {
         Path file = account.resolve("namespace");
         if (!Files.isReadable(file)) {
             throw CommandFailure.usage(
-                    file + " cannot be read", "name the namespace with --namespace, or the folder with --service-account");
+                    file + " cannot be read",
+                    "name the namespace with --namespace, or the folder with --service-account");
         }
         return line(file);
     }
@@ -160,7 +162,8 @@ public final class KubernetesApi {
             return scale(what, response.body());
         }
         if (status == 409 || status == 429) {
-            throw new Machines.NotYet(status == 409 ? what + " has changed since it was read" : "the API server is busy");
+            throw new Machines.NotYet(
+                    status == 409 ? what + " has changed since it was read" : "the API server is busy");
         }
         String nextStep = switch (status) {
             case 401 -> "check the token in " + account;
@@ -172,14 +175,15 @@ public final class KubernetesApi {
         };
         throw new CommandFailure(
                 status == 401 || status == 403 ? ExitCode.DENIED : ExitCode.FAILURE,
-                "the API server answered " + status + " to " + response.request().method() + " of the scale of " + what
-                        + ": " + message(response.body()),
+                "the API server answered " + status + " to "
+                        + response.request().method() + " of the scale of " + what + ": " + message(response.body()),
                 nextStep);
     }
 
     private HttpResponse<String> exchange(HttpRequest request) throws IOException, InterruptedException {
         // Not the timeout of the request, which ends with the headers of the answer.
-        CompletableFuture<HttpResponse<String>> answer = client().sendAsync(request, HttpResponse.BodyHandlers.ofString());
+        CompletableFuture<HttpResponse<String>> answer =
+                client().sendAsync(request, HttpResponse.BodyHandlers.ofString());
         try {
             return answer.get(timeLimit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
@@ -240,7 +244,10 @@ public final class KubernetesApi {
                     scale.getAsJsonObject("metadata").get("resourceVersion").getAsString());
         } catch (RuntimeException e) {
             throw new CommandFailure(
-                    ExitCode.FAILURE, "the answer for " + what + " is no scale: " + message(body), "check --api-server", e);
+                    ExitCode.FAILURE,
+                    "the answer for " + what + " is no scale: " + message(body),
+                    "check --api-server",
+                    e);
         }
     }
 

@@ -1,12 +1,13 @@
 package dev.quorate.cli.machines;
 
-import java.util.ArrayList;
 import dev.quorate.cli.terminal.CommandFailure;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+
 /**
  * The pods of one StatefulSet, or of one for each rack. Every change names the version that {@link #list} has read, so a controller that was slow cannot
  * undo what another one has done since.
@@ -24,9 +25,12 @@ public final class KubernetesMachines implements Machines {
         for (String each : named) {
             int equals = each.indexOf('=');
             CommandFailure.require(
-                    equals > 0 || equals < 0 && named.size() == 1, "--statefulset takes one NAME, or RACK=NAME for each rack");
-            String rack = equals < 0 ? Inventory.ALL_RACKS : each.substring(0, equals).strip();
-            String name = KubernetesApi.name("StatefulSet", each.substring(equals + 1).strip());
+                    equals > 0 || equals < 0 && named.size() == 1,
+                    "--statefulset takes one NAME, or RACK=NAME for each rack");
+            String rack =
+                    equals < 0 ? Inventory.ALL_RACKS : each.substring(0, equals).strip();
+            String name =
+                    KubernetesApi.name("StatefulSet", each.substring(equals + 1).strip());
             CommandFailure.require(
                     !statefulSets.containsValue(name) && statefulSets.put(rack, name) == null,
                     "--statefulset " + each + " repeats a rack or a name");

@@ -2,6 +2,7 @@ package dev.quorate.cli.machines;
 
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
+
 /**
  * One machine of a provider.
  *
@@ -9,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param since when it was ordered; null if the provider does not know
  * @param ended whether the provider knows that no node runs on it
  */
-public record Machine(String name, String host, String rack, @Nullable Instant since, boolean ended) {
+public record Machine(
+        String name, String host, String rack, @Nullable Instant since, boolean ended) {
     /** Whether a node with this host label or address is on this machine. */
     public boolean isAt(String nodeHost) {
         return nodeHost.regionMatches(true, 0, host, 0, host.length())

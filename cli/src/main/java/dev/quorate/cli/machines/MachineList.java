@@ -1,24 +1,25 @@
 package dev.quorate.cli.machines;
 
-import com.google.gson.Strictness;
-import java.util.ArrayList;
-import java.time.DateTimeException;
-import java.io.IOException;
-import java.time.Instant;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
+import java.io.IOException;
+import java.io.StringReader;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
-import org.jspecify.annotations.Nullable;
-import java.time.OffsetDateTime;
 import java.util.regex.Pattern;
-import java.io.StringReader;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Reads what a program prints for {@code list}: an array of machines, or an object with {@code machines} and {@code racks}. Machines outside an array count
  * too, because jq prints one after the other, and PowerShell unwraps an array of one.
@@ -45,7 +46,10 @@ final class MachineList {
             Matcher place = Pattern.compile(" at line \\d+ column \\d+").matcher(String.valueOf(e.getMessage()));
             throw new IllegalArgumentException("is not JSON" + (place.find() ? place.group() : ""), e);
         }
-        return new Inventory(List.copyOf(list.machines.values()), list.racks.stream().distinct().toList(), Map.of());
+        return new Inventory(
+                List.copyOf(list.machines.values()),
+                list.racks.stream().distinct().toList(),
+                Map.of());
     }
 
     private void add(JsonElement value) {
@@ -84,7 +88,9 @@ final class MachineList {
 
     /** A machine that has no address yet has an empty one in the output of most tools. */
     private static boolean isAbsent(@Nullable JsonElement value) {
-        return value == null || value.isJsonNull() || value.isJsonPrimitive() && value.getAsString().isBlank();
+        return value == null
+                || value.isJsonNull()
+                || value.isJsonPrimitive() && value.getAsString().isBlank();
     }
 
     /** Names and racks become arguments of the program, so none may look like an option. */

@@ -2,6 +2,7 @@ package dev.quorate.cli.machines;
 
 import dev.quorate.cli.terminal.CommandFailure;
 import java.io.IOException;
+
 /**
  * A provider of machines, each of which starts one node that joins the cluster. Several controllers may call it at once, and any of them may end in the middle
  * of a call. Methods throw {@link CommandFailure} if the provider refuses, and {@link NotYet} if a later call may succeed.

@@ -1,23 +1,26 @@
 package dev.quorate.cli.autoscale;
 
-import java.util.ArrayList;
-import dev.quorate.cli.terminal.CommandFailure;
-import java.time.Duration;
-import dev.quorate.cli.terminal.ExitCode;
-import java.time.Instant;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.cli.machines.Inventory;
-import java.util.List;
 import dev.quorate.cli.machines.Machine;
 import dev.quorate.cli.machines.Machines;
-import java.util.Map;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.MemberStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
 import java.util.TreeMap;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Test;
+
 /** Two controllers in virtual time. Each may be killed before any call, or stall there while the other one goes on; machines fail, and new nodes die. */
 class ControllerLawTest {
-    private static final Controller.Settings SETTINGS = new Controller.Settings(new Timing(Duration.ofSeconds(10), Duration.ofMinutes(10)), null, true);
+    private static final Controller.Settings SETTINGS =
+            new Controller.Settings(new Timing(Duration.ofSeconds(10), Duration.ofMinutes(10)), null, true);
 
     @Test
     void noMachineWithDataIsReleasedAndTheClusterSettlesAtWhatIsWanted() {
@@ -68,7 +71,9 @@ class ControllerLawTest {
             // Longer than the pause after failures.
             runFor(Duration.ofMinutes(100));
             int wanted = cluster.wanted.get("rack1");
-            assertThat(cluster.count(MemberStatus.MEMBER_STATUS_NORMAL)).as("%s", log).isEqualTo(wanted);
+            assertThat(cluster.count(MemberStatus.MEMBER_STATUS_NORMAL))
+                    .as("%s", log)
+                    .isEqualTo(wanted);
             assertThat(machines).as("%s", log).hasSize(wanted);
             assertThat(log).noneMatch(line -> line.contains("Exception"));
             int commits = cluster.commits.size();
@@ -86,7 +91,12 @@ class ControllerLawTest {
 
         private void step(int copy) {
             if (copies[copy] == null) {
-                copies[copy] = new Controller(cluster, this, SETTINGS, () -> cluster.now, event -> log.add(cluster.now + " " + event.text() + "\n"));
+                copies[copy] = new Controller(
+                        cluster,
+                        this,
+                        SETTINGS,
+                        () -> cluster.now,
+                        event -> log.add(cluster.now + " " + event.text() + "\n"));
             }
             running = copy;
             try {
@@ -109,7 +119,8 @@ class ControllerLawTest {
                 }
                 for (ModelCluster.Node node : cluster.nodes) {
                     // Others that die are left to the operator.
-                    boolean isNew = node.is(MemberStatus.MEMBER_STATUS_JOINING) || node.is(MemberStatus.MEMBER_STATUS_NORMAL) && node.slots < 50;
+                    boolean isNew = node.is(MemberStatus.MEMBER_STATUS_JOINING)
+                            || node.is(MemberStatus.MEMBER_STATUS_NORMAL) && node.slots < 50;
                     if (faulty && isNew && node.died == null && random.nextInt(400) == 0) {
                         node.died = cluster.now;
                     }
@@ -125,7 +136,7 @@ class ControllerLawTest {
             if (dice < 6) {
                 throw new CommandFailure(ExitCode.UNAVAILABLE, "refused", null);
             }
-            }
+        }
 
         private void disturb() {
             fail();
@@ -165,7 +176,9 @@ class ControllerLawTest {
         public void release(Machine machine) {
             // No stall: only a provider could close the gap between the last check and its own work.
             fail();
-            assertThat(cluster.nodes).as("%s", log).noneMatch(node -> node.host.equals(machine.host()) && node.isActive());
+            assertThat(cluster.nodes)
+                    .as("%s", log)
+                    .noneMatch(node -> node.host.equals(machine.host()) && node.isActive());
             machines.remove(machine);
             bootsAt.remove(machine.host());
         }

@@ -1,31 +1,33 @@
 package dev.quorate.cli.autoscale;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import dev.quorate.certificates.Authority;
-import org.junit.jupiter.api.BeforeEach;
-import java.time.Duration;
-import java.nio.file.Files;
-import com.sun.net.httpserver.HttpServer;
-import java.net.InetSocketAddress;
-import java.io.InputStream;
-import java.time.Instant;
-import java.util.stream.IntStream;
-import dev.quorate.cli.machines.KubernetesApi;
-import dev.quorate.cli.machines.KubernetesMachines;
-import java.util.List;
-import dev.quorate.cli.machines.Machine;
-import dev.quorate.cli.machines.Machines;
-import java.util.Map;
-import dev.quorate.proto.admin.v1.MemberStatus;
-import java.nio.file.Path;
-import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.net.URI;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.quorate.certificates.Authority;
+import dev.quorate.cli.machines.KubernetesApi;
+import dev.quorate.cli.machines.KubernetesMachines;
+import dev.quorate.cli.machines.Machine;
+import dev.quorate.cli.machines.Machines;
+import dev.quorate.proto.admin.v1.MemberStatus;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** The controller with a StatefulSet of three pods. */
 class KubernetesTest {
     private static final Authority AUTHORITY = Authority.create(Instant.now());
@@ -59,13 +61,18 @@ class KubernetesTest {
     }
 
     private Machines machines(String name, Duration timeLimit) {
-        return new KubernetesMachines(new KubernetesApi(null, account, null, server.environment(), timeLimit), List.of(name));
+        return new KubernetesMachines(
+                new KubernetesApi(null, account, null, server.environment(), timeLimit), List.of(name));
     }
 
     private Controller controller(boolean acts, Duration timeLimit) {
         Timing timing = new Timing(Duration.ofSeconds(10), Duration.ofMinutes(10));
         return new Controller(
-                cluster, machines("quorate", timeLimit), new Controller.Settings(timing, null, acts), () -> cluster.now, event -> log.add(event.kind() + " " + event.text()));
+                cluster,
+                machines("quorate", timeLimit),
+                new Controller.Settings(timing, null, acts),
+                () -> cluster.now,
+                event -> log.add(event.kind() + " " + event.text()));
     }
 
     private void want(int nodes, int steps) throws InterruptedException {
@@ -86,9 +93,17 @@ class KubernetesTest {
         want(3, 1);
         assertThat(server.replicas()).isEqualTo(3);
         want(4, 2);
-        assertThat(log).filteredOn(line -> line.startsWith("DOES")).map(line -> line.replaceFirst(":.*", ""))
-                .containsExactly("DOES ask for 5 machines", "DOES commit join n4, join n5", "DOES commit leave n4, leave n5",
-                        "DOES release quorate-4", "DOES release quorate-3", "DOES ask for 4 machines", "DOES commit join n6");
+        assertThat(log)
+                .filteredOn(line -> line.startsWith("DOES"))
+                .map(line -> line.replaceFirst(":.*", ""))
+                .containsExactly(
+                        "DOES ask for 5 machines",
+                        "DOES commit join n4, join n5",
+                        "DOES commit leave n4, leave n5",
+                        "DOES release quorate-4",
+                        "DOES release quorate-3",
+                        "DOES ask for 4 machines",
+                        "DOES commit join n6");
     }
 
     @Test
@@ -111,7 +126,9 @@ class KubernetesTest {
     void aConflictIsNoErrorAndALateReleaseRemovesNothing() throws Exception {
         server.contested = true;
         want(4, 1);
-        assertThat(log).contains("WAITS cannot ask for 4 machines yet: StatefulSet data/quorate has changed since it was read");
+        assertThat(log)
+                .contains(
+                        "WAITS cannot ask for 4 machines yet: StatefulSet data/quorate has changed since it was read");
         server.contested = false;
         Machines late = machines("quorate", Duration.ofSeconds(30));
         Machine last = late.list().machines().get(2);
@@ -127,17 +144,24 @@ class KubernetesTest {
         server.token = "second";
         want(4, 1);
         Files.writeString(account.resolve("token"), "second \r\n", StandardCharsets.UTF_16);
-        Files.writeString(account.resolve("ca.crt"), Authority.create(Instant.now()).publicPem());
+        Files.writeString(
+                account.resolve("ca.crt"), Authority.create(Instant.now()).publicPem());
         want(4, 1);
         assertThat(String.join("\n", log))
-                .contains("answered 403 to PATCH", "get and patch on statefulsets/scale", "answered 401 to GET", "ca.crt is the authority");
-        assertThat(controller.metrics().page()).contains("\nquorate_autoscale_errors_total 3\n", "\nquorate_machines 3\n");
+                .contains(
+                        "answered 403 to PATCH",
+                        "get and patch on statefulsets/scale",
+                        "answered 401 to GET",
+                        "ca.crt is the authority");
+        assertThat(controller.metrics().page())
+                .contains("\nquorate_autoscale_errors_total 3\n", "\nquorate_machines 3\n");
 
         Files.writeString(account.resolve("ca.crt"), AUTHORITY.publicPem().replace("\n", "\r\n"));
         server.mayPatch = true;
         want(4, 1);
         assertThat(server.replicas()).isEqualTo(4);
-        assertThatThrownBy(() -> machines("other", Duration.ofSeconds(30)).list()).hasMessageContaining("404");
+        assertThatThrownBy(() -> machines("other", Duration.ofSeconds(30)).list())
+                .hasMessageContaining("404");
     }
 
     @Test
@@ -145,7 +169,9 @@ class KubernetesTest {
         controller = controller(true, Duration.ofSeconds(1));
         server.slow = true;
         cluster.wanted.put("rack1", 4);
-        await().pollDelay(Duration.ZERO).atMost(Duration.ofMinutes(1)).until(() -> !controller.step() && server.replicas() == 4);
+        await().pollDelay(Duration.ZERO)
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> !controller.step() && server.replicas() == 4);
         assertThat(log).anyMatch(line -> line.endsWith("did not answer within 1s"));
         want(4, 1);
         assertThat(server.replicas()).isEqualTo(4);
@@ -159,8 +185,10 @@ class KubernetesTest {
 
     @Test
     void wrongSettingsAreRefusedBeforeAnyRequest() {
-        assertThatThrownBy(() -> new KubernetesApi(null, account, null, Map.of(), Duration.ZERO)).hasMessageContaining("does not run in a pod");
-        assertThatThrownBy(() -> new KubernetesApi("ftp://127.0.0.1", account, null, Map.of(), Duration.ZERO)).hasMessageContaining("is not https://");
+        assertThatThrownBy(() -> new KubernetesApi(null, account, null, Map.of(), Duration.ZERO))
+                .hasMessageContaining("does not run in a pod");
+        assertThatThrownBy(() -> new KubernetesApi("ftp://127.0.0.1", account, null, Map.of(), Duration.ZERO))
+                .hasMessageContaining("is not https://");
         assertThatThrownBy(() -> machines("Quorate/0", Duration.ZERO)).hasMessageContaining("is not 1 to 63");
     }
 
@@ -168,8 +196,13 @@ class KubernetesTest {
     void metricsAreServed() throws Exception {
         want(3, 1);
         HttpServer metrics = controller.metrics().serve(new InetSocketAddress("127.0.0.1", 0));
-        try (InputStream page = URI.create("http://127.0.0.1:" + metrics.getAddress().getPort() + "/metrics").toURL().openStream()) {
-            assertThat(page).asString(StandardCharsets.UTF_8).contains("\nquorate_machines 3\n", "\nquorate_machines_failed_total 0\n");
+        try (InputStream page = URI.create(
+                        "http://127.0.0.1:" + metrics.getAddress().getPort() + "/metrics")
+                .toURL()
+                .openStream()) {
+            assertThat(page)
+                    .asString(StandardCharsets.UTF_8)
+                    .contains("\nquorate_machines 3\n", "\nquorate_machines_failed_total 0\n");
         } finally {
             metrics.stop(0);
         }

@@ -1,30 +1,31 @@
 package dev.quorate.cli.autoscale;
 
-import dev.quorate.certificates.Authority;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
-import dev.quorate.certificates.Credential;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.security.GeneralSecurityException;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import dev.quorate.certificates.Authority;
+import dev.quorate.certificates.Credential;
+import dev.quorate.proto.admin.v1.MemberStatus;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.Instant;
-import java.util.stream.IntStream;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
-import javax.net.ssl.KeyManagerFactory;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import dev.quorate.proto.admin.v1.MemberStatus;
-import javax.net.ssl.SSLContext;
-import java.nio.charset.StandardCharsets;
 import java.util.TreeMap;
-import java.security.cert.Certificate;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+
 /** An API server on loopback with one StatefulSet, whose pods are nodes of a model. It keeps versions, ordinals and volumes. */
 final class MockKubernetes implements AutoCloseable {
     private static final String PATH = "/apis/apps/v1/namespaces/data/statefulsets/quorate/scale";
@@ -67,7 +68,11 @@ final class MockKubernetes implements AutoCloseable {
 
     /** What a pod gets. */
     Map<String, String> environment() {
-        return Map.of("KUBERNETES_SERVICE_HOST", "127.0.0.1", "KUBERNETES_SERVICE_PORT", Integer.toString(server.getAddress().getPort()));
+        return Map.of(
+                "KUBERNETES_SERVICE_HOST",
+                "127.0.0.1",
+                "KUBERNETES_SERVICE_PORT",
+                Integer.toString(server.getAddress().getPort()));
     }
 
     synchronized int replicas() {
@@ -84,7 +89,9 @@ final class MockKubernetes implements AutoCloseable {
             if (former != null && former.isActive()) {
                 former.died = null;
             } else {
-                volumes.put(ordinal, cluster.add("quorate-" + ordinal + ".quorate.data.svc", MemberStatus.MEMBER_STATUS_JOINING));
+                volumes.put(
+                        ordinal,
+                        cluster.add("quorate-" + ordinal + ".quorate.data.svc", MemberStatus.MEMBER_STATUS_JOINING));
             }
         }
         replicas = pods;
@@ -99,7 +106,8 @@ final class MockKubernetes implements AutoCloseable {
 
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
-            Answer answer = answer(exchange, new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+            Answer answer =
+                    answer(exchange, new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
             byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(answer.status(), body.length);
             if (slow && exchange.getRequestMethod().equals("PATCH")) {
@@ -123,19 +131,27 @@ final class MockKubernetes implements AutoCloseable {
             if (!mayPatch) {
                 return Answer.error(403, "cannot patch resource statefulsets/scale");
             }
-            if (!"application/merge-patch+json".equals(exchange.getRequestHeaders().getFirst("Content-Type"))) {
+            if (!"application/merge-patch+json"
+                    .equals(exchange.getRequestHeaders().getFirst("Content-Type"))) {
                 return Answer.error(415, "unsupported media type");
             }
             JsonObject patch = JsonParser.parseString(body).getAsJsonObject();
-            if (!patch.getAsJsonObject("metadata").get("resourceVersion").getAsString().equals("v" + version)) {
+            if (!patch.getAsJsonObject("metadata")
+                    .get("resourceVersion")
+                    .getAsString()
+                    .equals("v" + version)) {
                 return Answer.error(409, "the object has been modified");
             }
             int pods = patch.getAsJsonObject("spec").get("replicas").getAsInt();
-            IntStream.range(pods, replicas).filter(ordinal -> volumes.get(ordinal).isActive()).forEach(ordinal -> violations.add("quorate-" + ordinal));
+            IntStream.range(pods, replicas)
+                    .filter(ordinal -> volumes.get(ordinal).isActive())
+                    .forEach(ordinal -> violations.add("quorate-" + ordinal));
             resize(pods);
         }
         String spec = replicas == 0 ? "{}" : "{\"replicas\":" + replicas + "}";
-        Answer scale = new Answer(200, "{\"kind\":\"Scale\",\"metadata\":{\"resourceVersion\":\"v" + version + "\"},\"spec\":" + spec + "}");
+        Answer scale = new Answer(
+                200,
+                "{\"kind\":\"Scale\",\"metadata\":{\"resourceVersion\":\"v" + version + "\"},\"spec\":" + spec + "}");
         version += contested ? 1 : 0;
         return scale;
     }

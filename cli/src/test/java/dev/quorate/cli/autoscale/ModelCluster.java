@@ -1,25 +1,26 @@
 package dev.quorate.cli.autoscale;
 
-import java.util.ArrayList;
-import dev.quorate.proto.admin.v1.AutoscaleSettings;
-import java.util.stream.Collectors;
-import dev.quorate.cli.terminal.CommandFailure;
-import java.time.Duration;
 import com.google.protobuf.util.Durations;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.proto.admin.v1.AutoscaleSettings;
 import dev.quorate.proto.admin.v1.GetAutoscaleResponse;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetPlanResponse;
 import dev.quorate.proto.admin.v1.HoldReason;
-import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.admin.v1.MemberVerdict;
-import org.jspecify.annotations.Nullable;
 import dev.quorate.proto.admin.v1.StagedChange;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
 /** A cluster in virtual time, as far as the controller sees it. The test says how many nodes are wanted. */
 final class ModelCluster implements ScaledCluster {
     static final int SHARE = 100;
@@ -87,14 +88,18 @@ final class ModelCluster implements ScaledCluster {
                     // Connections to a dead machine stay open until it is DOWN.
                     .setReachable(!isDown())
                     .setVerdict(isDown() ? MemberVerdict.MEMBER_VERDICT_DOWN : MemberVerdict.MEMBER_VERDICT_ALIVE)
-                    .setHeartbeat(Duration.between(started, died == null ? now : died).toSeconds())
+                    .setHeartbeat(
+                            Duration.between(started, died == null ? now : died).toSeconds())
                     .setHeartbeatAge(Durations.fromSeconds(silence().toSeconds()));
             return (is(MemberStatus.MEMBER_STATUS_JOINING) ? member.setStaged(join(id)) : member).build();
         }
     }
 
     static StagedChange join(String id) {
-        return StagedChange.newBuilder().setNode(id).setJoin(StagedChange.Join.getDefaultInstance()).build();
+        return StagedChange.newBuilder()
+                .setNode(id)
+                .setJoin(StagedChange.Join.getDefaultInstance())
+                .build();
     }
 
     Node add(String host, MemberStatus status) {
@@ -104,7 +109,11 @@ final class ModelCluster implements ScaledCluster {
     }
 
     void hold(HoldReason reason, boolean holdsJoins) {
-        holds.add(GetAutoscaleResponse.Hold.newBuilder().setReason(reason).setHoldsJoins(holdsJoins).setBecause(reason.name()).build());
+        holds.add(GetAutoscaleResponse.Hold.newBuilder()
+                .setReason(reason)
+                .setHoldsJoins(holdsJoins)
+                .setBecause(reason.name())
+                .build());
     }
 
     long count(MemberStatus status) {
@@ -148,10 +157,15 @@ final class ModelCluster implements ScaledCluster {
                 .addAllHolds(holds);
         Map<List<String>, Long> racks = nodes.stream()
                 .filter(node -> node.is(MemberStatus.MEMBER_STATUS_NORMAL))
-                .collect(Collectors.groupingBy(node -> List.of(node.datacenter, node.rack), LinkedHashMap::new, Collectors.counting()));
+                .collect(Collectors.groupingBy(
+                        node -> List.of(node.datacenter, node.rack), LinkedHashMap::new, Collectors.counting()));
         racks.forEach((labels, count) -> {
             int total = wanted.getOrDefault(labels.get(1), count.intValue());
-            decision.addRacksBuilder().setDatacenter(labels.get(0)).setRack(labels.get(1)).setNodes(count.intValue()).setWanted(total);
+            decision.addRacksBuilder()
+                    .setDatacenter(labels.get(0))
+                    .setRack(labels.get(1))
+                    .setNodes(count.intValue())
+                    .setWanted(total);
             decision.setNodes(decision.getNodes() + count.intValue()).setWanted(decision.getWanted() + total);
         });
         return decision.setNeeded(decision.getWanted()).build();
@@ -167,12 +181,18 @@ final class ModelCluster implements ScaledCluster {
         GetPlanResponse.Builder plan = GetPlanResponse.newBuilder();
         for (Node node : nodes) {
             StagedChange staged = node.is(MemberStatus.MEMBER_STATUS_JOINING) && !node.isDown() ? join(node.id) : null;
-            StagedChange change = changes.stream().filter(each -> each.getNode().equals(node.id)).findFirst().orElse(staged);
+            StagedChange change = changes.stream()
+                    .filter(each -> each.getNode().equals(node.id))
+                    .findFirst()
+                    .orElse(staged);
             if (change != null) {
                 plan.addChanges(change);
             }
             if (node.isActive()) {
-                plan.addNodesBuilder().setId(node.id).setStatusBefore(node.status).setStatusAfter(change == null ? node.status : after(node, change));
+                plan.addNodesBuilder()
+                        .setId(node.id)
+                        .setStatusBefore(node.status)
+                        .setStatusAfter(change == null ? node.status : after(node, change));
             } else if (change != null) {
                 throw CommandFailure.precondition(node.id + " is gone", null);
             }
@@ -182,7 +202,9 @@ final class ModelCluster implements ScaledCluster {
 
     private static MemberStatus after(Node node, StagedChange change) {
         if (change.hasLeave()) {
-            return node.is(MemberStatus.MEMBER_STATUS_JOINING) ? MemberStatus.MEMBER_STATUS_LEFT : MemberStatus.MEMBER_STATUS_DRAINING;
+            return node.is(MemberStatus.MEMBER_STATUS_JOINING)
+                    ? MemberStatus.MEMBER_STATUS_LEFT
+                    : MemberStatus.MEMBER_STATUS_DRAINING;
         }
         return change.hasJoin() ? MemberStatus.MEMBER_STATUS_NORMAL : MemberStatus.MEMBER_STATUS_REMOVED;
     }

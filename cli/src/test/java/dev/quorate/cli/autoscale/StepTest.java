@@ -1,27 +1,28 @@
 package dev.quorate.cli.autoscale;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.time.Duration;
-import dev.quorate.proto.admin.v1.GetClusterResponse;
-import dev.quorate.proto.admin.v1.GetPlanResponse;
-import dev.quorate.proto.admin.v1.HoldReason;
-import java.time.Instant;
-import dev.quorate.cli.machines.Inventory;
-import java.util.List;
-import dev.quorate.cli.machines.Machine;
-import java.util.Map;
-import dev.quorate.proto.admin.v1.MemberStatus;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.params.ParameterizedTest;
-import dev.quorate.proto.admin.v1.StagedChange;
-import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 import static dev.quorate.proto.admin.v1.MemberStatus.MEMBER_STATUS_DRAINING;
 import static dev.quorate.proto.admin.v1.MemberStatus.MEMBER_STATUS_JOINING;
 import static dev.quorate.proto.admin.v1.MemberStatus.MEMBER_STATUS_LEFT;
 import static dev.quorate.proto.admin.v1.MemberStatus.MEMBER_STATUS_NORMAL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.cli.machines.Inventory;
+import dev.quorate.cli.machines.Machine;
+import dev.quorate.proto.admin.v1.GetClusterResponse;
+import dev.quorate.proto.admin.v1.GetPlanResponse;
+import dev.quorate.proto.admin.v1.HoldReason;
+import dev.quorate.proto.admin.v1.MemberStatus;
+import dev.quorate.proto.admin.v1.StagedChange;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a controller that has just started does with what it sees. */
 class StepTest {
@@ -42,17 +43,20 @@ class StepTest {
             String[] parts = word.split(":", -1);
             Instant then = cluster.now.minusSeconds(parts.length > 1 ? Long.parseLong(parts[1]) : 9_000);
             String name = "m-" + machines.size();
-            machines.add(new Machine(name, name, "rack1", parts[0].matches("empty|joining") ? then : then.minusSeconds(60), false));
+            machines.add(new Machine(
+                    name, name, "rack1", parts[0].matches("empty|joining") ? then : then.minusSeconds(60), false));
             if (parts[0].equals("empty")) {
                 continue;
             }
-            ModelCluster.Node node = cluster.add(name + ".example", switch (parts[0]) {
-                case "joining", "silent" -> MEMBER_STATUS_JOINING;
-                case "draining" -> MEMBER_STATUS_DRAINING;
-                case "left" -> MEMBER_STATUS_LEFT;
-                case "removed" -> MemberStatus.MEMBER_STATUS_REMOVED;
-                default -> MEMBER_STATUS_NORMAL;
-            });
+            ModelCluster.Node node = cluster.add(
+                    name + ".example",
+                    switch (parts[0]) {
+                        case "joining", "silent" -> MEMBER_STATUS_JOINING;
+                        case "draining" -> MEMBER_STATUS_DRAINING;
+                        case "left" -> MEMBER_STATUS_LEFT;
+                        case "removed" -> MemberStatus.MEMBER_STATUS_REMOVED;
+                        default -> MEMBER_STATUS_NORMAL;
+                    });
             boolean died = parts[0].matches("silent|dead");
             node.started = died ? then.minusSeconds(30) : then;
             node.died = died ? then : null;
@@ -61,7 +65,12 @@ class StepTest {
     }
 
     private Look look() {
-        return new Look(new Inventory(machines, List.of(), series), cluster.members(), cluster.decision(), datacenter, cluster.now);
+        return new Look(
+                new Inventory(machines, List.of(), series),
+                cluster.members(),
+                cluster.decision(),
+                datacenter,
+                cluster.now);
     }
 
     private List<Action> actions() {
@@ -70,7 +79,10 @@ class StepTest {
     }
 
     private String done() {
-        return actions().stream().filter(action -> !(action instanceof Action.Wait)).map(Action::words).collect(Collectors.joining("; "));
+        return actions().stream()
+                .filter(action -> !(action instanceof Action.Wait))
+                .map(Action::words)
+                .collect(Collectors.joining("; "));
     }
 
     private String reasons() {
@@ -139,7 +151,11 @@ class StepTest {
         GetClusterResponse.Builder members = cluster.members().toBuilder();
         members.getMembersBuilder(3).clearHeartbeat().clearHeartbeatAge();
         Look look = new Look(new Inventory(machines), members.build(), cluster.decision(), null, cluster.now);
-        assertThat(Step.after(look, memory.after(look), TIMING).stream().map(Action::words).findFirst().orElse("wait")).isEqualTo(expected);
+        assertThat(Step.after(look, memory.after(look), TIMING).stream()
+                        .map(Action::words)
+                        .findFirst()
+                        .orElse("wait"))
+                .isEqualTo(expected);
     }
 
     @Test
@@ -223,7 +239,10 @@ class StepTest {
     void aPlanIsRefusedIfItDoesMoreThanWasAskedOrFillsADisk() {
         given("normal silent:20");
         Look look = look();
-        StagedChange leave = StagedChange.newBuilder().setNode("n4").setLeave(StagedChange.Leave.getDefaultInstance()).build();
+        StagedChange leave = StagedChange.newBuilder()
+                .setNode("n4")
+                .setLeave(StagedChange.Leave.getDefaultInstance())
+                .build();
         GetPlanResponse plan = cluster.plan(List.of(leave));
         assertThat(PlanCheck.objection(look, List.of(leave), plan)).isEmpty();
         assertThat(PlanCheck.objection(look, List.of(), plan)).contains("a change of n4 was staged meanwhile");
@@ -232,12 +251,17 @@ class StepTest {
         small.getMembersBuilder(0).getWorkBuilder().setDiskBytes(1000);
         GetPlanResponse.Builder full = plan.toBuilder();
         full.getNodesBuilder(0).setSlotsIn(1).setPeakBytes(851);
-        assertThat(PlanCheck.objection(new Look(look.inventory(), small.build(), look.decision(), null, look.now()), List.of(leave), full.build()))
+        assertThat(PlanCheck.objection(
+                        new Look(look.inventory(), small.build(), look.decision(), null, look.now()),
+                        List.of(leave),
+                        full.build()))
                 .contains("n1 would hold 851 B, more than 85 % of its 1000 B");
 
         cluster.nodes.get(4).died = null;
-        assertThat(PlanCheck.objection(look, List.of(leave), cluster.plan(List.of(leave)))).contains("the plan would give slots to n5 too");
+        assertThat(PlanCheck.objection(look, List.of(leave), cluster.plan(List.of(leave))))
+                .contains("the plan would give slots to n5 too");
         cluster.nodes.get(4).status = MEMBER_STATUS_NORMAL;
-        assertThat(PlanCheck.objection(look, List.of(leave), cluster.plan(List.of(leave)))).contains("n5 has changed meanwhile");
+        assertThat(PlanCheck.objection(look, List.of(leave), cluster.plan(List.of(leave))))
+                .contains("n5 has changed meanwhile");
     }
 }

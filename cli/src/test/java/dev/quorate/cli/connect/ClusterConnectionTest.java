@@ -1,6 +1,5 @@
 package dev.quorate.cli.connect;
 
-import picocli.CommandLine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -29,6 +28,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** Which nodes get a call, and how long it may take. */
 class ClusterConnectionTest {
@@ -53,7 +53,7 @@ class ClusterConnectionTest {
     void defaultAuthorityLeavesAPlaintextClusterInReach(@TempDir Path folder) throws IOException {
         Path ca = Files.writeString(
                 folder.resolve("ca.pem"), Authority.create(Instant.now()).pem());
-        
+
         try (NamedNode plain = new NamedNode("shop")) {
             put(List.of(plain.endpoint().with(Credentials.of(options(folder, Map.of()), ca))), PATIENCE);
             assertThat(plain.puts).hasValue(1);
@@ -62,19 +62,25 @@ class ClusterConnectionTest {
 
     @Test
     void defaultAuthorityGivesWayToPlaintextOnAnotherMachineOnlyWithCaNone(@TempDir Path folder) throws IOException {
-        Path ca = Files.writeString(folder.resolve("ca.pem"), Authority.create(Instant.now()).pem());
+        Path ca = Files.writeString(
+                folder.resolve("ca.pem"), Authority.create(Instant.now()).pem());
         Endpoint elsewhere = new Endpoint("db.invalid", 1);
 
         Credentials guessed = Credentials.of(options(folder, Map.of()), ca);
         assertThat(guessed.fallBackToPlaintext(elsewhere)).isFalse();
         assertThat(guessed.tls(elsewhere)).isNotNull();
 
-        assertThat(Credentials.of(options(folder, Map.of("KVCTL_CA", "none")), ca).tls(elsewhere)).isNull();
-        assertThat(Credentials.of(options(folder, Map.of("KVCTL_CA", "ca.pem"), "--ca", "none"), ca).tls(elsewhere)).isNull();
+        assertThat(Credentials.of(options(folder, Map.of("KVCTL_CA", "none")), ca)
+                        .tls(elsewhere))
+                .isNull();
+        assertThat(Credentials.of(options(folder, Map.of("KVCTL_CA", "ca.pem"), "--ca", "none"), ca)
+                        .tls(elsewhere))
+                .isNull();
     }
 
     private static GlobalOptions options(Path folder, Map<String, String> environment, String... arguments) {
-        Terminal terminal = new Terminal(InputStream.nullInputStream(), System.out, System.err, environment, folder, false);
+        Terminal terminal =
+                new Terminal(InputStream.nullInputStream(), System.out, System.err, environment, folder, false);
         GlobalOptions options = new GlobalOptions(terminal);
         new CommandLine(options).parseArgs(arguments);
         return options;

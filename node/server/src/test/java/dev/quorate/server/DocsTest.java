@@ -57,8 +57,9 @@ class DocsTest {
         for (Path page : pages()) {
             assertThat(found("(quorate_[a-z][a-z_]+)", page))
                     .as("%s", page)
-                    // kvctl writes that one.
-                    .filteredOn(name -> !metrics.contains(name) && !name.equals("quorate_backup_last_success_seconds"))
+                    // kvctl has those.
+                    .filteredOn(
+                            name -> !metrics.contains(name) && !name.matches("quorate_(backup|machines|autoscale).*"))
                     .isEmpty();
             assertThat(found("`((?:storage|replication|handoff|transfer|limits|listen|join)\\.[a-zA-Z]+)`", page))
                     .as("%s", page)
@@ -89,7 +90,7 @@ class DocsTest {
         for (Path page : files(ROOT.resolve("docs"), ".md")) {
             words += found("(\\S+)", page).size();
         }
-        assertThat(words).as("words in README.md and docs/").isLessThanOrEqualTo(14_000);
+        assertThat(words).as("words in README.md and docs/").isLessThanOrEqualTo(15_000);
     }
 
     private static List<String> citedRules(String source) {

@@ -1,6 +1,5 @@
 package dev.quorate.sdk.transport;
 
-import java.security.interfaces.ECPublicKey;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +18,7 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.security.interfaces.ECPublicKey;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -70,7 +70,8 @@ public final class PemFiles {
         if (block.label.startsWith("ENCRYPTED") || block.body.contains("ENCRYPTED")) {
             throw new IOException("the key in " + key + " is encrypted: decrypt it with 'openssl pkey'");
         }
-        if (chain.get(0).getPublicKey() instanceof ECPublicKey ec && ec.getParams().getCurve().getField().getFieldSize() > LARGEST_CURVE_BITS) {
+        if (chain.get(0).getPublicKey() instanceof ECPublicKey ec
+                && ec.getParams().getCurve().getField().getFieldSize() > LARGEST_CURVE_BITS) {
             throw new IOException("the certificate in " + certificate + " has a key on a curve that gRPC cannot use:"
                     + " issue it for a key on P-256 or P-384, or an RSA key");
         }

@@ -29,10 +29,10 @@ final class Planner {
     private static final double NOTICEABLE = 0.02;
 
     /**
-     * Time that one move takes even with an empty slot, for commits and comparisons, while a node has two at a time.
+     * Time that one move takes even with an empty slot, for commits and comparisons, as one of many.
      * Measured on two cores.
      */
-    static final long MILLIS_PER_MOVE = 300;
+    static final long MILLIS_PER_MOVE = 50;
 
     private final List<Bucket> configured;
 

@@ -12,7 +12,6 @@ import dev.quorate.core.ring.UserCatalog;
 import dev.quorate.core.topology.Change.Step;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +26,6 @@ public final class UserChange {
 
     private final Edit edit;
     private final boolean requiresTls;
-    
 
     private UserChange(Edit edit, boolean requiresTls) {
         this.edit = edit;

@@ -1,15 +1,15 @@
 package dev.quorate.server.access;
 
-import java.util.function.Predicate;
-import java.util.function.BiConsumer;
-import dev.quorate.core.ring.RingState;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.CurrentRing;
+import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.User;
 import dev.quorate.core.runtime.Metrics;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /** The users of this node's ring, as callers meet them. Until {@link #follow}, only admin and node certificates count. Confined to the event loop. */
 public final class Access {

@@ -1,6 +1,5 @@
 package dev.quorate.server.app;
 
-import java.util.function.BiConsumer;
 import dev.quorate.core.runtime.LoadShedder;
 import dev.quorate.server.config.Address;
 import dev.quorate.server.config.NodeSettings;
@@ -28,7 +27,7 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** The three listeners and their limits: for clients, for operators, and for peers, whose port stays free under client load. */
@@ -85,7 +84,9 @@ final class GrpcListeners {
                 .maxConcurrentCallsPerConnection(calls)
                 .maxRstFramesPerWindow(RESETS_OF_A_CALL * calls, RESETS_SECONDS);
         return Listening.start(
-                serving(Port.CLIENT, builder, services), Port.CLIENT, settings.listen().client());
+                serving(Port.CLIENT, builder, services),
+                Port.CLIENT,
+                settings.listen().client());
     }
 
     Server peers(int messageBytes, List<BindableService> services) throws IOException {
@@ -112,7 +113,9 @@ final class GrpcListeners {
         // It lists the addresses of all clients, so it is on this port only.
         builder.addService(ChannelzService.newInstance(CHANNELZ_PAGE));
         return Listening.start(
-                serving(Port.ADMIN, builder, services), Port.ADMIN, settings.listen().admin());
+                serving(Port.ADMIN, builder, services),
+                Port.ADMIN,
+                settings.listen().admin());
     }
 
     /**

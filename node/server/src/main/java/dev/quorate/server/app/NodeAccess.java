@@ -1,18 +1,18 @@
 package dev.quorate.server.app;
 
-import dev.quorate.server.tls.Port;
-import dev.quorate.server.grpc.PeerPortAudit;
-import dev.quorate.core.topology.Topology;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.topology.Topology;
 import dev.quorate.server.access.Access;
 import dev.quorate.server.access.AuditFile;
 import dev.quorate.server.access.AuditLog;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.grpc.AccessInterceptor;
+import dev.quorate.server.grpc.PeerPortAudit;
 import dev.quorate.server.system.SystemClock;
+import dev.quorate.server.tls.Port;
 import dev.quorate.server.tls.TransportSecurity;
 import io.grpc.ServerBuilder;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package dev.quorate.server.app;
 
-import java.util.Map;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
@@ -12,6 +11,7 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -48,7 +48,11 @@ final class NodeHealth {
 
     /** The same states by their paths on the monitoring port, for probes without credentials. Ask them on the loop. */
     Map<String, BooleanSupplier> probes() {
-        return Map.of("/healthz", () -> true, "/readyz", () -> !stopping && serves.getAsBoolean() && answersAllReads.getAsBoolean());
+        return Map.of(
+                "/healthz",
+                () -> true,
+                "/readyz",
+                () -> !stopping && serves.getAsBoolean() && answersAllReads.getAsBoolean());
     }
 
     BindableService service() {

@@ -227,7 +227,8 @@ public final class NodeProcess implements AutoCloseable {
                     () -> core.shard().replica().recovering().count() == 0);
 
             await("load its state", core::recall);
-            runOnLoop(() -> access.follow(self, core.whole().ring(), core.whole().topology()));
+            runOnLoop(
+                    () -> access.follow(self, core.whole().ring(), core.whole().topology()));
             runOnLoop(network::followOwnRing);
             requireWelcome(cluster);
             var joins = new MembershipGrpcService(
@@ -265,7 +266,8 @@ public final class NodeProcess implements AutoCloseable {
             runOnLoop(() -> addressBook.location().ifPresent(here -> network.onFound(self, here)));
             this.metricsListener = settings.metricsListen().isEmpty()
                     ? null
-                    : new MetricsListener(settings.metricsListen().get().resolveToListen(), loop, metricsText, health.probes());
+                    : new MetricsListener(
+                            settings.metricsListen().get().resolveToListen(), loop, metricsText, health.probes());
         } catch (IOException | IdentityException | RuntimeException | InterruptedException failed) {
             undo.forEach(Runnable::run);
             storage.close();

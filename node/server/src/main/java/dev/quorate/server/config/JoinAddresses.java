@@ -51,7 +51,9 @@ final class JoinAddresses {
      * node with a new disk must come to the same name as before, whatever DNS knows at the moment.
      */
     static Optional<String> ownName(List<Address> seeds) {
-        return seeds.stream().allMatch(JoinAddresses::isWrittenAsLoopback) ? Optional.empty() : Optional.of(ownName(seeds, machine()));
+        return seeds.stream().allMatch(JoinAddresses::isWrittenAsLoopback)
+                ? Optional.empty()
+                : Optional.of(ownName(seeds, machine()));
     }
 
     static String ownName(List<Address> seeds, Optional<InetAddress> machine) {
@@ -65,12 +67,11 @@ final class JoinAddresses {
                 .distinct()
                 .toList();
         return own.size() == 1
-                        ? own.get(0)
-                        : machine.filter(address -> !address.isLoopbackAddress())
-                                .map(InetAddress::getCanonicalHostName)
-                                .orElseGet(() -> new Address("0.0.0.0", PEER_PORT)
-                                        .advertised()
-                                        .host());
+                ? own.get(0)
+                : machine.filter(address -> !address.isLoopbackAddress())
+                        .map(InetAddress::getCanonicalHostName)
+                        .orElseGet(() ->
+                                new Address("0.0.0.0", PEER_PORT).advertised().host());
     }
 
     private static String firstLabel(String name) {

@@ -1,17 +1,17 @@
 package dev.quorate.server.grpc;
 
-import java.util.Locale;
-import java.net.InetSocketAddress;
-import io.grpc.Grpc;
-import io.grpc.Attributes;
-import dev.quorate.server.tls.Caller;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.quorate.proto.admin.v1.Right;
+import dev.quorate.server.tls.Caller;
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 

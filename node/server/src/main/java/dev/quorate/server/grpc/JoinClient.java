@@ -1,13 +1,12 @@
 package dev.quorate.server.grpc;
 
-import dev.quorate.server.system.HostLookup;
-import dev.quorate.server.tls.Port;
-import java.util.function.BiConsumer;
 import dev.quorate.proto.peer.v1.JoinRequest;
 import dev.quorate.server.config.NodeSettings;
+import dev.quorate.server.system.HostLookup;
 import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.JoinedFile;
 import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.server.tls.Port;
 import dev.quorate.server.tls.TransportSecurity;
 import io.grpc.ServerBuilder;
 import io.grpc.StatusRuntimeException;
@@ -19,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -159,7 +158,7 @@ public final class JoinClient {
                                 && !StatusMapping.reasonOf(failure).isEmpty();
                     }
                 }
-                
+
                 if (refusals == seeds.size()) {
                     throw refused(failure);
                 }

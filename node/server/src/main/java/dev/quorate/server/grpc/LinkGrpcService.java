@@ -1,6 +1,5 @@
 package dev.quorate.server.grpc;
 
-import dev.quorate.core.topology.Topology;
 import dev.quorate.certificates.Pem;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.link.LinkStatus;
@@ -12,6 +11,7 @@ import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.HostPort;
 import dev.quorate.core.topology.ChangeOutcome;
 import dev.quorate.core.topology.Rejection;
+import dev.quorate.core.topology.Topology;
 import dev.quorate.proto.admin.v1.AddLinkRequest;
 import dev.quorate.proto.admin.v1.AddLinkResponse;
 import dev.quorate.proto.admin.v1.Link;
@@ -99,7 +99,8 @@ public final class LinkGrpcService extends LinkServiceGrpc.LinkServiceImplBase {
                         .build());
         Topology topology = core.whole().topology();
         AccessInterceptor.credential()
-                .changing(() -> topology.addLink(link, port.own(true), theirs, request.getMerge(), Answers.patience(), done));
+                .changing(() ->
+                        topology.addLink(link, port.own(true), theirs, request.getMerge(), Answers.patience(), done));
     }
 
     @Override

@@ -39,7 +39,11 @@ final class SeedCalls implements SeedTransport {
     private final TransportSecurity security;
     private final Function<HostPort, HostLookup.Answer> names;
 
-    SeedCalls(JoinRequest self, NettyEventLoop loop, TransportSecurity security, Function<HostPort, HostLookup.Answer> names) {
+    SeedCalls(
+            JoinRequest self,
+            NettyEventLoop loop,
+            TransportSecurity security,
+            Function<HostPort, HostLookup.Answer> names) {
         this.names = names;
         this.self = self;
         this.loop = loop;

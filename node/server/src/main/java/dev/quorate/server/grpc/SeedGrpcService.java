@@ -89,7 +89,9 @@ final class SeedGrpcService extends MembershipServiceGrpc.MembershipServiceImplB
             try {
                 Answers.send(observer, carryOut(request));
             } catch (IOException | UncheckedIOException failed) {
-                Answers.fail(observer, StatusMapping.notFounded("disk", "It cannot write to its disk: " + failed.getMessage()));
+                Answers.fail(
+                        observer,
+                        StatusMapping.notFounded("disk", "It cannot write to its disk: " + failed.getMessage()));
             } catch (IllegalArgumentException malformed) {
                 Answers.invalid(observer, "charter", malformed.getMessage());
             }

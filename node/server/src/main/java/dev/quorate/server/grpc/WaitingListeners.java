@@ -1,6 +1,5 @@
 package dev.quorate.server.grpc;
 
-import java.util.function.BiConsumer;
 import com.google.protobuf.Empty;
 import dev.quorate.proto.admin.v1.FoundingServiceGrpc;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
@@ -31,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -69,8 +69,10 @@ final class WaitingListeners {
                     listen.peer(),
                     builder -> forNodes.forEach(
                             service -> builder.addService(ServerInterceptors.intercept(service, new PeerPortGuard()))));
-            // The last interceptor runs first. There are no users yet, and clients do not retry a refusal of their token.
-            Consumer<ServerBuilder<?>> forOperators = builder -> builder.addService(init).intercept(new OnlyInit());
+            // The last interceptor runs first. There are no users yet, and clients do not retry a refusal of their
+            // token.
+            Consumer<ServerBuilder<?>> forOperators =
+                    builder -> builder.addService(init).intercept(new OnlyInit());
             open(Port.CLIENT, listen.client(), forOperators);
             open(Port.ADMIN, listen.admin(), forOperators);
         } catch (IOException failed) {

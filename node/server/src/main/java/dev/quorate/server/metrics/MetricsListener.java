@@ -1,7 +1,5 @@
 package dev.quorate.server.metrics;
 
-import java.util.function.BooleanSupplier;
-import java.util.Map;
 import dev.quorate.server.system.NettyEventLoop;
 import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
@@ -29,9 +27,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +58,9 @@ public final class MetricsListener implements AutoCloseable {
     private final Set<Channel> open = new LinkedHashSet<>();
 
     /** @param probes by path: whether the answer is 200 or 503. They are asked on the loop */
-    public MetricsListener(InetSocketAddress address, NettyEventLoop loop, PrometheusText text, Map<String, BooleanSupplier> probes) throws IOException {
+    public MetricsListener(
+            InetSocketAddress address, NettyEventLoop loop, PrometheusText text, Map<String, BooleanSupplier> probes)
+            throws IOException {
         this.probes = probes;
         this.loop = loop;
         this.text = text;
@@ -145,7 +147,10 @@ public final class MetricsListener implements AutoCloseable {
             BooleanSupplier probe = probes.get(path);
             if (probe != null) {
                 boolean good = probe.getAsBoolean();
-                answer(context, good ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE, good ? "ok\n" : "not ready\n");
+                answer(
+                        context,
+                        good ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
+                        good ? "ok\n" : "not ready\n");
             } else if (!path.equals(PATH)) {
                 answer(context, HttpResponseStatus.NOT_FOUND, "GET " + PATH + "\n");
             } else if (!asked.method().equals(HttpMethod.GET)) {

@@ -1,6 +1,5 @@
 package dev.quorate.server.tls;
 
-import java.util.function.Consumer;
 import dev.quorate.certificates.Authority;
 import dev.quorate.certificates.Credential;
 import dev.quorate.certificates.Pem;
@@ -18,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Reads and checks the files that {@code tls} names. It compares their content, so a change is seen behind symbolic links too. One thread at a time. */
 final class CertificateFiles {
@@ -54,7 +54,6 @@ final class CertificateFiles {
         return tls.given().isEmpty()
                 ? issued(authority, now)
                 : given(authority, tls.given().get(), contents, now);
-        
     }
 
     /** The same one, unless the node has issued it and two thirds of its life are over, or the clock was set back to before its start. */

@@ -73,7 +73,7 @@ final class CurrentTls {
             files.reloadIfChanged(now, this::present);
             problem = "";
         } catch (IOException | RuntimeException unusable) {
-            
+
             String words = "the node keeps its former certificates: " + unusable.getMessage();
             if (!words.equals(problem) && !Thread.currentThread().isInterrupted()) {
                 LOG.warn("{}", words);

@@ -79,7 +79,8 @@ final class TlsContexts {
     static boolean isNodeOf(ClusterLink link, Subject subject) {
         return subject.role() == Role.NODE
                 || link.addresses().stream()
-                        .anyMatch(address -> subject.isValidFor(HostPort.parse(address).host()));
+                        .anyMatch(address ->
+                                subject.isValidFor(HostPort.parse(address).host()));
     }
 
     SslContext listening(Port port) {

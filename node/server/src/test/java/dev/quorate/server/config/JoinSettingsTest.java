@@ -1,32 +1,15 @@
 package dev.quorate.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.assertj.core.api.Assertions.tuple;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.quorate.core.model.Bytes;
-import dev.quorate.core.model.NodeId;
-import dev.quorate.core.replica.ReplicationConfig;
-import dev.quorate.core.ring.Bucket;
-import dev.quorate.server.lmdb.StorageConfig;
-import dev.quorate.server.zstd.Carts;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.net.InetAddress;
-import java.util.Optional;
-import java.util.stream.Stream;
-import java.time.Duration;
-import java.util.ArrayList;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** The configuration of a node that has seeds. */
 class JoinSettingsTest extends ConfigFileFixture {
@@ -149,7 +132,9 @@ class JoinSettingsTest extends ConfigFileFixture {
 
     @Test
     void aNodeGoesByTheSeedThatHasItsHostNameWhateverDnsKnows() throws Exception {
-        List<Address> seeds = Stream.of("db-1.db.invalid", "DB-2.db.invalid", "db-20.db.invalid").map(JoinAddresses::seed).toList();
+        List<Address> seeds = Stream.of("db-1.db.invalid", "DB-2.db.invalid", "db-20.db.invalid")
+                .map(JoinAddresses::seed)
+                .toList();
 
         assertThat(JoinAddresses.ownName(seeds, machine("db-2"))).isEqualToIgnoringCase("db-2.db.invalid");
         assertThat(JoinAddresses.ownName(seeds, machine("db-20.lan"))).isEqualTo("db-20.db.invalid");

@@ -38,7 +38,9 @@ class NewCharterTest {
     }
 
     private static Bytes drawn(NewCharter charter) {
-        return charter.draw(List.of(JoinCodec.newcomer(MembershipGrpcServiceTest.request().build()))).charter();
+        return charter.draw(List.of(
+                        JoinCodec.newcomer(MembershipGrpcServiceTest.request().build())))
+                .charter();
     }
 
     private NewCharter charter(String tokenHash) {

@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.founding.FoundingBallot;
 import dev.quorate.core.founding.SeedReply;
-import dev.quorate.core.model.Bytes;
-import dev.quorate.core.replica.ReplicationConfig;
-import dev.quorate.core.ring.Bucket;
 import dev.quorate.proto.peer.v1.FoundRequest;
 import dev.quorate.proto.peer.v1.FoundResponse;
 import dev.quorate.proto.peer.v1.JoinRequest;

@@ -1,6 +1,5 @@
 package dev.quorate.server.metrics;
 
-import java.util.Map;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -111,8 +111,11 @@ class PrometheusTextTest {
         metrics.counter("x_total", "X").increment();
         NettyEventLoop loop = new NettyEventLoop("test", thrown -> {});
         try (PrometheusText text = new PrometheusText(metrics, loop);
-                MetricsListener listener =
-                        new MetricsListener(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), loop, text, Map.of("/healthz", () -> true, "/readyz", () -> false))) {
+                MetricsListener listener = new MetricsListener(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        loop,
+                        text,
+                        Map.of("/healthz", () -> true, "/readyz", () -> false))) {
             String root = "http://127.0.0.1:" + listener.port();
 
             assertThat(get(root + "/metrics").body()).contains("quorate_x_total 1.0");
@@ -130,8 +133,8 @@ class PrometheusTextTest {
         NettyEventLoop loop = new NettyEventLoop("test", thrown -> {});
         List<Socket> stuck = new ArrayList<>();
         try (PrometheusText text = new PrometheusText(metrics, loop);
-                MetricsListener listener =
-                        new MetricsListener(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), loop, text, Map.of())) {
+                MetricsListener listener = new MetricsListener(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), loop, text, Map.of())) {
             for (int i = 0; i <= MetricsListener.CONNECTIONS; i++) {
                 Socket socket = new Socket(InetAddress.getLoopbackAddress(), listener.port());
                 stuck.add(socket);

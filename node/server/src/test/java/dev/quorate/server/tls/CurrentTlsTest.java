@@ -1,6 +1,5 @@
 package dev.quorate.server.tls;
 
-import java.util.ArrayList;
 import static dev.quorate.server.tls.TestCertificates.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -172,7 +172,8 @@ class CurrentTlsTest {
     void aClientThatIsNamedLikeANodeIsNone() throws Exception {
         Credential client = authority.issueClient("a.db.test", now, Duration.ofDays(1));
 
-        assertThat(open(GIVEN).contexts().own.kindOf(Subject.of(client.certificate()))).isEqualTo(Caller.Kind.CLIENT);
+        assertThat(open(GIVEN).contexts().own.kindOf(Subject.of(client.certificate())))
+                .isEqualTo(Caller.Kind.CLIENT);
     }
 
     @Test

@@ -1,13 +1,13 @@
 package dev.quorate.core.topology;
 
-import dev.quorate.core.ring.RingState;
-import dev.quorate.core.ring.Bucket;
 import static dev.quorate.core.Seeds.forEachSeed;
 import static dev.quorate.core.topology.TopologyWorld.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Right;
+import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.TokenHash;
 import dev.quorate.core.ring.User;
 import dev.quorate.core.ring.UserCatalog;
