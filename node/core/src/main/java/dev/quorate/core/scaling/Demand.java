@@ -78,7 +78,8 @@ final class Demand {
         if (settings.capacity() == 0) {
             return 0;
         }
-        double asked = rules.withStandIns(rules.asked(sum(rate), median(rate) / settings.capacity()), downShare);
+        double asked =
+                rules.withStandIns(rules.asked((double) sum(rate), median(rate) / settings.capacity()), downShare);
         return roundedUp(asked / (settings.targetPercent() / 100.0 * settings.capacity() * meanWeight));
     }
 
