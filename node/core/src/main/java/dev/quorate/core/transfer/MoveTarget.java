@@ -41,7 +41,7 @@ final class MoveTarget {
     private static final int MOST_WAITING = 64;
 
     /** A request to begin that waits for room, or until its slot is cleared. */
-    private record Waiting(NodeId from, PeerRequest.MoveBegin request, Consumer<PeerReply> answer, long untilNanos) {}
+    private record Applicant(NodeId from, PeerRequest.MoveBegin request, Consumer<PeerReply> answer, long untilNanos) {}
 
     /** Clears slots for this class. */
     interface Clearing {
@@ -60,7 +60,7 @@ final class MoveTarget {
     private final BitSet complete = new BitSet();
     // In the order of arrival, so that old owners take turns: with refusals, the one that frees a place would always
     // get it again.
-    private final List<Waiting> waiting = new ArrayList<>();
+    private final List<Applicant> waiting = new ArrayList<>();
     private final long longestWaitNanos;
     private final MovePermits permits;
     private final Metrics.Counter begun;
@@ -146,20 +146,20 @@ final class MoveTarget {
     }
 
     void begin(NodeId from, PeerRequest.MoveBegin request, Consumer<PeerReply> answer) {
-        serve(new Waiting(from, request, answer, node.clock().nanos() + longestWaitNanos));
+        serve(new Applicant(from, request, answer, node.clock().nanos() + longestWaitNanos));
         if (request.held()) {
             serveWaiting();
         }
     }
 
     private void serveWaiting() {
-        List<Waiting> all = new ArrayList<>(waiting);
+        List<Applicant> all = new ArrayList<>(waiting);
         waiting.clear();
         all.forEach(this::serve);
     }
 
     /** The refusal must arrive before the old owner's call times out. It then tries another slot, perhaps for another receiver. */
-    private void waitOrRefuse(Waiting asking, PeerReply.Refusal refusal) {
+    private void waitOrRefuse(Applicant asking, PeerReply.Refusal refusal) {
         if (waiting.size() < MOST_WAITING && asking.untilNanos - node.clock().nanos() > 0) {
             waiting.add(asking);
         } else {
@@ -168,7 +168,7 @@ final class MoveTarget {
         }
     }
 
-    private void serve(Waiting asking) {
+    private void serve(Applicant asking) {
         PeerRequest.MoveBegin request = asking.request;
         Consumer<PeerReply> answer = asking.answer;
         int slot = request.slot();
