@@ -131,6 +131,16 @@ final class StorageFormatIT {
         assertThat(run(KVCTL, "get", "other")).isEqualTo("key\n");
     }
 
+    /** Commit 82a7513f wrote one node. */
+    @Test
+    void keepsTheAutoscalingSettingsOfFormat5() throws Exception {
+        run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-5.tar.gz");
+        run(KVCTL, "dev", "up");
+        assertThat(run(KVCTL, "autoscale", "status"))
+                .contains("least 1, most 7, capacity 4321, target 0.55, join-after 45s, leave-after 3h");
+        assertThat(run(KVCTL, "get", "kept")).isEqualTo("forever\n");
+    }
+
     private String run(String... command) throws IOException, InterruptedException {
         Map<String, String> environment =
                 Map.of("KVCTL_DEV_DIR", folder.toString(), "KVCTL_BUILD", "never", "KVNODE_BUILD", "never");
