@@ -27,16 +27,17 @@ record Memory(
 
     /**
      * @param membersBefore the members up to this number were there before the machine, so they are not on it; 0 if it was there at the first look
-     * @param hadMember whether a member was seen on it
+     * @param lastMember the number of the member that was last seen on it; 0 for none
      */
-    record Sighting(Instant first, int membersBefore, boolean hadMember) {}
+    record Sighting(Instant first, int membersBefore, int lastMember) {}
 
     Memory after(Look look) {
         Map<String, Sighting> seen = new TreeMap<>();
         for (Machine machine : look.inventory().machines()) {
-            Sighting known = machines.getOrDefault(machine.name(), new Sighting(look.now(), highestNumber, false));
-            boolean hadMember = known.hadMember || !look.activeOn(machine).isEmpty();
-            seen.put(machine.name(), new Sighting(known.first, known.membersBefore, hadMember));
+            Sighting known = machines.getOrDefault(machine.name(), new Sighting(look.now(), highestNumber, 0));
+            int lastMember =
+                    look.activeOn(machine).stream().mapToInt(Look::number).max().orElse(known.lastMember);
+            seen.put(machine.name(), new Sighting(known.first, known.membersBefore, lastMember));
         }
         Map<String, Instant> since = new TreeMap<>();
         int highest = highestNumber;

@@ -68,12 +68,21 @@ final class Vacancies {
                 .orElse(null);
         // Names are used again, so the former member may have been on an earlier machine.
         boolean mayBeItsOwn = former != null && Look.number(former) > seen.membersBefore();
-        if (former != null && (seen.hadMember() || mayBeItsOwn && (overdue || !wantsMore))) {
+        if (former != null && (seen.lastMember() > 0 || mayBeItsOwn && (overdue || !wantsMore))) {
             return afterMember(machine, former);
         }
         if (!overdue) {
             starting.add(machine);
             return null;
+        }
+        Member elsewhere = look.cluster().getMembersList().stream()
+                .filter(member -> ClusterChanges.takesPart(member) && Look.isOn(machine, member))
+                .findFirst()
+                .orElse(null);
+        if (elsewhere != null) {
+            return new Action.Wait(
+                    machine.name() + " may hold " + elsewhere.getId() + " of datacenter " + elsewhere.getDatacenter()
+                            + ". List only the machines of " + look.datacenter() + ", or release it yourself");
         }
         // A wrong host in the provider's list looks the same, and releasing that machine would lose a replica.
         List<String> unplaced = look.active().stream()
@@ -96,6 +105,16 @@ final class Vacancies {
     }
 
     private Action afterMember(Machine machine, Member former) {
+        // Addresses are used again. A member whose machine has got that of a former one is on no listed machine, and is
+        // not heard until it tells its new address; the ring has that a moment later.
+        for (Member member : look.active()) {
+            boolean mayBeHere = !Step.isHeard(member)
+                    || Look.number(member) == memory.of(machine).lastMember();
+            if (mayBeHere && !Look.isJoining(member) && look.machineOf(member).isEmpty()) {
+                return new Action.Wait(
+                        machine.name() + " stays: " + member.getId() + " is on no listed machine, and may be on it");
+            }
+        }
         if (former.getStatus() == MemberStatus.MEMBER_STATUS_LEFT) {
             return new Action.Release(machine, false, former.getId() + " has left");
         }

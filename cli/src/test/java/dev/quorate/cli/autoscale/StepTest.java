@@ -191,6 +191,27 @@ class StepTest {
     }
 
     @Test
+    void aMachineOfAnotherDatacenterIsNotReleased() {
+        given("normal");
+        cluster.nodes.get(3).datacenter = "dc2";
+        datacenter = "dc1";
+        cluster.wanted.put("rack1", 3);
+        assertThat(done()).doesNotContain("release");
+        assertThat(reasons()).contains("m-3 may hold n4 of datacenter dc2");
+    }
+
+    @Test
+    void aMachineThatGotTheAddressOfANodeThatLeftIsNotReleased() {
+        given("normal left");
+        machines.remove(4);
+        cluster.wanted.put("rack1", 4);
+        assertThat(done()).isEmpty();
+        machines.set(3, new Machine("m-3", "m-4", "rack1", Instant.EPOCH, false));
+        assertThat(done()).isEmpty();
+        assertThat(reasons()).contains("m-3 stays: n4 is on no listed machine");
+    }
+
+    @Test
     void nodesOfAnOperatorNeverLeaveAndDoNotKeepAFailedMachine() {
         given("normal");
         machines.clear();
