@@ -213,7 +213,7 @@ final class PlanDraft {
                     .with("owners", table.width())
                     .with("hosts", hosts);
         }
-        sortMoves();
+        sortMoves(buckets.stream().anyMatch(bucket -> bucket.w() == 1));
         List<List<NodeId>> base = rowsOf(table);
         for (Move move : pinned) {
             set(base, move.slot(), move.position(), move.to());
@@ -276,21 +276,24 @@ final class PlanDraft {
         rows.set(slot, List.copyOf(row));
     }
 
-    private void sortMoves() {
+    /** @param singleCopies whether a bucket acknowledges writes that only one node has */
+    private void sortMoves(boolean singleCopies) {
         for (Move move : ring.moves()) {
             boolean first = move.equals(ring.currentMove(move.slot()));
-            (first && goesOn(move) ? pinned : dropped).add(move);
+            (first && goesOn(move, singleCopies) ? pinned : dropped).add(move);
         }
     }
 
-    private boolean goesOn(Move move) {
+    private boolean goesOn(Move move, boolean singleCopies) {
         NodeStatus receiver = statusAfter(move.to());
         if (move.kind() == Move.MoveKind.RECOVER) {
             return receiver != NodeStatus.REMOVED;
         }
         boolean losesOwner = ring.table().owners(move.slot()).stream().anyMatch(removed::containsKey);
+        // If the old owner never returns, the receiver may have the last copy of such writes, and would delete it.
+        boolean lastCopy = singleCopies && down.contains(move.from());
         // Without changes nothing new is planned that could wait behind it.
-        boolean blocks = !changes.isEmpty() && waits(move.from(), move.to());
+        boolean blocks = !changes.isEmpty() && waits(move.from(), move.to()) && !lastCopy;
         return receiver == NodeStatus.NORMAL && !losesOwner && !blocks;
     }
 

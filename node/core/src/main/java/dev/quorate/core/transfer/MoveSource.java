@@ -168,6 +168,11 @@ final class MoveSource {
         return phase.isUncertain() && local.rules().transfers().proxiesReads();
     }
 
+    /** Whether the move waits after a refusal or a failure. */
+    boolean backsOff() {
+        return phase == MovePhase.WAITING && nextAtNanos - node.clock().nanos() > 0;
+    }
+
     /** Whether the move may begin now, if there is room for it. */
     boolean isDue() {
         return phase == MovePhase.WAITING

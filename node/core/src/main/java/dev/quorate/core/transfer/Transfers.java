@@ -28,7 +28,9 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -413,21 +415,33 @@ public final class Transfers implements ChangeForwarder {
         return local.whole().oldestRingInUse() >= version.packed();
     }
 
-    /** Moves begin in the order of the plan. */
+    /** Moves begin in the order of the plan. Those to a receiver that has just refused one come last, or a full disk would hold up all others. */
     private void beginNext(RingState ring) {
         int copying = copying();
         if (copying >= config.outgoing() || copying + count(MoveSource::waitsForRing) >= mostRunning) {
             return;
         }
+        SortedSet<NodeId> refusing = new TreeSet<>();
+        sources.values().stream()
+                .filter(MoveSource::backsOff)
+                .forEach(source -> refusing.add(source.move().to()));
+        MoveSource next = firstDue(ring, to -> !refusing.contains(to));
+        if (next == null && !refusing.isEmpty()) {
+            next = firstDue(ring, refusing::contains);
+        }
+        if (next != null && permits.take(copying)) {
+            next.begin();
+        }
+    }
+
+    private @Nullable MoveSource firstDue(RingState ring, Predicate<NodeId> receiver) {
         for (Move move : ring.moves()) {
             MoveSource source = sources.get(move.slot());
-            if (source != null && source.move().equals(move) && source.isDue()) {
-                if (permits.take(copying)) {
-                    source.begin();
-                }
-                return;
+            if (source != null && receiver.test(move.to()) && source.move().equals(move) && source.isDue()) {
+                return source;
             }
         }
+        return null;
     }
 
     private void purge(int slot, boolean toReceive) {

@@ -3,6 +3,8 @@ package dev.quorate.core.topology;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.StagedChange;
 import dev.quorate.core.topology.Rejection.Reason;
@@ -30,6 +32,27 @@ final class PlanScopeTest {
         assertThat(world.ring.statusOf(dead)).isEqualTo(NodeStatus.JOINING);
         assertThat(world.ring.staged()).containsOnlyKeys(dead);
         assertThat(plan(PlanScope.STAGED).changes()).containsOnlyKeys(dead);
+    }
+
+    @Test
+    void movesOfANodeThatIsDownGoLastUnlessTheirReceiversMayHaveTheLastCopy() {
+        world.admit(1, "r0");
+        world.commit();
+        world.admit(1, "r0");
+        NodeId down = new NodeId(1);
+        PlanScope scope = new PlanScope(new TreeMap<>(), down::equals);
+
+        RingPlan plan = plan(scope);
+        assertThat(plan.pinned()).isNotEmpty().extracting(Move::from).doesNotContain(down);
+        assertThat(plan.moves().stream().map(move -> move.from().equals(down)))
+                .contains(true, false)
+                .isSorted();
+
+        Planner careless = new Planner(List.of(new Bucket("default", 1, 3, 3, 1, Bucket.BlindWrites.OVERWRITE_SEEN)));
+        assertThat(((PlanOutcome.Planned) careless.plan(world.ring, scope, slot -> 1, 1))
+                        .plan()
+                        .dropped())
+                .isEmpty();
     }
 
     @Test
