@@ -59,7 +59,7 @@ public final class Autoscaling {
                 .after(
                         WorkHistory.INTERVAL,
                         () -> shards.ask(Shard::sampleWork, samples -> {
-                            history.add(WorkSample.sum(samples));
+                            history.add(WorkSample.sum(samples), node.storage().space());
                             if (WorkHistory.isChanging(node.ring().state())) {
                                 history.unsettle();
                             }
@@ -84,7 +84,7 @@ public final class Autoscaling {
     }
 
     private void announce(WorkHistory history) {
-        Work work = history.work(node.ring().state().scaling(), node.storage().space());
+        Work work = history.work(node.ring().state().scaling());
         if (work != null) {
             membership.announce(work);
         }

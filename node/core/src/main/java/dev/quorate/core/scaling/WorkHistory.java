@@ -34,6 +34,9 @@ public final class WorkHistory {
     private final ArrayDeque<Timed> minute = new ArrayDeque<>();
     private final Extremes lows = new Extremes(Math::min);
     private final Extremes peaks = new Extremes(Math::max);
+    // Like traffic, a full disk counts only once it has lasted for join-after.
+    private final Extremes leastUsedMiB = new Extremes(Math::min);
+    private final Extremes largestDiskMiB = new Extremes(Math::max);
     private final long beganNanos;
     private long sampledNanos;
     private long steadySinceNanos;
@@ -59,7 +62,7 @@ public final class WorkHistory {
         steadySinceSeconds = Math.max(0, Math.min(Work.MAX, clock.wallMillis() / 1000));
     }
 
-    public void add(WorkSample sample) {
+    public void add(WorkSample sample, Storage.Space space) {
         long nowNanos = clock.nanos();
         minute.add(new Timed(sample, nowNanos - sampledNanos));
         sampledNanos = nowNanos;
@@ -70,10 +73,12 @@ public final class WorkHistory {
         demand = rounded(Math.round(sum(timed -> timed.sample.work().units()) / seconds));
         lows.add(nowNanos, demand);
         peaks.add(nowNanos, demand);
+        leastUsedMiB.add(nowNanos, rounded(space.usedBytes() >> 20));
+        largestDiskMiB.add(nowNanos, rounded(space.limitBytes() >> 20));
     }
 
     /** Null before the first sample. */
-    public @Nullable Work work(ScalingSettings settings, Storage.Space space) {
+    public @Nullable Work work(ScalingSettings settings) {
         if (minute.isEmpty()) {
             return null;
         }
@@ -87,8 +92,8 @@ public final class WorkHistory {
                 ranLongEnough ? lows.within(settings.joinAfter(), nowNanos) : 0,
                 steady ? peaks.within(settings.leaveAfter(), nowNanos) : Work.NO_PEAK,
                 steady ? 0 : steadySinceSeconds,
-                rounded(space.usedBytes() >> 20),
-                rounded(space.limitBytes() >> 20),
+                leastUsedMiB.within(settings.joinAfter(), nowNanos),
+                largestDiskMiB.within(settings.joinAfter(), nowNanos),
                 percent(sum(timed -> timed.sample.late()), sum(timed -> timed.sample.operations())),
                 busiestPercent == 0 ? 0 : last.work().busiestSlot(),
                 busiestPercent,

@@ -157,7 +157,9 @@ final class TrafficWeek implements Clock {
         boolean changing = WorkHistory.isChanging(ring);
         asked.forEach((node, load) -> {
             long units = Math.round(load / Math.max(1, busiest) * CAPACITY * TICK);
-            histories.get(node).add(new WorkSample(new WorkMeter.Reading(units, 0, 0), 0, 0, false));
+            histories
+                    .get(node)
+                    .add(new WorkSample(new WorkMeter.Reading(units, 0, 0), 0, 0, false), new Storage.Space(0, 0));
             if (changing) {
                 histories.get(node).unsettle();
             }
@@ -170,7 +172,7 @@ final class TrafficWeek implements Clock {
         for (NodeEntry entry : ring.active()) {
             members.add(new ScalingMember(
                     entry,
-                    histories.get(entry.id()).work(settings, new Storage.Space(0, 0)),
+                    histories.get(entry.id()).work(settings),
                     entry.id().equals(dead) ? Duration.ofSeconds(now - diedAt) : null));
         }
         return new ScalingDecision(ring, members, now, rules);
