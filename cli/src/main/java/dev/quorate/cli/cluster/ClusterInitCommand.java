@@ -33,8 +33,7 @@ import picocli.CommandLine.Option;
             "",
             "All seeds must run. A second 'init' makes no second cluster while one seed keeps its disk. Begin with at least as many hosts as replicas: the number of replicas cannot be changed later.",
             "",
-            "With your own authority, it prints only the token of the user 'admin' on standard output. "
-                    + WaitingNodes.LOST_TOKEN + ".",
+            "With your own authority, it also prints the token of the user 'admin'. " + WaitingNodes.LOST_TOKEN + ".",
             "",
             "With --founders, --out, --own-hosts or --insecure, or if no node waits, it writes founding files. They hold secrets. A node at HOST:PORT also uses PORT + 1 for other nodes and PORT + 2 for administration. Nodes that join later use kvnode-join.yaml.",
             "",
@@ -121,6 +120,11 @@ public final class ClusterInitCommand extends KvctlCommand {
             description =
                     "Make a cluster that can be linked with another one, and has its replicas and slots unless you set them. FILE is from 'kvctl cluster family' there; for founding files, it is the file of a founding node there.")
     private @Nullable Path like;
+
+    @Option(
+            names = "--token-only",
+            description = "With your own authority: print only the token of the user 'admin' on standard output.")
+    private boolean tokenOnly;
 
     @Override
     protected ExitCode run() throws IOException, InterruptedException {
@@ -219,12 +223,12 @@ public final class ClusterInitCommand extends KvctlCommand {
             protectOutput();
             json.addProperty("adminToken", token.text());
         }
-        if (cluster.getAdminCreated() && !options().json()) {
+        if (cluster.getAdminCreated() && tokenOnly && !options().json()) {
             // As 'user add' does, so that standard output can be the token's file.
             say(table.toString().stripTrailing());
             printLine(token.text());
         } else {
-            result(json, table.toString());
+            result(json, table + (cluster.getAdminCreated() ? token.text() + "\n" : ""));
         }
         terminal().out().flush();
 

@@ -75,6 +75,11 @@ public final class ClusterUpgradeCommand extends KvctlCommand {
                     + " TLS (kvctl cluster secure), and a node with an empty disk takes its place again. Requests without"
                     + " credentials keep all rights, as the user 'anonymous'.");
         }
+        if (upgrade.getFormerLevel() < Levels.SCALING && upgrade.getLevel() >= Levels.SCALING) {
+            say("With level " + Levels.SCALING + ", the cluster can scale itself (kvctl autoscale). Without the user"
+                    + " 'anonymous', gRPC health checks then need credentials: first give your probes a token, or point them"
+                    + " at /readyz on metrics.listen.");
+        }
         if (yes) {
             return;
         }

@@ -30,7 +30,9 @@ public enum Feature {
     /** The ring can require TLS, and holds the authorities of linked clusters. */
     SECURITY(4),
     /** Nodes announce their work, the ring has settings for autoscaling, and it forgets nodes that have left. */
-    SCALING(5);
+    SCALING(5),
+    /** Health checks need a user, like all other calls. Probes of running clusters must change first, so it waits for the upgrade. */
+    CLOSED_HEALTH_CHECKS(5);
 
     /** Of every first ring, and of releases that know no levels. */
     public static final int FIRST_LEVEL = 1;

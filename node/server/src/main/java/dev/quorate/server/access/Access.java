@@ -2,6 +2,7 @@ package dev.quorate.server.access;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.CurrentRing;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.User;
 import dev.quorate.core.runtime.Metrics;
@@ -21,6 +22,7 @@ public final class Access {
     private final Credential none = new Credential(this, UserIndex::anonymous, Denial.NO_CREDENTIALS);
     private final Credential admin = new Credential(this, any -> ADMIN_CERTIFICATE, Denial.NO_CREDENTIALS);
     private UserIndex users = UserIndex.WITHOUT_RING;
+    private boolean healthChecksClosed;
     private BiConsumer<Predicate<RingState>, Runnable> changes = (isAdmin, submitting) -> submitting.run();
 
     public Access(Metrics metrics) {
@@ -32,6 +34,7 @@ public final class Access {
     public void follow(CurrentRing ring) {
         users = users.after(ring.state());
         ring.onChange((before, now) -> users = users.after(now));
+        ring.once(Feature.CLOSED_HEALTH_CHECKS, () -> healthChecksClosed = true);
     }
 
     /** @param askedBy runs a task so that the changes of the ring which it submits depend on a condition */
@@ -41,6 +44,10 @@ public final class Access {
 
     void changing(Predicate<RingState> isAdmin, Runnable submitting) {
         changes.accept(isAdmin, submitting);
+    }
+
+    boolean closesHealthChecks() {
+        return healthChecksClosed;
     }
 
     UserIndex users() {

@@ -67,8 +67,8 @@ public final class Credential {
 
     /** @param local whether the caller is on this machine */
     public @Nullable Denial objectionTo(String method, MethodRights.Need need, boolean local) {
-        if (access.users() == UserIndex.WITHOUT_RING
-                && (need == MethodRights.Need.USER || need == MethodRights.Need.FOUNDING && local)) {
+        if (need == MethodRights.Need.USER && !access.closesHealthChecks()
+                || need == MethodRights.Need.FOUNDING && local && access.users() == UserIndex.WITHOUT_RING) {
             return null;
         }
         User known = user();
