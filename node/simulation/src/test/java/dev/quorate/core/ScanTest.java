@@ -118,6 +118,23 @@ class ScanTest {
     }
 
     @Test
+    void makesPausesOnlyWhileTheNodeServesOtherRequests() {
+        fill("", "k", 600);
+        ClientScan whole = scan("", "", Detail.KEY, 1000, Bytes.EMPTY);
+        CompletableFuture<?> beside =
+                cluster.node(world.a).core().router().scan(whole, null).toCompletableFuture();
+        cluster.pass(Duration.ofMillis(15));
+        assertThat(beside).isNotDone();
+        cluster.pass(Duration.ofSeconds(1));
+        assertThat(beside).isCompleted();
+
+        CompletableFuture<?> alone =
+                cluster.node(world.a).core().router().scan(whole, null).toCompletableFuture();
+        cluster.pass(Duration.ofMillis(15));
+        assertThat(alone).isCompleted();
+    }
+
+    @Test
     void continuesAfterSlotsWereSplit() {
         List<String> keys = fill("", "k", 60);
 

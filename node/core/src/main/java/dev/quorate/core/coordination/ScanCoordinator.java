@@ -49,6 +49,11 @@ final class ScanCoordinator {
 
     /** Keys of one step while other clients wait for this loop: merging and signing a whole page at once would hold them up for milliseconds. */
     private static final int KEYS_BESIDE_CLIENTS = 128;
+    /** Of one scan, while this node also reads and writes for clients. A million keys then take a little less than a minute. */
+    private static final int KEYS_PER_SECOND_BESIDE_CLIENTS = 20_000;
+
+    private static final Duration CLIENTS_REMEMBERED = Duration.ofMillis(100);
+
     /** Before a slot is asked again whose owners are changing or busy. */
     private static final Duration RETRY = Duration.ofMillis(50);
 
@@ -59,6 +64,8 @@ final class ScanCoordinator {
     private final Capacity capacity;
     private final ScanToken tokens;
     private final Metrics.Counter pages;
+    private long operationsSeen;
+    private long clientsUntilNanos;
 
     ScanCoordinator(
             LocalReplica local, ClientGate gate, LocalDatacenter datacenter, Capacity capacity, ScanToken tokens) {
@@ -81,6 +88,16 @@ final class ScanCoordinator {
         } catch (ClientGate.RefusedException refused) {
             done.accept(Result.failed(refused.failure()));
         }
+    }
+
+    /** Operations in flight are no sign: even a busy node has none in many moments. */
+    private boolean isBesideClients() {
+        long nowNanos = node.clock().nanos();
+        if (local.work().operations() != operationsSeen) {
+            operationsSeen = local.work().operations();
+            clientsUntilNanos = nowNanos + CLIENTS_REMEMBERED.toNanos();
+        }
+        return operationsSeen > 0 && clientsUntilNanos - nowNanos > 0;
     }
 
     private List<ScanQuorum> quorums(ClientScan scan, List<Bucket> buckets) throws ClientGate.RefusedException {
@@ -110,6 +127,8 @@ final class ScanCoordinator {
         private final int pageSize;
         private final long deadlineNanos;
         private final long endNanos;
+        private final long beganNanos = node.clock().nanos();
+
         private final KeyHash start;
         private final List<ScannedKey> keys = new ArrayList<>();
         private KeyHash next;
@@ -185,7 +204,9 @@ final class ScanCoordinator {
 
         /** This scan is one of the operations. */
         private int keysOfAStep() {
-            return Math.min(pageSize - keys.size(), capacity.operations() > 1 ? KEYS_BESIDE_CLIENTS : pageSize);
+            return Math.min(
+                    pageSize - keys.size(),
+                    capacity.operations() > 1 || isBesideClients() ? KEYS_BESIDE_CLIENTS : pageSize);
         }
 
         private static long bytesOf(Result<SlotPage> result) {
@@ -218,7 +239,13 @@ final class ScanCoordinator {
                     ? Math.max(1, Math.min(needed, Math.min(2 * slotsAtOnce, MAX_SLOTS_AT_ONCE)))
                     : 1;
             withinASlot = !complete;
-            node.loop().execute(this::askSlots);
+            Duration pause = node.timeUntil(beganNanos + keys.size() * 1_000_000_000L / KEYS_PER_SECOND_BESIDE_CLIENTS);
+            if (isBesideClients() && !pause.isZero()) {
+                // Not a timeout of the wheel, which is coarser than this pause.
+                node.loop().after(pause, this::askSlots);
+            } else {
+                node.loop().execute(this::askSlots);
+            }
         }
 
         private void take(SlotPage page) {

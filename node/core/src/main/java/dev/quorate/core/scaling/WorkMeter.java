@@ -26,6 +26,7 @@ public final class WorkMeter {
     private final Metrics.Counter total;
     private long uncountedParts;
     private long units;
+    private long operations;
     private int log2Slots;
     private long[] partsBySlot;
 
@@ -47,11 +48,17 @@ public final class WorkMeter {
     }
 
     private void add(KeyHash hash, long parts) {
+        operations++;
         partsBySlot[hash.slot(log2Slots)] += parts;
         long whole = (uncountedParts + parts) / PARTS;
         uncountedParts += parts - whole * PARTS;
         units += whole;
         total.add(whole);
+    }
+
+    /** The reads and writes since the start. */
+    public long operations() {
+        return operations;
     }
 
     public Reading take() {
