@@ -18,11 +18,12 @@ import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Two clusters take turns, so that both meet the same machine. The one with TLS encrypts towards clients and between its nodes. */
+/** Two clusters take short turns, so that both meet the same machine. The one with TLS encrypts towards clients and between its nodes. */
 @Command(name = "tls", description = "Compare the throughput of three nodes with TLS and without.")
 final class BenchTlsCommand extends OwnNodesCommand {
     private static final int NODES = 3;
     private static final long KEYS = 20_000;
+    private static final Duration SETTLE = Duration.ofMillis(60);
 
     @Option(
             names = "--value-size",
@@ -36,23 +37,20 @@ final class BenchTlsCommand extends OwnNodesCommand {
             description = "Operations in flight. Default: ${DEFAULT-VALUE}.")
     private int inFlight = 64;
 
-    @Option(
-            names = "--rounds",
-            paramLabel = "NUMBER",
-            description = "Number of rounds; the results are medians. Default: ${DEFAULT-VALUE}.")
-    private int rounds = 7;
+    @Option(names = "--rounds", paramLabel = "NUMBER", description = "Number of rounds. Default: ${DEFAULT-VALUE}.")
+    private int rounds = 150;
 
     @Option(
             names = "--duration",
             paramLabel = "DURATION",
-            defaultValue = "3s",
+            defaultValue = "240ms",
             description = "Duration of each measurement. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
 
     @Option(
             names = "--warm-up",
             paramLabel = "DURATION",
-            defaultValue = "30s",
+            defaultValue = "20s",
             description = "Warm-up of each cluster with each kind of client. Default: ${DEFAULT-VALUE}.")
     private Duration warmUp;
 
@@ -72,9 +70,9 @@ final class BenchTlsCommand extends OwnNodesCommand {
     }
 
     private record Pair(String client, Side plaintext, Side tls) {
-        Spread ratio() {
-            return Spread.of(IntStream.range(0, tls.rounds.size())
-                    .mapToObj(i -> tls.rounds.get(i).throughput()
+        Ratio ratio() {
+            return Ratio.of(IntStream.range(0, tls.rounds.size())
+                    .mapToObj(i -> Math.max(1, tls.rounds.get(i).throughput())
                             / Math.max(1, plaintext.rounds.get(i).throughput()))
                     .toList());
         }
@@ -92,7 +90,7 @@ final class BenchTlsCommand extends OwnNodesCommand {
                     client,
                     plaintext.throughput(),
                     tls.throughput(),
-                    ratio().text("%.2f"),
+                    ratio().text(),
                     plaintext.serverCpuMicros(),
                     tls.serverCpuMicros(),
                     failed());
@@ -101,7 +99,7 @@ final class BenchTlsCommand extends OwnNodesCommand {
         JsonObject json() {
             JsonObject json = new JsonObject();
             json.addProperty("client", client);
-            json.addProperty("ratio", ratio().median());
+            json.addProperty("ratio", ratio().mean());
             json.add("plaintext", Json.array(plaintext.rounds, Measurement::json));
             json.add("tls", Json.array(tls.rounds, Measurement::json));
             return json;
@@ -153,7 +151,9 @@ final class BenchTlsCommand extends OwnNodesCommand {
     }
 
     private Measurement measure(Side side, Duration time) throws InterruptedException {
-        return side.cluster.measure(Loads.uniform(side.target, inFlight, Mix.HALF, KEYS), time);
+        Load load =
+                Loads.closed(side.target, inFlight, Mix.HALF, KeyDistribution.uniform.over(KEYS), side.rounds.size());
+        return Loads.measured(load, side.cluster.processes(), SETTLE, time);
     }
 
     private ExitCode report(List<Pair> pairs) throws Exception {
@@ -162,7 +162,7 @@ final class BenchTlsCommand extends OwnNodesCommand {
         json.addProperty("inFlight", inFlight);
         json.add("cases", Json.array(pairs, Pair::json));
         StringBuilder text = new StringBuilder(format(
-                "Three nodes, R=W=2, half gets and half puts of %d B, %d in flight; medians of %d rounds.\n\n",
+                "Three nodes, R=W=2, half gets and half puts of %d B, %d in flight; medians of %d rounds, and the geometric mean of their ratios.\n\n",
                 valueSize, inFlight, rounds));
         text.append("|Client|Plaintext, op/s|TLS, op/s|Ratio|Nodes' CPU, us/op|With TLS|Failed|\n");
         text.append("|---|---|---|---|---|---|---|\n");
