@@ -37,7 +37,10 @@ class CredentialTest {
         assertThat(access.none().objectionTo("GetConfig", Need.ADMIN, true)).isNotNull();
         assertThat(access.none().objectionTo("Check", Need.USER, false)).isNull();
 
-        access.follow(ring(UserCatalog.NONE));
+        CurrentRing ring = ring(UserCatalog.NONE);
+        access.follow(ring);
+        assertThat(access.none().objectionTo("Check", Need.USER, false)).isNull();
+        ring.adopt(ring.state().edit().level(5).build());
         assertThat(access.none().objectionTo("Check", Need.USER, true)).isNotNull();
 
         assertThat(access.none().objectionTo("Found", Need.FOUNDING, true)).isNotNull();
