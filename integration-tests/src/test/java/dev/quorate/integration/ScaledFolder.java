@@ -3,7 +3,6 @@ package dev.quorate.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.cli.Kvctl;
 import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.Endpoint;
@@ -11,15 +10,10 @@ import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberStatus;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -83,20 +77,8 @@ final class ScaledFolder implements AutoCloseable {
         return process;
     }
 
-    /** In this process, which saves the start of a JVM. */
     Programs.Ended kvctl(String line) {
-        var out = new ByteArrayOutputStream();
-        var err = new ByteArrayOutputStream();
-        Terminal terminal = new Terminal(
-                InputStream.nullInputStream(),
-                new PrintStream(out, true, StandardCharsets.UTF_8),
-                new PrintStream(err, true, StandardCharsets.UTF_8),
-                environment,
-                folder,
-                false);
-        int exitCode = Kvctl.run(terminal, line.split(" +"));
-        return new Programs.Ended(
-                List.of(line), exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+        return InProcessKvctl.run(folder, environment, line.split(" +"));
     }
 
     String succeeds(String line) {
