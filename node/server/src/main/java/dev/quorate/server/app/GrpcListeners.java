@@ -17,6 +17,7 @@ import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerBuilder;
 import io.grpc.ServerInterceptors;
+import io.grpc.ServerTransportFilter;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
@@ -73,7 +74,8 @@ final class GrpcListeners {
         return admission;
     }
 
-    Server clients(List<BindableService> services) throws IOException {
+    /** @param shortcut sees each connection after all other filters */
+    Server clients(List<BindableService> services, ServerTransportFilter shortcut) throws IOException {
         int messageBytes = KvGrpcService.MESSAGE_BYTES;
         int calls = settings.limits().callsPerConnection();
         NettyServerBuilder builder = listener(Port.CLIENT, settings.listen().client(), messageBytes)
@@ -83,10 +85,11 @@ final class GrpcListeners {
                 .flowControlWindow(WINDOW_BYTES)
                 .maxConcurrentCallsPerConnection(calls)
                 .maxRstFramesPerWindow(RESETS_OF_A_CALL * calls, RESETS_SECONDS);
-        return Listening.start(
-                serving(Port.CLIENT, builder, services),
-                Port.CLIENT,
-                settings.listen().client());
+        serving(Port.CLIENT, builder, services);
+        if (settings.limits().unaryShortcut()) {
+            builder.addTransportFilter(shortcut);
+        }
+        return Listening.start(builder, Port.CLIENT, settings.listen().client());
     }
 
     Server peers(int messageBytes, List<BindableService> services) throws IOException {

@@ -40,6 +40,7 @@ import dev.quorate.server.grpc.RepairGrpcService;
 import dev.quorate.server.grpc.SecurityGrpcService;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.TopologyGrpcService;
+import dev.quorate.server.grpc.UnaryShortcut;
 import dev.quorate.server.grpc.UserGrpcService;
 import dev.quorate.server.lmdb.FormerData;
 import dev.quorate.server.lmdb.LmdbStorage;
@@ -211,8 +212,10 @@ public final class NodeProcess implements AutoCloseable {
                     core.whole().ring(),
                     addressBook::location);
             GrpcListeners listeners = new GrpcListeners(settings, context, access::guard);
+            ClientOperations operations = new ClientOperations(context, core, listeners.admission());
+            UnaryShortcut shortcut = new UnaryShortcut(operations, listeners.admission(), context, cluster.clusterId());
             this.kv = new KvGrpcService(
-                    new ClientOperations(context, core, listeners.admission()),
+                    operations,
                     context,
                     clusterIdentity,
                     settings.limits().pipelineOperations(),
@@ -242,7 +245,7 @@ public final class NodeProcess implements AutoCloseable {
             var topology =
                     new TopologyGrpcService(cluster, settings.replication().maxRecordBytes(), addressBook::nodes, core);
             var founding = new FoundingGrpcService(cluster, core.whole().ring(), false);
-            this.clients = listeners.clients(expected.before(kv, topology, founding, health.service()));
+            this.clients = listeners.clients(expected.before(kv, topology, founding, health.service()), shortcut);
             undo.push(clients::shutdownNow);
             long transferBytesPerSecond = settings.transfer().bytesPerSecond();
             String yaml = ConfigText.effective(settings);

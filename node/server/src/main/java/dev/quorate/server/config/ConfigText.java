@@ -120,6 +120,7 @@ public final class ConfigText {
               # Further calls of the connection wait in the client.
               callsPerConnection: 1024
               peerQueue: 32MiB
+              unaryShortcut: true
 
             # Encrypts all connections, and allows addresses that other machines can reach: see docs/security.md.
             # tls: {ca: ca.pem}
@@ -159,6 +160,7 @@ public final class ConfigText {
         line("  connections: " + limits.connections());
         line("  callsPerConnection: " + limits.callsPerConnection());
         line("  peerQueue: " + Quantities.writeSize(limits.peerQueueBytes()));
+        line("  unaryShortcut: " + limits.unaryShortcut());
         settings.metricsListen().ifPresent(address -> line("metrics: {listen: " + quoted(address) + "}"));
         line("logging: {level: " + YamlSection.writtenAs(settings.logLevel())
                 + settings.auditFile().map(file -> ", audit: " + quoted(file)).orElse("") + "}");

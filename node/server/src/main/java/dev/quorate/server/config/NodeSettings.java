@@ -161,6 +161,7 @@ public record NodeSettings(
      * @param connections of the client port, and as many of the administration port
      * @param callsPerConnection concurrent calls on one client connection; more wait in the client
      * @param peerQueueBytes waiting to be sent to one peer, and in work for one peer
+     * @param unaryShortcut false leaves all calls to gRPC's server
      */
     public record RequestLimits(
             int operations,
@@ -168,7 +169,8 @@ public record NodeSettings(
             int pipelineOperations,
             int connections,
             int callsPerConnection,
-            long peerQueueBytes) {}
+            long peerQueueBytes,
+            boolean unaryShortcut) {}
 
     /** How much is logged. */
     public enum LogLevel {

@@ -20,7 +20,7 @@ public final class Tuning {
     private static final long OBJECT_OVERHEAD = 64 * KIB;
 
     private static final NodeSettings.RequestLimits LIMIT_DEFAULTS =
-            new NodeSettings.RequestLimits(16_384, 64 * MIB, 4096, 16_384, 1024, 32 * MIB);
+            new NodeSettings.RequestLimits(16_384, 64 * MIB, 4096, 16_384, 1024, 32 * MIB, true);
 
     private Tuning() {}
 
@@ -154,7 +154,8 @@ public final class Tuning {
                 section.integer("pipelineOperations", defaults.pipelineOperations(), 1, 100_000),
                 section.integer("connections", defaults.connections(), 1, 1_000_000),
                 section.integer("callsPerConnection", defaults.callsPerConnection(), 1, 100_000),
-                section.size("peerQueue", defaults.peerQueueBytes(), MIB, 4 * GIB));
+                section.size("peerQueue", defaults.peerQueueBytes(), MIB, 4 * GIB),
+                section.flag("unaryShortcut", defaults.unaryShortcut()));
         section.end();
         return limits;
     }

@@ -68,6 +68,17 @@ public final class AccessInterceptor implements ServerInterceptor {
         });
     }
 
+    /** Finds the users of one connection's calls for keys. */
+    interface ConnectionUsers {
+        /** Null if the call must be refused, which is left to this interceptor. */
+        @Nullable
+        Credential knownUser(@Nullable String authorization);
+    }
+
+    static ConnectionUsers usersOf(Attributes transport) {
+        return Objects.requireNonNull(transport.get(REMOTE), "the listener checks access");
+    }
+
     /** Of the present call, unless that is one for keys. */
     static Credential credential() {
         return Objects.requireNonNull(CREDENTIAL.get(), "the listener checks access");
@@ -88,10 +99,7 @@ public final class AccessInterceptor implements ServerInterceptor {
         if (!admits(served, need, remote, credential)) {
             return new ServerCall.Listener<>() {};
         }
-        if (!remote.servedAnonymously && credential.isAnonymous()) {
-            remote.servedAnonymously = true;
-            OpenConnections.servedAnonymously(call.getAttributes());
-        }
+        remote.serve(credential);
         if (need == Need.KEYS) {
             served.credential = credential;
             return next.startCall(served, headers);
@@ -122,7 +130,7 @@ public final class AccessInterceptor implements ServerInterceptor {
     }
 
     /** The other end of a connection. */
-    private final class Remote {
+    private final class Remote implements ConnectionUsers {
         private final ConnectionCredentials credentials;
         private final Attributes transport;
         private final boolean local;
@@ -139,6 +147,23 @@ public final class AccessInterceptor implements ServerInterceptor {
                 case NONE, LINKED -> access.none();
             };
             this.credentials = new ConnectionCredentials(access, shown, local || insecure);
+        }
+
+        @Override
+        public @Nullable Credential knownUser(@Nullable String authorization) {
+            Credential credential = credentials.of(authorization);
+            if (credential.user() == null) {
+                return null;
+            }
+            serve(credential);
+            return credential;
+        }
+
+        void serve(Credential credential) {
+            if (!servedAnonymously && credential.isAnonymous()) {
+                servedAnonymously = true;
+                OpenConnections.servedAnonymously(transport);
+            }
         }
 
         Map<String, String> describe(Credential credential) {

@@ -92,8 +92,7 @@ public final class Admission implements ServerInterceptor {
         if (refusal == null) {
             return true;
         }
-        countRefusal();
-        client.refused();
+        countRefusal(client);
         if (stage == Stage.PART) {
             // The service may be at work on earlier messages.
             call.refuse(refusal);
@@ -105,17 +104,55 @@ public final class Admission implements ServerInterceptor {
 
     private @Nullable StatusRuntimeException refusal(Stage stage, ServedCall<?, ?> call, ClientConnection client) {
         return switch (stage) {
-            // A stream slows its client down by itself.
-            case HEADERS -> lacksRoom(client) ? NO_ROOM : call.isStream() || shedder.admits() ? null : NO_TIME;
+            case HEADERS -> atHeaders(client, call.isStream());
             case PART -> {
                 // A client may always send one request.
                 boolean fits = client.arrivedBytes() == call.arrivedBytes()
                         || !capacity.isExhaustedForArrivals(client.arrivedBytes());
                 yield fits ? null : call.isStream() ? NO_ROOM_IN_STREAM : NO_ROOM_FOR_REST;
             }
-            case START -> lacksRoom(client) ? NO_ROOM : shedder.serves(call.admittedOf) ? null : NO_TIME;
+            case START -> atStart(client, call.admittedOf);
             case STATUS_REQUEST -> capacity.isExhaustedForStatus(client.owedBytes()) ? NO_ROOM : null;
         };
+    }
+
+    private @Nullable StatusRuntimeException atHeaders(ClientConnection client, boolean stream) {
+        // A stream slows its client down by itself.
+        return lacksRoom(client) ? NO_ROOM : stream || shedder.admits() ? null : NO_TIME;
+    }
+
+    private @Nullable StatusRuntimeException atStart(ClientConnection client, double admittedOf) {
+        return lacksRoom(client) ? NO_ROOM : shedder.serves(admittedOf) ? null : NO_TIME;
+    }
+
+    /** {@link Stage#HEADERS} of a unary call that gRPC does not see. Null if it goes on; else one of a few constants, which the caller sends. */
+    @Nullable
+    StatusRuntimeException refusalAtHeaders(ClientConnection client) {
+        return counted(atHeaders(client, false), client);
+    }
+
+    /** The same for {@link Stage#START}. */
+    @Nullable
+    StatusRuntimeException refusalAtStart(ClientConnection client, double admittedOf) {
+        return counted(atStart(client, admittedOf), client);
+    }
+
+    /** Of all unary calls, the share that is admitted now. */
+    double share() {
+        return shedder.share();
+    }
+
+    private @Nullable StatusRuntimeException counted(
+            @Nullable StatusRuntimeException refusal, ClientConnection client) {
+        if (refusal != null) {
+            countRefusal(client);
+        }
+        return refusal;
+    }
+
+    private void countRefusal(ClientConnection client) {
+        countRefusal();
+        client.refused();
     }
 
     private boolean lacksRoom(ClientConnection client) {
@@ -164,7 +201,8 @@ public final class Admission implements ServerInterceptor {
         if (!KvServiceGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
             return statusCall(served, client, headers, next);
         }
-        if (!admits(Stage.HEADERS, served, client)) {
+        ClientConnection.AdmittedCall admitted = client.passing();
+        if (admitted == null && !admits(Stage.HEADERS, served, client)) {
             return new ServerCall.Listener<>() {};
         }
         served.countFor(client, this);
@@ -180,7 +218,7 @@ public final class Admission implements ServerInterceptor {
                 caller = null;
             }
         }
-        served.admittedOf = shedder.share();
+        served.admittedOf = admitted == null ? share() : admitted.admittedOf();
         return new ArrivingCall<>(served, client, again, next.startCall(served, headers));
     }
 

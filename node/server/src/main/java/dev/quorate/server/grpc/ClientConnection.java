@@ -11,11 +11,13 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Exception;
+import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListener;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Settings;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +56,9 @@ final class ClientConnection extends ChannelOutboundHandlerAdapter {
     /** So many bytes of a client's requests may always wait. */
     private static final int HARMLESS_BACKLOG_BYTES = 64 << 10;
 
+    /** A call whose headers were admitted before gRPC got them. */
+    record AdmittedCall(int stream, double admittedOf) {}
+
     private final Capacity capacity;
     private final @Nullable Channel channel;
     private final int mostCalls;
@@ -66,6 +71,7 @@ final class ClientConnection extends ChannelOutboundHandlerAdapter {
     private @Nullable ChannelHandlerContext http2Context;
     private @Nullable Http2ConnectionHandler http2;
     private @Nullable LastAnswers lastAnswers;
+    private @Nullable AdmittedCall passing;
     private long owedBytes;
     /** Of incomplete requests. */
     private long arrivedBytes;
@@ -127,8 +133,28 @@ final class ClientConnection extends ChannelOutboundHandlerAdapter {
         }
     }
 
+    /** Puts a listener before all others that get the frames of the client. */
+    void intercept(BiFunction<Http2ConnectionHandler, ChannelHandlerContext, Http2FrameListener> listener) {
+        if (http2 != null && http2Context != null) {
+            http2.decoder().frameListener(listener.apply(http2, http2Context));
+        }
+    }
+
+    /** @param call whose headers gRPC gets now, though later ones may have arrived; null afterwards */
+    void passing(@Nullable AdmittedCall call) {
+        passing = call;
+    }
+
+    @Nullable
+    AdmittedCall passing() {
+        return passing;
+    }
+
     /** The number of the stream whose call starts now; 0 for calls without a socket. */
-    int newestStream() {
+    int startingStream() {
+        if (passing != null) {
+            return passing.stream;
+        }
         return http2 == null ? 0 : http2.connection().remote().lastStreamCreated();
     }
 

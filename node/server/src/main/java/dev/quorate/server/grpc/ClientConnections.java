@@ -141,8 +141,13 @@ public final class ClientConnections extends ServerTransportFilter {
 
     /** Of the client that calls. */
     ClientConnection of(ServerCall<?, ?> call) {
-        ClientConnection connection = call.getAttributes().get(CONNECTION);
+        ClientConnection connection = of(call.getAttributes());
         return connection == null ? withoutSocket : connection;
+    }
+
+    /** Null without a socket. */
+    static @Nullable ClientConnection of(Attributes transport) {
+        return transport.get(CONNECTION);
     }
 
     private void look() {

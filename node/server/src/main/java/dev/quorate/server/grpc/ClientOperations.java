@@ -33,6 +33,7 @@ public final class ClientOperations {
     private final @Nullable ClientConnection client;
     private final @Nullable Credential credential;
     private final boolean repeated;
+    private final boolean ofStream;
     private final Metrics.Histogram getNanos;
     private final Metrics.Histogram writeNanos;
     private final Metrics.Histogram scanNanos;
@@ -46,19 +47,22 @@ public final class ClientOperations {
         this.client = null;
         this.credential = null;
         this.repeated = false;
+        this.ofStream = false;
         this.getNanos = metrics.histogram("client_get_nanos", "Duration of clients' reads");
         this.writeNanos = metrics.histogram("client_write_nanos", "Duration of clients' writes");
         this.scanNanos = metrics.histogram("client_scan_nanos", "Duration of pages of scans");
         this.failures = metrics.counter("client_failures_total", "Failed client operations");
     }
 
-    private ClientOperations(ClientOperations all, ClientConnection client, Credential credential, boolean repeated) {
+    private ClientOperations(
+            ClientOperations all, ClientConnection client, Credential credential, boolean repeated, boolean ofStream) {
         this.core = all.core;
         this.context = all.context;
         this.admission = all.admission;
         this.client = client;
         this.credential = credential;
         this.repeated = repeated;
+        this.ofStream = ofStream;
         this.getNanos = all.getNanos;
         this.writeNanos = all.writeNanos;
         this.scanNanos = all.scanNanos;
@@ -67,11 +71,15 @@ public final class ClientOperations {
 
     /** For a call that also starts operations later. Call before the service's method returns. */
     ClientOperations ofCaller() {
-        return new ClientOperations(this, admission.caller(), admission.credential(), admission.isRepeated());
+        return new ClientOperations(this, admission.caller(), admission.credential(), admission.isRepeated(), true);
     }
 
     ClientOperations of(ClientConnection from, Credential shown) {
-        return new ClientOperations(this, from, shown, false);
+        return new ClientOperations(this, from, shown, false, true);
+    }
+
+    ClientOperations ofUnaryCall(ClientConnection from, Credential shown) {
+        return new ClientOperations(this, from, shown, false, false);
     }
 
     ClientConnection client() {
@@ -176,7 +184,7 @@ public final class ClientOperations {
             return refuse(refused, caller);
         }
         Credential shown = credential();
-        boolean ofStream = client != null;
+
         from.began(ofStream);
         context.capacity().hold(size);
         long startNanos = context.clock().nanos();

@@ -203,7 +203,7 @@ final class KvCodec {
     static Sibling sibling(dev.quorate.core.version.Sibling sibling) {
         long millis = HybridClock.millisOf(sibling.hybridTime());
         Sibling.Builder message = Sibling.newBuilder()
-                .setVersionId(sibling.dot().toString())
+                .setVersionIdBytes(VersionIds.of(sibling.dot()))
                 .setUpdateTime(ProtoValues.timestamp(millis));
         if (sibling.expires()) {
             message.setExpireTime(ProtoValues.timestamp(

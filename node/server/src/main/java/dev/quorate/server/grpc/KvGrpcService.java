@@ -43,7 +43,7 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
     static final int MAX_MULTI = 1000;
 
     /** For the way of the answer: a quorum that is met just at the deadline does not help the client. */
-    private static final long MARGIN_NANOS = 5_000_000;
+    static final long MARGIN_NANOS = 5_000_000;
 
     private final ClientOperations operations;
     private final ServerContext context;

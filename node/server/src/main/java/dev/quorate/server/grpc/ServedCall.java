@@ -71,7 +71,7 @@ final class ServedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     void countFor(ClientConnection connection, Admission by) {
         client = connection;
         admission = by;
-        stream = connection.newestStream();
+        stream = connection.startingStream();
         if (staysOpen()) {
             connection.streams(1);
         }

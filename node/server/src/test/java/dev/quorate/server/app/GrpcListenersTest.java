@@ -26,6 +26,7 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
@@ -63,6 +64,8 @@ class GrpcListenersTest {
             .setValue(ByteString.copyFrom(new byte[3 << 20]))
             .build();
 
+    private static final ServerTransportFilter NO_SHORTCUT = new ServerTransportFilter() {};
+
     private final NettyEventLoop loop = new NettyEventLoop("test", defect -> {});
     private final LoopMetrics metrics = new LoopMetrics();
     private Server server;
@@ -73,7 +76,7 @@ class GrpcListenersTest {
                         settings(folder, limits),
                         TestContext.of(loop, new SystemClock(), capacity, metrics),
                         (port, open) -> {})
-                .clients(List.of(new Taking()));
+                .clients(List.of(new Taking()), NO_SHORTCUT);
         channel = newChannel();
         return KvServiceGrpc.newFutureStub(channel).withDeadlineAfter(30, TimeUnit.SECONDS);
     }
@@ -253,7 +256,8 @@ class GrpcListenersTest {
                 usual.defects(),
                 metrics,
                 usual.security());
-        server = new GrpcListeners(settings(folder, ""), context, (port, open) -> {}).clients(List.of(new Taking()));
+        server = new GrpcListeners(settings(folder, ""), context, (port, open) -> {})
+                .clients(List.of(new Taking()), NO_SHORTCUT);
         PipelineRequest large = PipelineRequest.newBuilder()
                 .addOperations(PipelineRequest.Operation.newBuilder().setPut(LARGE))
                 .build();

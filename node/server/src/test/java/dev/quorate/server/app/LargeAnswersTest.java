@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
 import dev.quorate.proto.admin.v1.InspectKeyRequest;
 import dev.quorate.proto.admin.v1.InspectKeyResponse;
 import dev.quorate.proto.admin.v1.InspectServiceGrpc;
-import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
@@ -83,8 +81,8 @@ class LargeAnswersTest {
             assertThat(failures).isSubsetOf(Set.of(Status.Code.RESOURCE_EXHAUSTED));
             for (int node = 1; node <= 3; node++) {
                 int number = node;
-                await().until(() -> metric(nodes, number, "quorate_admission_bytes") == 0);
-                await().until(() -> metric(nodes, number, "quorate_peer_answer_bytes") == 0);
+                await().until(() -> nodes.metric(number, "quorate_admission_bytes") == 0);
+                await().until(() -> nodes.metric(number, "quorate_peer_answer_bytes") == 0);
             }
             assertThat(nodes.fatal).isEmpty();
         }
@@ -160,16 +158,6 @@ class LargeAnswersTest {
         public void onCompleted() {
             underWay.decrementAndGet();
         }
-    }
-
-    private static double metric(LocalNodes nodes, int number, String name) {
-        return NodeServiceGrpc.newBlockingStub(nodes.admin(number))
-                .getNodeMetrics(GetNodeMetricsRequest.getDefaultInstance())
-                .getText()
-                .lines()
-                .filter(line -> line.startsWith(name + " "))
-                .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
-                .sum();
     }
 
     private static GetRequest get(String key) {

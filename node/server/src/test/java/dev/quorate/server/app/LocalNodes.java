@@ -1,6 +1,8 @@
 package dev.quorate.server.app;
 
 import dev.quorate.core.node.LifecycleConfig;
+import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
+import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.server.config.Address;
 import dev.quorate.server.config.ConfigFile;
@@ -164,6 +166,16 @@ final class LocalNodes implements AutoCloseable {
 
     ManagedChannel admin(int number) {
         return shared(node(number).adminAddress());
+    }
+
+    double metric(int number, String name) {
+        return NodeServiceGrpc.newBlockingStub(admin(number))
+                .getNodeMetrics(GetNodeMetricsRequest.getDefaultInstance())
+                .getText()
+                .lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
+                .sum();
     }
 
     private ManagedChannel shared(Address address) {

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
-import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.MultiGetRequest;
@@ -53,18 +51,18 @@ class MultiCallsTest {
             }
 
             ClientCall<MultiGetRequest, MultiGetResponse> idle = begin(nodes);
-            await().until(() -> metric(nodes, CALLS) > 1 << 20);
+            await().until(() -> nodes.metric(1, CALLS) > 1 << 20);
             assertThatThrownBy(() -> readOne(kv))
                     .isInstanceOf(StatusRuntimeException.class)
                     .hasMessageContaining("RESOURCE_EXHAUSTED");
-            await().until(() -> metric(nodes, CALLS) == 0);
+            await().until(() -> nodes.metric(1, CALLS) == 0);
             readOne(kv);
             idle.cancel("done", null);
 
             ClientCall<MultiGetRequest, MultiGetResponse> cancelled = begin(nodes);
-            await().until(() -> metric(nodes, CALLS) > 1 << 20);
+            await().until(() -> nodes.metric(1, CALLS) > 1 << 20);
             cancelled.cancel("no longer wanted", null);
-            await().until(() -> metric(nodes, CALLS) == 0);
+            await().until(() -> nodes.metric(1, CALLS) == 0);
             assertThat(nodes.fatal).isEmpty();
         }
     }
@@ -94,13 +92,13 @@ class MultiCallsTest {
             // the bound for a moment is up to the scheduler.
             await().until(() -> {
                 stream.sendMessage(batch.build());
-                return metric(nodes, OPERATIONS) >= 1 << 20;
+                return nodes.metric(1, OPERATIONS) >= 1 << 20;
             });
             assertThatThrownBy(() -> kv.get(get))
                     .isInstanceOf(StatusRuntimeException.class)
                     .hasMessageContaining("RESOURCE_EXHAUSTED");
             stream.cancel("no longer wanted", null);
-            await().until(() -> metric(nodes, OPERATIONS) == 0);
+            await().until(() -> nodes.metric(1, OPERATIONS) == 0);
             assertThat(kv.get(get).getSiblingsCount()).isEqualTo(1);
             assertThat(nodes.fatal).isEmpty();
         }
@@ -142,16 +140,6 @@ class MultiCallsTest {
         if (narrow != null) {
             narrow.shutdownNow();
         }
-    }
-
-    private static double metric(LocalNodes nodes, String name) {
-        return NodeServiceGrpc.newBlockingStub(nodes.admin(1))
-                .getNodeMetrics(GetNodeMetricsRequest.getDefaultInstance())
-                .getText()
-                .lines()
-                .filter(line -> line.startsWith(name + " "))
-                .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
-                .sum();
     }
 
     private static ByteString key(int number) {

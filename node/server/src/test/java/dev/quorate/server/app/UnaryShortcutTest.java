@@ -1,0 +1,131 @@
+package dev.quorate.server.app;
+
+import static dev.quorate.server.app.SingleNodeFixture.get;
+import static dev.quorate.server.app.SingleNodeFixture.put;
+import static dev.quorate.server.app.SingleNodeFixture.reason;
+import static dev.quorate.server.app.SingleNodeFixture.refusal;
+import static dev.quorate.server.app.SingleNodeFixture.values;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.util.concurrent.ListenableFuture;
+import dev.quorate.proto.kv.v1.DeleteRequest;
+import dev.quorate.proto.kv.v1.GetRequest;
+import dev.quorate.proto.kv.v1.GetResponse;
+import dev.quorate.proto.kv.v1.KvServiceGrpc;
+import dev.quorate.proto.kv.v1.KvServiceGrpc.KvServiceBlockingStub;
+import dev.quorate.proto.kv.v1.PutResponse;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which calls take the shortcut, and that their clients cannot tell. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class UnaryShortcutTest {
+    private static final String SERVED = "quorate_client_shortcut_calls_total";
+    private static final String PASSED_ON = "quorate_client_shortcut_misses_total";
+    private static final String LARGE_RECORDS = "replication: {maxRecord: 64KiB}\n";
+
+    private LocalNodes with;
+    private LocalNodes without;
+
+    @BeforeAll
+    void start(@TempDir Path folder) throws Exception {
+        with = LocalNodes.start(Files.createDirectory(folder.resolve("with")), 1, LARGE_RECORDS);
+        without = LocalNodes.start(
+                Files.createDirectory(folder.resolve("without")),
+                1,
+                LARGE_RECORDS + "limits: {unaryShortcut: false}\n");
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        with.close();
+        without.close();
+        assertThat(with.fatal).isEmpty();
+    }
+
+    @Test
+    void plainCallsTakeItUnlessTheSettingForbidsThat() {
+        for (LocalNodes nodes : List.of(with, without)) {
+            double before = nodes.metric(1, SERVED);
+            KvServiceBlockingStub kv = nodes.kv(1);
+
+            kv.put(put("plain", "one").build());
+            GetResponse read = kv.get(get("plain"));
+            kv.delete(DeleteRequest.newBuilder()
+                    .setKey(get("plain").getKey())
+                    .setContext(read.getContext())
+                    .build());
+
+            assertThat(values(read)).containsExactly("one");
+            assertThat(values(kv.get(get("plain")))).isEmpty();
+            assertThat(nodes.metric(1, SERVED) - before).isEqualTo(nodes == with ? 4 : 0);
+        }
+    }
+
+    @Test
+    void compressedRequestsAndThoseOfSeveralFramesGoToGrpc() {
+        String large = "v".repeat(40_000);
+        double before = with.metric(1, PASSED_ON);
+
+        with.kv(1).withCompression("gzip").put(put("compressed", "small").build());
+        with.kv(1).put(put("large", large).build());
+
+        assertThat(with.metric(1, PASSED_ON) - before).isEqualTo(2);
+        assertThat(values(with.kv(1).get(get("compressed")))).containsExactly("small");
+        assertThat(values(with.kv(1).get(get("large")))).containsExactly(large);
+    }
+
+    @Test
+    void anErrorIsTheSameAsFromGrpc() {
+        GetRequest request = get("key").toBuilder().setBucket("100% Zürich~\n").build();
+
+        StatusRuntimeException ours = refusal(() -> with.kv(1).get(request));
+        StatusRuntimeException grpcs = refusal(() -> without.kv(1).get(request));
+
+        assertThat(reason(ours)).isEqualTo("BUCKET_NOT_FOUND");
+        assertThat(ours.getStatus().getDescription()).contains("100% Z");
+        assertThat(ours.getStatus()).hasToString(grpcs.getStatus().toString());
+        assertThat(StatusProto.fromThrowable(ours)).isEqualTo(StatusProto.fromThrowable(grpcs));
+    }
+
+    @Test
+    void theLongestDeadlineDoesNotOverflow() {
+        assertThat(values(with.kv(1).withDeadlineAfter(36_000, TimeUnit.DAYS).get(get("absent"))))
+                .isEmpty();
+    }
+
+    /** Several windows of requests, so bytes that are not returned to the window would stop them. */
+    @Test
+    void cancelledAndFailedCallsLeaveTheConnectionAndTheMemory() throws Exception {
+        KvServiceGrpc.KvServiceFutureStub kv =
+                KvServiceGrpc.newFutureStub(with.kv(1).getChannel()).withDeadlineAfter(60, TimeUnit.SECONDS);
+        String value = "v".repeat(9_000);
+        for (int round = 0; round < 20; round++) {
+            List<ListenableFuture<PutResponse>> kept = new ArrayList<>();
+            for (int call = 0; call < 20; call++) {
+                var unused = kv.put(put("", value).build());
+                ListenableFuture<PutResponse> cancelled =
+                        kv.put(put("cancelled" + call, value).build());
+                kept.add(kv.put(put("kept" + call, value).build()));
+                cancelled.cancel(true);
+            }
+            for (ListenableFuture<PutResponse> answer : kept) {
+                assertThat(answer.get().getReport().getAcknowledgements()).isEqualTo(1);
+            }
+        }
+
+        await().until(() -> with.metric(1, "quorate_admission_bytes") == 0);
+        assertThat(with.metric(1, "quorate_defects_total")).isZero();
+    }
+}
