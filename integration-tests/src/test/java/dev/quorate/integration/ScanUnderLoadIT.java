@@ -9,6 +9,7 @@ import dev.quorate.sdk.QuorateClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
@@ -27,7 +28,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Measures a scan beside gets and puts at half of their maximum rate; periods with and without the scan alternate. It needs an otherwise idle machine
+ * Measures a scan beside gets and puts at half of their maximum rate; the scan runs and rests by turns, so that flushes and changes
+ * of the machine's speed meet both alike. It needs an otherwise idle machine
  * and {@code -Dlifecycle.full=true}. Smaller: {@code -Dkeys=20000 -Dseconds=2 -Drounds=1}.
  */
 @EnabledIfSystemProperty(named = "lifecycle.full", matches = "true")
@@ -39,6 +41,7 @@ final class ScanUnderLoadIT {
     private static final int KEYS = Integer.getInteger("keys", 1_000_000);
     private static final int ROUNDS = Integer.getInteger("rounds", 3);
     private static final Duration PERIOD = Duration.ofSeconds(Integer.getInteger("seconds", 20));
+    private static final Duration TURN = PERIOD.dividedBy(4);
     private static final int IN_FLIGHT_AT_MAXIMUM = 64;
     private static final int MOST_IN_FLIGHT = 10_000;
     private static final String VALUE = "v".repeat(100);
@@ -71,16 +74,9 @@ final class ScanUnderLoadIT {
             long beganNanos = System.nanoTime();
             var load = timer.scheduleAtFixedRate(
                     () -> sendWhatIsDue(bucket, keys, room, beganNanos, maximum / 2), 0, 1, TimeUnit.MILLISECONDS);
-            p99MillisDuring(ScanUnderLoadIT::awaitPeriod);
+            rest(PERIOD);
             for (int round = 1; round <= ROUNDS; round++) {
-                double without = p99MillisDuring(ScanUnderLoadIT::awaitPeriod);
-                long scanBeganNanos = System.nanoTime();
-                double with = p99MillisDuring(() -> scan(scanning));
-                double seconds = (System.nanoTime() - scanBeganNanos) / 1e9;
-                System.out.printf(
-                        "%s: round %d: %,d keys in %.1f s; p99 %.1f ms without the scan, %.1f ms with it%n",
-                        TEST, round, KEYS, seconds, without, with);
-                rounds.add(new Round(seconds, with / without));
+                rounds.add(scanByTurns(scanning, round));
             }
             assertThat(load.cancel(false)).as("the load ran to the end").isTrue();
             assertThat(failed).as("failed requests").hasValue(0);
@@ -97,6 +93,30 @@ final class ScanUnderLoadIT {
         assertThat(median(rounds, Round::p99Ratio))
                 .as("p99 with a scan, to p99 without")
                 .isLessThanOrEqualTo(1.25);
+    }
+
+    private Round scanByTurns(QuorateClient client, int round) {
+        Queue<Long> without = new ConcurrentLinkedQueue<>();
+        Queue<Long> with = new ConcurrentLinkedQueue<>();
+        Iterator<?> scan = client.bucket("default", Codec.utf8()).scan().iterator();
+        long scanNanos = 0;
+        int given = 0;
+        do {
+            latencyNanos = without;
+            rest(TURN);
+            latencyNanos = with;
+            long beganNanos = System.nanoTime();
+            for (; scan.hasNext() && System.nanoTime() - beganNanos < TURN.toNanos(); given++) {
+                scan.next();
+            }
+            scanNanos += System.nanoTime() - beganNanos;
+        } while (scan.hasNext());
+        latencyNanos = new ConcurrentLinkedQueue<>();
+        assertThat(given).as("keys of the scan").isEqualTo(KEYS);
+        System.out.printf(
+                "%s: round %d: %,d keys in %.1f s; p99 %.1f ms without the scan, %.1f ms with it%n",
+                TEST, round, KEYS, scanNanos / 1e9, p99Millis(without), p99Millis(with));
+        return new Round(scanNanos / 1e9, p99Millis(with) / p99Millis(without));
     }
 
     private static QuorateClient patientClient(Cluster cluster) {
@@ -134,25 +154,23 @@ final class ScanUnderLoadIT {
     private void send(Bucket<String> bucket, List<String> keys, Semaphore room, long dueNanos) {
         room.acquireUninterruptibly();
         String key = keys.get(random.nextInt(keys.size()));
+        // Of the turn in which it began, so that a delay by the scan never counts for the rest after it.
+        Queue<Long> turn = latencyNanos;
         CompletableFuture<?> operation = random.nextBoolean() ? bucket.getAsync(key) : bucket.putAsync(key, VALUE);
         var unused = operation.whenComplete((answer, failure) -> {
-            latencyNanos.add(System.nanoTime() - dueNanos);
+            turn.add(System.nanoTime() - dueNanos);
             failed.addAndGet(failure == null ? 0 : 1);
             room.release();
         });
     }
 
-    private double p99MillisDuring(Runnable period) {
-        Queue<Long> measured = new ConcurrentLinkedQueue<>();
-        latencyNanos = measured;
-        period.run();
-        latencyNanos = new ConcurrentLinkedQueue<>();
+    private static double p99Millis(Queue<Long> measured) {
         long[] sorted = measured.stream().mapToLong(Long::longValue).sorted().toArray();
         return sorted[(int) (0.99 * sorted.length)] / 1e6;
     }
 
-    private static void awaitPeriod() {
-        await().forever().pollDelay(PERIOD).until(() -> true);
+    private static void rest(Duration time) {
+        await().forever().pollDelay(time).until(() -> true);
     }
 
     private static double median(List<Round> rounds, ToDoubleFunction<Round> figure) {

@@ -49,8 +49,8 @@ final class ScanCoordinator {
 
     /** Keys of one step while other clients wait for this loop: merging and signing a whole page at once would hold them up for milliseconds. */
     private static final int KEYS_BESIDE_CLIENTS = 128;
-    /** Of one scan, while this node also reads and writes for clients. A million keys then take a little less than a minute. */
-    private static final int KEYS_PER_SECOND_BESIDE_CLIENTS = 20_000;
+    /** Of one scan, while this node also reads and writes for clients. With the time between pages, a million keys take about 50 s. */
+    private static final int KEYS_PER_SECOND_BESIDE_CLIENTS = 25_000;
 
     private static final Duration CLIENTS_REMEMBERED = Duration.ofMillis(100);
 
