@@ -59,6 +59,7 @@ public final class Transfers implements ChangeForwarder {
     private final TransferConfig config;
     private final AntiEntropy antiEntropy;
     private final MovePermits permits;
+    private final MovePace pace;
     private final int mostRunning;
     private final Duration tick;
     private final HeldSlots held;
@@ -83,6 +84,7 @@ public final class Transfers implements ChangeForwarder {
         this.antiEntropy = antiEntropy;
         this.leftovers = local.moving().leftovers();
         this.permits = new MovePermits(local, NodeServices.MoveSide.SOURCE, config);
+        this.pace = new MovePace(node.clock(), local.work()::operations, local.range()::share);
         this.mostRunning = config.outgoing() + local.range().share(EXTRA_FLIPPING);
         pace(config.bytesPerSecond());
         Duration retry = config.retry();
@@ -95,6 +97,7 @@ public final class Transfers implements ChangeForwarder {
         metrics.gauge("transfers_outgoing", "Current transfers from this node", () -> count(MoveSource::isRunning));
         metrics.gauge(
                 "transfers_flipping", "Copied slots that wait for the ring", () -> count(MoveSource::waitsForRing));
+        metrics.gauge("transfers_paced", "1 while moves wait for a busy node", () -> pace.isLimiting() ? 1 : 0);
         metrics.gauge("transfer_leftover_slots", "Transferred slots not yet deleted here", leftovers::size);
         node.ring().onChange(this::follow);
     }
@@ -382,7 +385,7 @@ public final class Transfers implements ChangeForwarder {
 
     private void advance() {
         RingState ring = node.ring().state();
-        if (!ring.paused()) {
+        if (pace.allowsAnother() && !ring.paused()) {
             beginNext(ring);
         }
         purgeNext();
@@ -430,6 +433,7 @@ public final class Transfers implements ChangeForwarder {
             next = firstDue(ring, refusing::contains);
         }
         if (next != null && permits.take(copying)) {
+            pace.began();
             next.begin();
         }
     }
