@@ -483,7 +483,7 @@ public final class Bucket<T> {
         engine.submit(call, bytes, wait);
     }
 
-    private static byte[] utf8(String key) {
+    static byte[] utf8(String key) {
         return requireNonNull(key, "key").getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -11,6 +11,7 @@ import dev.quorate.sdk.transport.Token;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.KeyStore.PrivateKeyEntry;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -35,7 +36,10 @@ public final class QuorateClient implements AutoCloseable {
     private final Engine engine;
     private final ClientSettings settings;
 
-    private QuorateClient(ClientSettings settings) {
+    private final String writer;
+
+    private QuorateClient(ClientSettings settings, String writer) {
+        this.writer = writer;
         this.settings = settings;
         engine = new Engine(settings);
     }
@@ -60,6 +64,11 @@ public final class QuorateClient implements AutoCloseable {
                 engine,
                 new ValueShape<>(
                         checkName(name), requireNonNull(codec, "codec"), requireNonNull(resolver, "resolver")));
+    }
+
+    /** A bucket of sets, maps or counters, whose concurrent changes merge. */
+    public <T> MergedBucket<T> bucket(String name, MergedType<T> type) {
+        return new MergedBucket<>(engine, checkName(name), requireNonNull(type, "type"), writer);
     }
 
     /** Below this bound the nodes decide; a name as long as a message would end the stream, and all calls on it. */
@@ -123,6 +132,7 @@ public final class QuorateClient implements AutoCloseable {
         private int retryReserve = 100;
         private @Nullable String clusterId;
         private @Nullable String datacenter;
+        private @Nullable String writer;
         private @Nullable RequestListener listener;
         private @Nullable Path ca;
         private @Nullable Token token;
@@ -131,6 +141,15 @@ public final class QuorateClient implements AutoCloseable {
         private HostLookup hostLookup = HostLookup.SYSTEM;
 
         private Builder() {}
+
+        /**
+         * This client's name in counters, unique among running clients. The default is random, so each start of the program adds an entry to the counters that
+         * it changes.
+         */
+        public Builder writer(String name) {
+            writer = requireNonNull(name, "name");
+            return this;
+        }
 
         /** Client addresses of some nodes, {@code host:port}, separated by commas. One that answers is enough. */
         public Builder seeds(String addresses) {
@@ -290,17 +309,26 @@ public final class QuorateClient implements AutoCloseable {
             }
             Duration usual = requestTimeout == null ? REQUEST_TIMEOUT : requestTimeout;
             Duration first = requestTimeout == null ? CONNECT_TIMEOUT : requestTimeout;
-            return new QuorateClient(new ClientSettings(
-                    seeds,
-                    new ClientSettings.Timeouts(usual, connectTimeout == null ? first : connectTimeout, attemptTimeout),
-                    new ClientSettings.Limits(
-                            maxInFlight, maxInFlightBytes, maxCarriedContexts, maxCarriedContextBytes, retryReserve),
-                    transport,
-                    new ClientSettings.Destination(clusterId, datacenter),
-                    listener,
-                    systemProxy,
-                    hostLookup,
-                    credentials));
+            return new QuorateClient(
+                    new ClientSettings(
+                            seeds,
+                            new ClientSettings.Timeouts(
+                                    usual, connectTimeout == null ? first : connectTimeout, attemptTimeout),
+                            new ClientSettings.Limits(
+                                    maxInFlight,
+                                    maxInFlightBytes,
+                                    maxCarriedContexts,
+                                    maxCarriedContextBytes,
+                                    retryReserve),
+                            transport,
+                            new ClientSettings.Destination(clusterId, datacenter),
+                            listener,
+                            systemProxy,
+                            hostLookup,
+                            credentials),
+                    writer == null
+                            ? Long.toUnsignedString(new SecureRandom().nextLong(), Character.MAX_RADIX)
+                            : writer);
         }
 
         private @Nullable ClientTls tls() {

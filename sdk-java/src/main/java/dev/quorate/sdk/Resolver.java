@@ -6,13 +6,18 @@ import java.util.List;
 import java.util.function.BinaryOperator;
 
 /**
- * Makes one value of several that were written concurrently. Called with at least two values, deletions left out, in the order in which
- * the node sent them, which means nothing: the result must not depend on it, or two clients will keep disagreeing. A value resolved with
+ * Makes one value of several that were written concurrently. Called with at least two values, deletions left out, oldest first by the clocks of
+ * the nodes that took them. A value resolved with
  * itself should be the value, for siblings can be equal, and {@code update} goes on after the loss of a node only then. Must be thread-safe.
  */
 @FunctionalInterface
 public interface Resolver<T> {
     T resolve(List<T> siblings);
+
+    /** Keeps the last write, and drops the others. */
+    static <T> Resolver<T> latest() {
+        return siblings -> siblings.get(siblings.size() - 1);
+    }
 
     /** Merges pairwise, for example {@code Resolver.merging(Cart::merge)}; the function should be associative, commutative and idempotent. */
     static <T> Resolver<T> merging(BinaryOperator<T> merge) {

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
@@ -215,7 +216,12 @@ public final class Versioned<T> {
                     null);
         }
         return shape.resolve(
-                shape.resolver(), siblings.stream().map(Sibling::value).toList());
+                shape.resolver(),
+                siblings.stream()
+                        .sorted(Comparator.<Sibling<T>, Instant>comparing(Sibling::updateTime)
+                                .thenComparing(Sibling::versionId))
+                        .map(Sibling::value)
+                        .toList());
     }
 
     @Override

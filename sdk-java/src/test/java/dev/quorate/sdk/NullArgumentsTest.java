@@ -49,6 +49,8 @@ class NullArgumentsTest {
                         client,
                         QuorateClient.builder(),
                         client.bucket("default", Codec.utf8()),
+                        client.bucket("default", MergedType.set()),
+                        MergedType.set(),
                         VERSIONED,
                         Context.EMPTY,
                         Codec.utf8(),

@@ -1,0 +1,123 @@
+package dev.quorate.sdk;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.quorate.proto.kv.v1.MergedValue;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of one bucket, whose values are sets, maps or counters. There is no put, which would drop concurrent changes. Each value that a method returns or
+ * passes on is a new one, and may be modified. Thread-safe.
+ *
+ * <pre>{@code
+ * MergedBucket<Set<String>> carts = client.bucket("carts", MergedType.set());
+ * carts.update("alice", cart -> { cart.add("book"); return cart; });
+ * }</pre>
+ */
+public final class MergedBucket<T> {
+    private final Bucket<MergedValue> stored;
+    private final MergedType<T> type;
+    private final MergedValue empty;
+    private final String writer;
+
+    MergedBucket(Engine engine, String name, MergedType<T> type, String writer) {
+        Codec<MergedValue> codec = Codec.of(MergedValue::toByteArray, bytes -> MergedValues.decode(type.kind, bytes));
+        this.stored = new Bucket<>(engine, new ValueShape<>(name, codec, MergedValues::join));
+        this.type = type;
+        this.empty = MergedValue.newBuilder().setKind(type.kind).build();
+        this.writer = writer;
+    }
+
+    /** Empty for an absent key. */
+    public Optional<T> get(String key) {
+        return get(key, ReadOptions.DEFAULT);
+    }
+
+    public Optional<T> get(String key, ReadOptions options) {
+        return stored.get(key, options).toOptional().map(this::view);
+    }
+
+    /**
+     * Reads, changes and writes, also while nodes fail; returns the result. The change gets an empty value or 0 for an absent key, deletes the key by
+     * answering null, and may run several times.
+     */
+    public T update(String key, UnaryOperator<@Nullable T> change) {
+        return update(key, change, WriteOptions.DEFAULT);
+    }
+
+    /** @param options their consistency, mode and timeout are those of the read too */
+    public T update(String key, UnaryOperator<@Nullable T> change, WriteOptions options) {
+        requireNonNull(key, "key");
+        requireNonNull(change, "change");
+        WriteOptions writing = exact(requireNonNull(options, "options")).withAllowDuplicates(true);
+        ReadOptions reading =
+                ReadOptions.DEFAULT.withConsistency(writing.consistency()).withMode(writing.mode());
+        UnaryOperator<@Nullable MergedValue> step = old -> changed(old == null ? empty : old, change);
+        return view(stored.update(Bucket.utf8(key), step, reading, writing).orElse(empty));
+    }
+
+    /** The writer of a counter must see its own last write, so it needs strict quorums. */
+    private WriteOptions exact(WriteOptions options) {
+        if (type.kind != MergedValue.Kind.KIND_COUNTER) {
+            return options;
+        }
+        boolean weak = options.consistency() == Consistency.DEFAULT || options.consistency() == Consistency.ONE;
+        return options.withMode(Mode.STRICT).withConsistency(weak ? Consistency.QUORUM : options.consistency());
+    }
+
+    /** Deletes what it reads first. */
+    public void delete(String key) {
+        update(key, old -> null);
+    }
+
+    /**
+     * Reads the keys at the same time, and leaves out absent ones.
+     *
+     * @throws QuorateException of the first key that has failed
+     */
+    public Map<String, T> multiGet(Collection<String> keys) {
+        Map<String, T> values = new LinkedHashMap<>();
+        stored.multiGet(keys)
+                .forEach((key, outcome) ->
+                        outcome.orElseThrow().toOptional().ifPresent(value -> values.put(key, view(value))));
+        return values;
+    }
+
+    /** Each key with the prefix once, as in {@link Bucket#scan}. */
+    public Stream<Map.Entry<String, T>> scan(String prefix) {
+        return stored.scan(ScanOptions.DEFAULT.withPrefix(prefix)).stream()
+                .map(entry -> Map.entry(entry.key(), view(entry.versioned().value())));
+    }
+
+    private @Nullable MergedValue changed(MergedValue old, UnaryOperator<@Nullable T> change) {
+        T value = change.apply(view(old));
+        long nowMicros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+        return value == null
+                ? null
+                : coded(
+                        "encode",
+                        () -> MergedValues.changed(
+                                old, type.entries.of(value, MergedValues.live(old), writer), nowMicros));
+    }
+
+    private T view(MergedValue value) {
+        return coded("decode", () -> type.view.apply(MergedValues.live(value)));
+    }
+
+    private static <R> R coded(String step, Supplier<R> work) {
+        try {
+            return work.get();
+        } catch (RuntimeException failure) {
+            throw QuorateException.codecFailed(step, failure);
+        }
+    }
+}

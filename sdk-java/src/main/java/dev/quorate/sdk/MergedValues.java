@@ -1,0 +1,98 @@
+package dev.quorate.sdk;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.quorate.proto.kv.v1.MergedValue;
+import dev.quorate.proto.kv.v1.MergedValue.Entry;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** The stored form of sets, maps and counters, by the rules in {@code merged_value.proto}. */
+final class MergedValues {
+    private static final int REMOVAL_BYTES = 4096;
+    private static final int BYTES_OF_A_REMOVAL = 16;
+    private static final Comparator<ByteString> BYTES = ByteString.unsignedLexicographicalComparator();
+    private static final BinaryOperator<Entry> LATER = BinaryOperator.maxBy(Comparator.comparingLong(Entry::getStamp)
+            .thenComparing(Entry::hasValue)
+            .thenComparing(Entry::getValueBytes, BYTES));
+
+    private MergedValues() {}
+
+    static MergedValue decode(MergedValue.Kind kind, byte[] bytes) throws InvalidProtocolBufferException {
+        MergedValue value = MergedValue.parseFrom(bytes);
+        if (value.getKind() != kind) {
+            throw new InvalidProtocolBufferException("the value is of another type");
+        }
+        return join(List.of(value));
+    }
+
+    static MergedValue join(List<MergedValue> siblings) {
+        return valueOf(siblings.get(0).getKind(), byName(siblings));
+    }
+
+    static Map<String, String> live(MergedValue value) {
+        Map<String, String> entries = new HashMap<>();
+        value.getEntriesList().stream()
+                .filter(Entry::hasValue)
+                .forEach(entry -> entries.put(entry.getName(), entry.getValue()));
+        return entries;
+    }
+
+    /** Stamps what differs from the wanted entries, and drops the oldest removals. */
+    static MergedValue changed(MergedValue old, Map<String, String> wanted, long nowMicros) {
+        SortedMap<ByteString, Entry> entries = byName(List.of(old));
+        Map<String, String> before = live(old);
+        before.keySet().stream()
+                .filter(name -> !wanted.containsKey(name))
+                .forEach(name -> stamp(entries, name, null, nowMicros));
+        wanted.forEach((name, value) -> {
+            if (!StandardCharsets.UTF_8.newEncoder().canEncode(name + ' ' + value)) {
+                throw new IllegalArgumentException("a string has half a character");
+            }
+            if (!value.equals(before.get(name))) {
+                stamp(entries, name, value, nowMicros);
+            }
+        });
+        List<Entry> removals = entries.values().stream()
+                .filter(entry -> !entry.hasValue())
+                .sorted(Comparator.comparingLong(Entry::getStamp).reversed())
+                .toList();
+        long room = REMOVAL_BYTES;
+        for (Entry removal : removals) {
+            room -= BYTES_OF_A_REMOVAL + removal.getNameBytes().size();
+            if (room < 0) {
+                entries.remove(removal.getNameBytes());
+            }
+        }
+        return valueOf(old.getKind(), entries);
+    }
+
+    private static void stamp(Map<ByteString, Entry> entries, String name, @Nullable String value, long nowMicros) {
+        ByteString key = ByteString.copyFromUtf8(name);
+        long replaced = entries.getOrDefault(key, Entry.getDefaultInstance()).getStamp();
+        Entry.Builder entry = Entry.newBuilder().setName(name).setStamp(Math.max(nowMicros, replaced + 1));
+        entries.put(key, (value == null ? entry : entry.setValue(value)).build());
+    }
+
+    private static SortedMap<ByteString, Entry> byName(List<MergedValue> siblings) {
+        SortedMap<ByteString, Entry> entries = new TreeMap<>(BYTES);
+        for (MergedValue sibling : siblings) {
+            sibling.getEntriesList().forEach(entry -> entries.merge(entry.getNameBytes(), entry, LATER));
+        }
+        return entries;
+    }
+
+    private static MergedValue valueOf(MergedValue.Kind kind, SortedMap<ByteString, Entry> entries) {
+        return MergedValue.newBuilder()
+                .setKind(kind)
+                .addAllEntries(entries.values())
+                .build();
+    }
+}
