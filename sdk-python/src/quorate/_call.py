@@ -1,0 +1,141 @@
+import asyncio
+import time
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Literal, TypedDict
+
+from . import _wire as wire
+from ._errors import NOTHING_WRITTEN, QuorateError
+from ._node import DELETE, PUT, TOPOLOGY, Attempt, Node
+
+if TYPE_CHECKING:
+    from ._session import Session
+
+MAX_ANSWERS = 5  # failed ones, of a call that is not part of an update
+RESERVE = 100  # retries; each call earns a tenth of one
+PATIENCE = 0.5  # seconds with one node, if another may be asked
+MAX_REQUEST_BYTES = 2 << 20
+OPTIONS_FIELD = {PUT: 5, DELETE: 4}
+UNREACHABLE = -1
+
+
+class Options(TypedDict, total=False):
+    """The keywords of calls: `sessions.put("s1", session, ttl=1800, consistency="all")`."""
+
+    consistency: Literal["one", "quorum", "all", "local_quorum"]  #: The last needs the client's datacenter if there are several.
+    timeout: float  #: Seconds, retries included.
+    ttl: float  #: Seconds after which a written value expires.
+    context: bytes  #: Of a read: put and delete replace exactly what that has seen.
+    if_absent: bool  #: Fail with PRECONDITION_FAILED if the key has a value; no lock.
+    if_current: bool  #: The same if it has a value that the context has not seen.
+
+
+@dataclass(slots=True)
+class Call:
+    """One operation with its retries.
+
+    A read goes to any node. Once a write may have been applied, it goes only to the same start of the same owner, which knows its
+    request id: elsewhere it could bring back a value that others have replaced since.
+    """
+
+    session: "Session"
+    kind: int
+    bucket: bytes
+    key: bytes
+    deadline: float
+    options: Options = field(default_factory=Options)
+    redo: Callable[[], bool] | None = None  # whether its update may begin again instead
+    anywhere: bool = False  # applying the write twice does no harm
+    number: int = 0  # of attempts that may have been applied
+    handed_back: bool = False  # it has ended so that its update begins again
+    unsettled: QuorateError | None = None  # the first failure after which it may have been applied
+    tried: dict[Node, int] = field(default_factory=dict)
+
+    async def run(self, request: bytes, write_options: bytes = b"") -> bytes:
+        if len(request) > MAX_REQUEST_BYTES:  # it would end the stream, with all its calls
+            raise self.failure(QuorateError("VALUE_TOO_LARGE", f"key and value have {len(request)} bytes; nodes take at most 1 MiB"))
+        if not self.session.ring.epoch and self.kind != TOPOLOGY:
+            try:
+                await self.session.fetch(self.session.ring, self.deadline)
+            except QuorateError as unknown_ring:
+                raise self.failure(unknown_ring) from None
+        if self.session.ring.level < 3 and (self.options.get("ttl") or self.options.get("if_current")):  # older nodes ignore them
+            raise self.failure(QuorateError("NOT_BUILT", "ttl and if_current need cluster level 3; run 'kvctl cluster upgrade'"))
+        self.session.spent = max(0, self.session.spent - 0.1)
+        node, answers, only_boot, error = self.choose(), 0, None, None
+        while node and not self.session.closed:
+            numbered = wire.data(OPTIONS_FIELD[self.kind], write_options + wire.number(7, self.number + 1)) if write_options else b""
+            attempt = Attempt(self.kind, request + numbered, self.deadline, only_boot)
+            if isinstance(result := await self.result_of(attempt, node), bytes):
+                return result
+            error = result
+            if attempt.boot is not None and self.kind >= PUT and error.reason not in NOTHING_WRITTEN:
+                self.unsettled, self.number = self.unsettled or error, self.number + 1
+                only_boot = None if self.anywhere else attempt.boot
+            if attempt.boot is None and only_boot is None and error.reason in ("CONNECT_FAILED", "CLUSTER_MISMATCH"):
+                self.tried[node] = UNREACHABLE
+            elif not await self.back_off(error, answers := answers + 1):
+                break
+            self.handed_back = only_boot is not None and self.redo is not None and self.redo()
+            if only_boot is None:
+                node = self.choose()
+            elif self.handed_back or error.reason == "CONNECT_FAILED" or node not in self.session.ring.owners(self.bucket, self.key):
+                break
+        raise self.failure(error or QuorateError("CONNECT_FAILED", "the client has no seeds, or no node in its datacenter"))
+
+    def failure(self, last: QuorateError) -> QuorateError:
+        error = QuorateError("CLIENT_CLOSED", "the client is closed") if self.session.closed else self.unsettled or last
+        error.key, error.outcome_unknown = self.key.decode(errors="surrogateescape"), self.unsettled is not None
+        return error
+
+    async def result_of(self, attempt: Attempt, node: Node) -> bytes | QuorateError:
+        """Leaves a silent node if another is worth asking, and that is safe."""
+        self.tried[node] = self.tried.get(node, 0) + 1
+        node.send(attempt)
+        loop = asyncio.get_running_loop()
+        while attempt.result is None:
+            heard, attempt.waiter = node.heard, loop.create_future()
+            timer = loop.call_later(min(PATIENCE, self.deadline - time.monotonic()), attempt.end, None)
+            try:
+                await attempt.waiter
+            except asyncio.CancelledError:
+                attempt.end(b"")  # so it is not sent
+                raise
+            finally:
+                timer.cancel()
+            if attempt.result is None and (time.monotonic() >= self.deadline or self.leaves(node, attempt, node.heard == heard)):
+                attempt.end(QuorateError("DEADLINE", f"{node.address} has not answered in time"))
+        return attempt.result
+
+    def leaves(self, node: Node, attempt: Attempt, silent: bool) -> bool:
+        node.troubled |= silent
+        other = self.choose()
+        better = other is not None and not other.troubled and (node.troubled or other not in self.tried)
+        if not better or attempt.only_boot is not None or self.session.spent + 1 > RESERVE:
+            return False
+        return attempt.boot is None or self.kind < PUT or self.anywhere or (self.redo is not None and self.redo())
+
+    def choose(self) -> Node | None:
+        """Prefers nodes that are well, then those tried least, near ones, and owners."""
+        ring, ranked = self.session.ring, []
+        for node in (*ring.owners(self.bucket, self.key), *ring.far):
+            rank = node.troubled, self.tried.get(node, 0), ring.far[node]
+            if not any(rank):
+                return node
+            if node.troubled and not self.session.closed:
+                node.send(None)
+            if rank[1] != UNREACHABLE and not (rank[2] and self.options.get("consistency") == "local_quorum"):
+                ranked.append((rank, node))
+        return min(ranked, key=lambda pair: pair[0])[1] if ranked else None
+
+    async def back_off(self, error: QuorateError, answers: int) -> bool:
+        """Retries are a tenth of the calls at most, or clients would multiply the load of a cluster that has too much."""
+        delay = max(error.retry_after, min(0.005 * 2 ** min(answers, 7), PATIENCE))
+        if not error.retryable or time.monotonic() + delay >= self.deadline or (answers >= MAX_ANSWERS and not self.redo):
+            return False
+        allowed = self.session.spent + 1 <= RESERVE
+        self.session.counters["retries" if allowed else "retries_refused"] += 1
+        if allowed:
+            self.session.spent += 1
+            await asyncio.sleep(delay)
+        return allowed

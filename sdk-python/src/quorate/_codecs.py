@@ -1,0 +1,120 @@
+import json
+import operator
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any, Generic, TypeVar
+
+from . import _merged as merged
+from ._errors import QuorateError
+from ._wire import parse
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True)
+class Codec(Generic[T]):
+    """Turns values into stored bytes and back: `Codec(str.encode, bytes.decode, resolve=max)`.
+
+    `resolve` makes one value of concurrent ones, which it gets oldest first. Without it, reading them fails with CONFLICT.
+    """
+
+    encode: Callable[[T], bytes]
+    decode: Callable[[bytes], T]
+    resolve: Callable[[list[T]], T] | None = None
+
+
+@dataclass(frozen=True)
+class Merged(Generic[T]):
+    """A set, map or counter. `entries` gets the new value, the old entries, and the writer's name."""
+
+    kind: int
+    view: Callable[[dict[str, str]], T]
+    entries: Callable[[T, dict[str, str], str], dict[str, str]]
+
+    def decode(self, *siblings: bytes) -> T:
+        return self.view(merged.live(merged.join(self.kind, list(siblings))))
+
+
+def json_codec(resolve: Callable[[list[Any]], Any] | None = None) -> Codec[Any]:
+    """Stores values as JSON: `client.bucket("profiles", json_codec(latest))`."""
+    return Codec(lambda value: json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode(), json.loads, resolve)
+
+
+def latest(oldest_first: list[T]) -> T:
+    """A resolver that keeps the last write by the nodes' clocks, and drops the others: `json_codec(latest)`."""
+    return oldest_first[-1]
+
+
+def _sums(total: int, old: dict[str, str], writer: str) -> dict[str, str]:
+    return old | {writer: str(operator.index(total) - sum(int(digits) for name, digits in old.items() if name != writer))}
+
+
+#: Bytes as they are.
+BYTES: Codec[bytes] = Codec(lambda value: bytes(memoryview(value)), bytes)
+#: A set of strings, whose concurrent additions and removals merge: `carts.update("alice", lambda cart: (cart or set()) - {"book"})`.
+SET: Merged[set[str]] = Merged(1, set, lambda items, _old, _writer: dict.fromkeys(set() | items, ""))
+#: A dict of strings, whose concurrent changes merge name by name: `users.update("alice", lambda user: (user or {}) | {"city": "Oslo"})`.
+MAP: Merged[dict[str, str]] = Merged(2, dict, lambda entries, _old, _writer: entries)
+#: A number, whose concurrent changes add up: `visits.update("home", lambda count: (count or 0) + 1)`.
+COUNTER: Merged[int] = Merged(3, lambda sums: sum(map(int, sums.values())), _sums)
+
+
+class Versioned(Generic[T]):
+    """What a key holds: usually one value or none, and several siblings after concurrent writes.
+
+    seen = notes.read("todo")
+    notes.put("todo", max(seen.siblings), context=seen.context)
+    """
+
+    def __init__(self, codec: Codec[T] | Merged[T], key: str, siblings: list[bytes], context: bytes, partial: bool) -> None:
+        self.key = key
+        self.context = context
+        self.partial = partial  #: There are more siblings than an answer can carry; an update merges all.
+        self._codec = codec
+        self._stored: list[bytes] = [fields.get(1, b"") for fields in sorted(map(parse, siblings), key=_age if siblings[1:] else len)]
+
+    @property
+    def siblings(self) -> list[T]:
+        """The concurrent values, oldest first."""
+        return [coded(self.key, self._codec.decode, stored) for stored in self._stored]
+
+    @property
+    def value(self) -> T | None:
+        """The one value, what the codec makes of several, or None."""
+        if len(self._stored) < 2:
+            return coded(self.key, self._codec.decode, self._stored[0]) if self._stored else None
+        if isinstance(self._codec, Merged):
+            return coded(self.key, self._codec.decode, *self._stored)
+        if not self._codec.resolve:
+            raise QuorateError(
+                "CONFLICT", f"the key has {len(self._stored)} concurrent values; give the codec a resolver, or use read", self.key
+            )
+        return coded(self.key, self._codec.resolve, self.siblings)
+
+    def _encode(self, value: T, writer: str) -> bytes:
+        """Of the value that replaces these."""
+        if isinstance(self._codec, Codec):
+            return self._codec.encode(value)
+        entries = merged.join(self._codec.kind, self._stored)
+        return merged.encode(self._codec.kind, entries, self._codec.entries(value, merged.live(entries), writer))
+
+
+def _age(sibling: dict[int, Any]) -> tuple[int, int, bytes]:
+    time = parse(sibling.get(3, b""))
+    return time.get(1, 0), time.get(2, 0), sibling[2]
+
+
+def coded(key: str, function: Callable[..., T], *arguments: object) -> T:
+    try:
+        return function(*arguments)
+    except Exception as cause:
+        raise QuorateError("CODEC_FAILED", f"the codec or resolver has failed: {cause!r}", key) from cause
+
+
+def survives(codec: Codec[T] | Merged[T], change: Callable[[T | None], T | None], stored: bytes) -> bool:
+    """Whether the result of a change stays as it is if the change is made again, or the key comes to hold it twice."""
+    try:
+        twice = isinstance(codec, Codec) and codec.resolve and codec.resolve([codec.decode(stored), codec.decode(stored)])
+        return isinstance(codec, Codec) and codec.resolve is not None and twice == codec.decode(stored) == change(codec.decode(stored))
+    except Exception:
+        return False

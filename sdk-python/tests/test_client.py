@@ -1,0 +1,57 @@
+import asyncio
+import socket
+import tempfile
+import unittest
+from collections.abc import Awaitable
+from pathlib import Path
+
+import quorate
+from quorate._session import read_authority
+
+PEM = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
+
+
+class SilentSeedTest(unittest.IsolatedAsyncioTestCase):
+    async def asyncSetUp(self) -> None:
+        self.listener = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        self.listener.setblocking(False)
+        self.client = await self.enterAsyncContext(quorate.AsyncClient(f"127.0.0.1:{self.listener.getsockname()[1]}", timeout=60))
+        self.bucket = self.client.bucket("default", quorate.BYTES)
+
+    async def connected(self) -> None:
+        self.enterContext((await asyncio.get_running_loop().sock_accept(self.listener))[0])
+
+    async def assert_fails(self, call: Awaitable[None], reason: str) -> None:
+        with self.assertRaises(quorate.QuorateError) as caught:
+            await call
+        self.assertEqual((caught.exception.reason, caught.exception.key, caught.exception.outcome_unknown), (reason, "key", False))
+
+    async def test_a_cancelled_write_frees_its_key(self) -> None:
+        write = asyncio.create_task(self.bucket.put("key", b""))
+        await self.connected()
+        write.cancel()
+        await asyncio.wait([write])
+        self.assertEqual(self.client._session.busy, {})
+
+    async def test_the_timeout_ends_the_call(self) -> None:
+        await self.assert_fails(self.bucket.put("key", b"", timeout=0.05), "DEADLINE")
+
+    async def test_closing_ends_the_call(self) -> None:
+        write = asyncio.create_task(self.bucket.put("key", b""))
+        await self.connected()
+        await self.client.close()
+        await self.assert_fails(write, "CLIENT_CLOSED")
+
+    async def test_a_misspelt_option_is_refused(self) -> None:
+        with self.assertRaisesRegex(TypeError, "if_absent"):
+            await self.bucket.put("key", b"", ifAbsent=True)  # type: ignore[call-arg]
+
+
+class AuthorityTest(unittest.TestCase):
+    def test_is_read_however_it_was_saved(self) -> None:
+        file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "ca.crt"
+        for encoding in ("utf-8-sig", "utf-16"):
+            file.write_bytes(PEM.replace("\n", " \r\n").encode(encoding))
+            self.assertEqual(read_authority(file), PEM.encode())
+        file.write_text("no certificate")
+        self.assertRaisesRegex(ValueError, "kvctl cert show", read_authority, file)
