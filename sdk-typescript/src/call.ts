@@ -1,0 +1,151 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { NOTHING_WRITTEN, QuorateError } from './errors.js';
+import { type Attempt, type Node, PUT, TOPOLOGY } from './node.js';
+import type { Session } from './session.js';
+import { type Fields, Writer } from './wire.js';
+
+const MAX_ANSWERS = 5; // failed ones, of a call that is not part of an update
+const RESERVE = 100; // retries; each call earns a tenth of one
+const PATIENCE = 500; // milliseconds with one node, if another may be asked
+const MAX_REQUEST_BYTES = 2 << 20;
+const UNREACHABLE = -1;
+
+/** The options of calls. */
+export interface Options {
+  /** "local_quorum" needs the client's datacenter if there are several. */
+  consistency?: 'one' | 'quorum' | 'all' | 'local_quorum';
+  /** Milliseconds, retries included. */
+  timeout?: number;
+  /** Ends the call with the reason INTERRUPTED. */
+  signal?: AbortSignal;
+  /** Milliseconds after which a written value expires; at least 1000. */
+  ttl?: number;
+  /** Of a read: put and delete replace exactly what that has seen. */
+  context?: Uint8Array;
+  /** Fail with PRECONDITION_FAILED if the key has a value; no lock. */
+  ifAbsent?: boolean;
+  /** The same if it has a value that the context has not seen. */
+  ifCurrent?: boolean;
+}
+
+/** @internal */
+export const interrupted = (signal?: AbortSignal, key?: string) => new QuorateError('INTERRUPTED', 'the call was aborted', key, signal?.reason);
+
+/**
+ * @internal One operation with its retries. A read goes to any node. Once a write may have been applied, it goes only to the same start
+ * of the same owner, which knows its request id: elsewhere it could bring back a value that others have replaced since.
+ */
+export class Call {
+  /** Whether its update may begin again instead. */
+  redo: (() => boolean) | undefined;
+  /** It has ended for that. */
+  handedBack = false;
+  /** Applying the write twice does no harm. */
+  anywhere = false;
+  /** Of attempts that may have been applied. */
+  number = 0;
+  /** The first failure after which it may have been applied. */
+  private unsettled: QuorateError | undefined;
+  private readonly tried = new Map<Node, number>();
+
+  constructor(private readonly session: Session, public kind: number, readonly bucket: string, readonly key: string,
+    readonly deadline: number, readonly options: Options) {}
+
+  get lane(): string {
+    return `${this.bucket}\0${this.key}`;
+  }
+
+  async run(request: Writer, writeOptions?: Writer): Promise<Fields> {
+    const { session, options } = this;
+    // It would end the stream, with all its calls.
+    if (request.size > MAX_REQUEST_BYTES) this.fail(new QuorateError('VALUE_TOO_LARGE', `key and value have ${request.size} bytes; nodes take at most 1 MiB`));
+    if (!session.ring.epoch && this.kind !== TOPOLOGY) {
+      await session.fetch(session.ring, this.deadline, options.signal).catch((error: QuorateError) => this.fail(error));
+    }
+    // Older nodes ignore them.
+    if (session.ring.level < 3 && (options.ttl || options.ifCurrent)) this.fail(new QuorateError('NOT_BUILT', "ttl and ifCurrent need cluster level 3; run 'kvctl cluster upgrade'"));
+    session.spent = Math.max(0, session.spent - 0.1);
+    let onlyBoot: string | undefined, error: QuorateError | undefined;
+    for (let node = this.choose(), answers = 0; node && !session.closed && !options.signal?.aborted; ) {
+      const numbered = writeOptions && new Writer().append(writeOptions.bytes()).number(7, this.number + 1);
+      const whole = numbered ? new Writer().append(request.bytes()).data(this.kind === PUT ? 5 : 4, numbered) : request;
+      const [result, boot] = await this.attempt(node, whole.bytes(), onlyBoot);
+      if (!(result instanceof QuorateError)) return result;
+      error = result;
+      if (boot !== undefined && this.kind >= PUT && !NOTHING_WRITTEN.includes(error.reason)) {
+        [this.unsettled, this.number, onlyBoot] = [this.unsettled ?? error, this.number + 1, this.anywhere ? undefined : boot];
+      }
+      if (boot === undefined && onlyBoot === undefined && ['CONNECT_FAILED', 'CLUSTER_MISMATCH'].includes(error.reason)) this.tried.set(node, UNREACHABLE);
+      else if (!(await this.backOff(error, ++answers))) break;
+      this.handedBack = onlyBoot !== undefined && this.redo?.() === true;
+      if (onlyBoot === undefined) node = this.choose();
+      else if (this.handedBack || error.reason === 'CONNECT_FAILED' || !session.ring.owners(this.bucket, this.key).includes(node)) break;
+    }
+    this.fail(error ?? new QuorateError('CONNECT_FAILED', 'the client has no seeds, or no node in its datacenter'));
+  }
+
+  private fail(last: QuorateError): never {
+    const error = this.session.closed ? new QuorateError('CLIENT_CLOSED', 'the client is closed')
+      : this.options.signal?.aborted ? interrupted(this.options.signal) : (this.unsettled ?? last);
+    [error.key, error.outcomeUnknown] = [this.key, this.unsettled !== undefined];
+    if (error.outcomeUnknown) error.message += '; the write may have been applied';
+    throw error;
+  }
+
+  /** Gives the result, and the node's boot if anything was sent. */
+  private attempt(node: Node, request: Buffer, onlyBoot: string | undefined): Promise<[Fields | QuorateError, string | undefined]> {
+    this.tried.set(node, (this.tried.get(node) ?? 0) + 1);
+    return new Promise((resolve) => {
+      const { kind, deadline, options: { signal } } = this;
+      let timer: NodeJS.Timeout;
+      const end = (result: Fields | QuorateError) => {
+        clearTimeout(timer);
+        signal?.removeEventListener('abort', abort);
+        attempt.ended = true;
+        resolve([result, attempt.boot]);
+      };
+      const abort = () => end(interrupted(signal));
+      const watch = (heard: number) => (timer = setTimeout(look, Math.min(PATIENCE, Math.ceil(deadline - performance.now())), heard));
+      const look = (heard: number): unknown => performance.now() >= deadline || this.leaves(node, attempt, node.heard === heard)
+        ? end(new QuorateError('DEADLINE', `${node.address} has not answered in time`)) : watch(node.heard);
+      const attempt: Attempt = { kind, request, deadline, onlyBoot, boot: undefined, ended: false, end };
+      signal?.addEventListener('abort', abort);
+      watch(node.heard);
+      node.send(attempt);
+    });
+  }
+
+  /** A silent node is left if another is worth asking, and that is safe. */
+  private leaves(node: Node, attempt: Attempt, silent: boolean): boolean {
+    node.troubled ||= silent;
+    const other = this.choose();
+    const better = other && !other.troubled && (node.troubled || !this.tried.has(other));
+    if (!better || attempt.onlyBoot !== undefined || this.session.spent + 1 > RESERVE) return false;
+    return attempt.boot === undefined || this.kind < PUT || this.anywhere || this.redo?.() === true;
+  }
+
+  /** Prefers nodes that are well, then those tried least, near ones, and owners. */
+  private choose(): Node | undefined {
+    const ring = this.session.ring;
+    let best: Node | undefined, bestRank = Infinity;
+    for (const nodes of [ring.owners(this.bucket, this.key), ring.far.keys()]) {
+      for (const node of nodes) {
+        const tried = this.tried.get(node) ?? 0, far = ring.far.get(node)!, rank = (node.troubled ? 1e6 : 0) + 2 * tried + far;
+        if (rank === 0) return node;
+        if (node.troubled && !this.session.closed) node.send();
+        if (rank < bestRank && tried !== UNREACHABLE && !(far && this.options.consistency === 'local_quorum')) [best, bestRank] = [node, rank];
+      }
+    }
+    return best;
+  }
+
+  /** Retries are a tenth of the calls at most, or clients would multiply the load of a cluster that has too much. */
+  private async backOff(error: QuorateError, answers: number): Promise<boolean> {
+    const delay = Math.max(error.retryAfter, Math.min(5 * 2 ** answers, PATIENCE));
+    if (!error.retryable || performance.now() + delay >= this.deadline || (answers >= MAX_ANSWERS && !this.redo)) return false;
+    const allowed = this.session.spent + 1 <= RESERVE;
+    this.session.counters[allowed ? 'retries' : 'retriesRefused']++;
+    this.session.spent += Number(allowed);
+    return allowed && sleep(delay, true, { signal: this.options.signal }).catch(() => false);
+  }
+}

@@ -1,0 +1,47 @@
+import type { ServiceError } from '@grpc/grpc-js';
+import { Fields } from './wire.js';
+
+// The table of docs/errors.md. A reason that is in neither list may have written, and is not retried.
+const RETRYABLE = `CONNECT_FAILED CONNECTION_LOST DEADLINE NODE_DRAINING NODE_STARTING NOT_ENOUGH_REPLICAS_ALIVE OVERLOADED QUORUM_NOT_MET
+  RECORD_CORRUPT`.split(/\s+/);
+export const NOTHING_WRITTEN = `BUCKET_NOT_FOUND CLUSTER_MISMATCH CONTEXT_INVALID CONTEXT_REQUIRED KEY_EMPTY KEY_TOO_LARGE NODE_DRAINING
+  NODE_NOT_FOUND NODE_STARTING NOT_BUILT NOT_ENOUGH_REPLICAS_ALIVE OVERLOADED PRECONDITION_FAILED QUORUM_INVALID RECORD_CORRUPT
+  REQUEST_INVALID RIGHT_MISSING STORAGE_FULL TOKEN_UNKNOWN TOO_MANY_SIBLINGS VALUE_TOO_LARGE`.split(/\s+/);
+
+/**
+ * The failure of a call.
+ * @example if (error instanceof QuorateError && error.outcomeUnknown) await notes.get(key);
+ */
+export class QuorateError extends Error {
+  override readonly name = 'QuorateError';
+  /** The numbers that the node gave. */
+  details: Record<string, string> = {};
+  /** The same call may succeed later. */
+  readonly retryable: boolean;
+  /** Milliseconds, if the node has named a delay. */
+  retryAfter = 0;
+  /** The write may have been applied, or may be applied later. */
+  outcomeUnknown = false;
+
+  /** @param reason for example "OVERLOADED"; docs/errors.md has all */
+  constructor(readonly reason: string, message: string, public key?: string, cause?: unknown) {
+    super(`${message} (${reason})`, cause === undefined ? {} : { cause });
+    this.retryable = RETRYABLE.includes(reason);
+  }
+}
+
+/** @internal Of a google.rpc.Status. */
+export function statusError(address: string, status: Fields): QuorateError {
+  const detail = (type: string) => status.messages(3).find((packed) => packed.text(1).endsWith(type))?.message(2);
+  const info = detail('.ErrorInfo'), delay = detail('.RetryInfo')?.message(1);
+  const error = new QuorateError(info?.text(1) ?? 'UNKNOWN', `${address}: ${status.text(2)}`);
+  error.details = Object.fromEntries(info?.messages(3).map((pair) => [pair.text(1), pair.text(2)]) ?? []);
+  error.retryAfter = delay ? delay.number(1) * 1000 + delay.number(2) / 1e6 : 0;
+  return error;
+}
+
+/** @internal */
+export function grpcError(address: string, cause: Error & Partial<ServiceError>, fallback: string): QuorateError {
+  const status = cause.metadata?.get('grpc-status-details-bin')[0];
+  return status instanceof Buffer ? statusError(address, new Fields(status)) : new QuorateError(fallback, `${address}: ${cause.message}`);
+}

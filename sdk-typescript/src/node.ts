@@ -1,0 +1,135 @@
+import type * as grpc from '@grpc/grpc-js';
+import { grpcError, QuorateError, statusError } from './errors.js';
+import type { Session } from './session.js';
+import { Fields, Writer } from './wire.js';
+
+// The kinds of calls. The last three are the fields of an operation in a Pipeline; the others have methods of their own.
+export const TOPOLOGY = 1, SCAN = 2, GET = 3, PUT = 4, DELETE = 5;
+const MAX_QUEUED = 4096, BATCH_OPERATIONS = 1024, BATCH_BYTES = 1 << 20;
+const same = (bytes: Buffer) => bytes;
+
+/** One operation at one node. */
+export interface Attempt {
+  readonly kind: number;
+  readonly request: Buffer;
+  readonly deadline: number;
+  /** If set, the node must not have restarted since. */
+  readonly onlyBoot: string | undefined;
+  /** Of the node, once the attempt is sent. */
+  boot: string | undefined;
+  ended: boolean;
+  end(result: Fields | QuorateError): void;
+}
+
+interface Connection {
+  readonly channel: grpc.Client;
+  readonly stream: grpc.ClientDuplexStream<Buffer, Buffer>;
+  /** Bounded by flow control. */
+  readonly sent: Map<number, Attempt>;
+  greeting?: { boot: string; clusterId: string };
+  writing: boolean;
+}
+
+/** The Pipeline to one node. Attempts wait until the node has greeted, so those that never get there wrote nothing. */
+export class Node {
+  /** From a failure or a silence until its next message. */
+  troubled = false;
+  heard = 0;
+  private connection: Connection | undefined;
+  private readonly queue: Attempt[] = [];
+  private endedAt = -Infinity;
+  private lastId = 0;
+
+  constructor(private readonly session: Session, readonly address: string) {}
+
+  /** Starts the stream if there is none. Without an attempt it does so at most once a second, to notice the node's return. */
+  send(attempt?: Attempt): void {
+    if (attempt && this.queue.length === MAX_QUEUED) {
+      this.session.counters.queueFull++;
+      return attempt.end(new QuorateError('OVERLOADED', `${MAX_QUEUED} calls of this client wait for ${this.address}; make fewer at once`));
+    }
+    if (attempt) this.queue.push(attempt);
+    if (this.connection) this.transmitSoon(this.connection);
+    else if (attempt || performance.now() - this.endedAt > 1000) this.connect();
+  }
+
+  /** Each connection has a channel of its own, so gRPC's backoff never delays the next. */
+  private connect(): void {
+    try {
+      const channel = this.session.dial(this.address);
+      const stream = channel.makeBidiStreamRequest('/quorate.kv.v1.KvService/Pipeline', same, same, this.session.metadata);
+      const connection: Connection = (this.connection = { channel, stream, sent: new Map(), writing: false });
+      const ended = (cause: Error) => this.connection === connection && this.disconnect(cause);
+      this.session.connected.add(this);
+      stream.on('data', (message: Buffer) => this.receive(connection, new Fields(message)));
+      stream.on('error', ended).on('end', () => setImmediate(ended, new Error('the node has ended the stream')));
+    } catch (cause) {
+      this.disconnect(cause as Error);
+    }
+  }
+
+  disconnect(cause: Error): void {
+    const connection = this.connection;
+    [this.connection, this.troubled, this.endedAt] = [undefined, true, performance.now()];
+    this.session.connected.delete(this);
+    connection?.stream.cancel();
+    connection?.channel.close();
+    const lost = `${this.address}: the connection ended before the answer: ${cause.message}`;
+    connection?.sent.forEach((attempt) => attempt.end(new QuorateError('CONNECTION_LOST', lost)));
+    this.queue.splice(0).forEach((attempt) => attempt.end(grpcError(this.address, cause, 'CONNECT_FAILED')));
+    this.session.refresh();
+  }
+
+  private receive(connection: Connection, response: Fields): void {
+    [this.heard, this.troubled] = [this.heard + 1, false];
+    const greeting = response.message(1);
+    if (response.has(1)) {
+      connection.greeting = { boot: greeting.data(2).toString('hex'), clusterId: greeting.text(3) };
+      this.transmitSoon(connection);
+    }
+    if (Math.max(response.number(4), greeting.number(4)) > this.session.ring.epoch) this.session.refresh();
+    for (const outcome of response.messages(2)) {
+      const attempt = connection.sent.get(outcome.number(1));
+      connection.sent.delete(outcome.number(1));
+      attempt?.end(outcome.has(5) ? statusError(this.address, outcome.message(5)) : outcome.message(attempt.kind - 1));
+    }
+  }
+
+  /** Sends in one message what gathers in this pass of the event loop, or while gRPC writes the last message. */
+  private transmitSoon(connection: Connection): void {
+    const greeting = connection.greeting;
+    if (!greeting || connection.writing || !this.queue.length) return;
+    connection.writing = true;
+    setImmediate(() => {
+      if (this.connection !== connection) return;
+      const batch = new Writer(), own = this.session.ring.clusterId, now = performance.now();
+      let taken = 0;
+      while (taken < Math.min(this.queue.length, BATCH_OPERATIONS) && batch.size < BATCH_BYTES) {
+        const attempt = this.queue[taken++]!;
+        if (own && own !== greeting.clusterId) {
+          attempt.end(new QuorateError('CLUSTER_MISMATCH', `${this.address} belongs to cluster ${greeting.clusterId}, not to ${own}`));
+        } else if ((attempt.onlyBoot ?? greeting.boot) !== greeting.boot) {
+          attempt.end(new QuorateError('CONNECT_FAILED', `${this.address} has restarted`));
+        } else if (!attempt.ended) {
+          attempt.boot = greeting.boot;
+          this.add(connection, attempt, batch, Math.max(attempt.deadline - now, 0.001));
+        }
+      }
+      this.queue.splice(0, taken);
+      const written = () => ((connection.writing = false), this.transmitSoon(connection));
+      if (batch.size) connection.stream.write(batch.bytes(), written);
+      else written();
+    });
+  }
+
+  private add(connection: Connection, attempt: Attempt, batch: Writer, timeout: number): void {
+    if (attempt.kind >= GET) {
+      connection.sent.set(++this.lastId, attempt);
+      batch.data(1, new Writer().number(1, this.lastId).duration(2, timeout).data(attempt.kind, attempt.request));
+      return;
+    }
+    const method = `/quorate.kv.v1.${attempt.kind === SCAN ? 'KvService/Scan' : 'TopologyService/GetTopology'}`;
+    connection.channel.makeUnaryRequest(method, same, same, attempt.request, this.session.metadata, { deadline: Date.now() + timeout },
+      (error, answer) => attempt.end(answer ? new Fields(answer) : grpcError(this.address, error!, 'CONNECTION_LOST')));
+  }
+}
