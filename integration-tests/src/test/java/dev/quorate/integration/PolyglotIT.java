@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import dev.quorate.certificates.Authority;
-import dev.quorate.cli.local.SecretFile;
 import dev.quorate.integration.Programs.Ended;
 import java.io.File;
 import java.io.IOException;
@@ -13,7 +11,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -65,28 +62,9 @@ final class PolyglotIT {
     @BeforeAll
     static void start() throws IOException, InterruptedException {
         cluster = Cluster.start(folder, ClusterPlan.of(3, 71));
-        Authority authority = Authority.create(Instant.now());
-        Path ca = folder.resolve("ca.pem");
-        SecretFile.write(ca, authority.pem());
-        secure = Cluster.start(
-                folder.resolve("secure"), ClusterPlan.of(1, 72).withSettings("tls: {ca: '" + ca + "'}\n"));
-        secure.upgrade();
-        String token = administer("user add shop --write default").out().strip();
-        administer("user rm anonymous");
-        credentials = Map.of(
-                "KVCTL_CA",
-                Files.writeString(folder.resolve("ca.crt"), authority.publicPem())
-                        .toString(),
-                "KVCTL_TOKEN",
-                token);
-    }
-
-    private static Ended administer(String command) throws IOException, InterruptedException {
-        List<String> words = new ArrayList<>(Programs.kvctl());
-        words.addAll(List.of((command + " --timeout 30s --ca ca.pem -e " + secure.seeds()).split(" ")));
-        Ended ended = Programs.run(words, Map.of("XDG_CACHE_HOME", folder.toString()), folder, INSTALL_PATIENCE);
-        assertThat(ended.exitCode()).as("%s", ended).isZero();
-        return ended;
+        SecureNode node = SecureNode.start(folder.resolve("secure"));
+        secure = node.cluster();
+        credentials = Map.of("KVCTL_CA", node.ca().toString(), "KVCTL_TOKEN", node.token());
     }
 
     @AfterAll
@@ -169,14 +147,12 @@ final class PolyglotIT {
             String patient = program.replaceFirst(
                             "(?m)^\\s*" + Pattern.quote(connects) + ".*$", Matcher.quoteReplacement(settings.group(1)))
                     .replace("\t\"google.golang.org/grpc\"\n", GO_IMPORTS);
-            Files.writeString(work.resolve(file), language.equals("Python") ? patient + mergeInPython() : patient);
+            Files.writeString(work.resolve(file), patient);
             assertThat(shell(lastCommand, work).out()).contains("hello");
         }
         if (language.equals("TypeScript")) {
             shell("npm install typescript || exit " + OUT_OF_REACH, work);
             shell("npx tsc --noEmit --strict --skipLibCheck --module nodenext --types node " + file, work);
-        } else if (language.equals("Go")) {
-            resolvesCartsInGo(program, work);
         }
     }
 
@@ -202,36 +178,6 @@ final class PolyglotIT {
                 .replace("127.0.0.1:7420", cluster.node(3).clientAddress());
     }
 
-    private static void resolvesCartsInGo(String firstProgram, Path work) throws IOException, InterruptedException {
-        String resolving = firstProgram
-                .replace("greeting", "cart")
-                .replace("import (", "import (\"encoding/json\"; \"maps\"; \"slices\"")
-                .replace("answer, err :=", """
-                        key := []byte("cart")
-                        seen, _ := store.Get(ctx, &kv.GetRequest{Key: key})
-                        for _, cart := range []string{`{"removed":["1"]}`, `{"items":{"1":"milk","2":"butter"}}`} {
-                            store.Put(ctx, &kv.PutRequest{Key: key, Value: []byte(cart), Context: seen.Context})
-                        }
-                        if err := resolve(ctx, store, key); err != nil {
-                            log.Fatal(err)
-                        }
-                        answer, err :=""");
-        Files.writeString(work.resolve("first.go"), resolving + mergeIn("go"));
-        assertThat(shell("go run first.go", work).out())
-                .isEqualTo("{\"items\":{\"2\":\"butter\"},\"removed\":[\"1\"]}\n");
-    }
-
-    private static String mergeInPython() throws IOException {
-        return mergeIn("python") + "assert list(cart['items'].values()) == ['book']\n";
-    }
-
-    private static String mergeIn(String language) throws IOException {
-        Matcher merge = Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(REPOSITORY.resolve("docs/conflicts.md")));
-        assertThat(merge.find()).isTrue();
-        return merge.group(1);
-    }
-
     @Test
     void theCartOfTheGuideKeepsRemovals() throws Exception {
         Path work = Files.createDirectory(folder.resolve("cart"));
@@ -251,17 +197,12 @@ final class PolyglotIT {
     }
 
     @Test
-    void theReadmeHasTheProgramsOfTheGuide() throws Exception {
-        String guide = Files.readString(REPOSITORY.resolve("docs/clients.md"));
-        String readme = Files.readString(REPOSITORY.resolve("README.md"));
-        Matcher recipes = Pattern.compile("    cp \\$QUORATE/(\\S+) \\.\n((?:    [^\n]*\n)+)")
-                .matcher(guide);
-        assertThat(recipes.results())
-                .hasSize(4)
-                .allSatisfy(recipe -> assertThat(readme)
-                        .containsAnyOf(
-                                recipe.group(),
-                                Files.readString(REPOSITORY.resolve(recipe.group(1))) + "```\n\n" + recipe.group(2)));
+    void theReadmeHasTheJavaProgramOfTheGuide() throws Exception {
+        Matcher recipe = Pattern.compile("    cp \\$QUORATE/(\\S+java) \\.\n((?:    [^\n]*\n)+)")
+                .matcher(Files.readString(REPOSITORY.resolve("docs/clients.md")));
+        assertThat(recipe.find()).isTrue();
+        assertThat(Files.readString(REPOSITORY.resolve("README.md")))
+                .contains(Files.readString(REPOSITORY.resolve(recipe.group(1))) + "```\n\n" + recipe.group(2));
     }
 
     /** Authors of clients have this folder and nothing else. */

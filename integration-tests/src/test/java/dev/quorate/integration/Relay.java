@@ -1,0 +1,166 @@
+package dev.quorate.integration;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.protobuf.Any;
+import com.google.protobuf.util.Durations;
+import com.google.rpc.Code;
+import com.google.rpc.ErrorInfo;
+import com.google.rpc.RetryInfo;
+import com.google.rpc.Status;
+import dev.quorate.proto.kv.v1.GetTopologyResponse;
+import dev.quorate.proto.kv.v1.Mode;
+import dev.quorate.proto.kv.v1.PipelineRequest.Operation;
+import dev.quorate.proto.kv.v1.PipelineResponse;
+import dev.quorate.proto.kv.v1.Report;
+import dev.quorate.proto.kv.v1.WriteOptions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stands between the clients of one situation and real nodes. It sees where their operations go, and makes the faults that no signal to a process can time:
+ * this reason for the next write, or a connection that breaks just before its answer. Thread-safe.
+ */
+final class Relay implements AutoCloseable {
+    /** What becomes of an operation. */
+    enum Fault {
+        NONE,
+        /** It gets an error, and does not reach the node. */
+        REFUSE,
+        /** The node applies it, and the stream ends in place of the answer. */
+        BREAK,
+        /** As BREAK, and the node then greets with another boot. */
+        RESTART,
+        /** As BREAK, and the node then accepts no stream. */
+        DIE,
+        /** The node applies it, and then answers nothing any more. */
+        FREEZE,
+        /** As REFUSE, and the stream ends; another cluster has the address from then on. */
+        STRANGER
+    }
+
+    private record Passed(RelayPort port, Operation operation) {}
+
+    private final Map<String, RelayPort> ports = new HashMap<>();
+    private final List<Passed> passed = new ArrayList<>();
+    private final Set<Report> forwarded = new HashSet<>();
+    private JsonObject plan = new JsonObject();
+    private int faultsLeft;
+    private int streams;
+    private @Nullable Integer level;
+
+    /** The address by which clients reach that node. */
+    synchronized String addressOf(String node) {
+        return ports.computeIfAbsent(node, address -> new RelayPort(address, this))
+                .address();
+    }
+
+    /** For the next operations: {@code fault}, {@code times}, {@code reads} too, and the {@code reason} and {@code retryAfter} of a refusal. */
+    synchronized void plan(JsonObject faults) {
+        plan = faults;
+        faultsLeft = faults.has("times") ? faults.get("times").getAsInt() : 1;
+    }
+
+    /** Topologies have this level from now on. */
+    synchronized void pretendLevel(int pretended) {
+        level = pretended;
+    }
+
+    synchronized Fault faultOf(RelayPort port, Operation operation) {
+        passed.add(new Passed(port, operation));
+        if (faultsLeft == 0 || operation.hasGet() && !plan.has("reads")) {
+            return Fault.NONE;
+        }
+        faultsLeft--;
+        return Fault.valueOf(plan.get("fault").getAsString());
+    }
+
+    synchronized Status refusal() {
+        ErrorInfo reason = ErrorInfo.newBuilder()
+                .setDomain("quorate.dev")
+                .setReason(plan.get("reason").getAsString())
+                .putMetadata("cause", "a test")
+                .build();
+        Status.Builder status = Status.newBuilder()
+                .setCode(Code.UNAVAILABLE_VALUE)
+                .setMessage("refused")
+                .addDetails(Any.pack(reason));
+        JsonElement millis = plan.get("retryAfter");
+        if (millis != null) {
+            status.addDetails(Any.pack(RetryInfo.newBuilder()
+                    .setRetryDelay(Durations.fromMillis(millis.getAsLong()))
+                    .build()));
+        }
+        return status.build();
+    }
+
+    synchronized void opened() {
+        streams++;
+    }
+
+    synchronized void answered(String node, PipelineResponse.Outcome outcome) {
+        Report report = outcome.getPut().getReport();
+        if (outcome.hasPut() && !report.getCoordinator().equals(node)) {
+            forwarded.add(report);
+        }
+    }
+
+    synchronized GetTopologyResponse rewritten(GetTopologyResponse response) {
+        GetTopologyResponse.Builder changed = response.toBuilder();
+        if (response.hasTopology()) {
+            changed.getTopologyBuilder()
+                    .getNodesBuilderList()
+                    .forEach(node -> node.setClientAddress(addressOf(node.getClientAddress())));
+            if (level != null) {
+                changed.getTopologyBuilder().setLevel(level);
+            }
+        }
+        return changed.build();
+    }
+
+    /** Of the operations since the last call. */
+    synchronized JsonObject seen() {
+        List<Passed> writes =
+                passed.stream().filter(each -> !each.operation.hasGet()).toList();
+        List<WriteOptions> options = writes.stream()
+                .map(Passed::operation)
+                .map(write -> write.hasPut()
+                        ? write.getPut().getOptions()
+                        : write.getDelete().getOptions())
+                .toList();
+        JsonArray attempts = new JsonArray();
+        options.forEach(each -> attempts.add(each.getAttempt()));
+        JsonObject seen = new JsonObject();
+        seen.addProperty("reads", passed.size() - writes.size());
+        seen.addProperty("writes", writes.size());
+        seen.addProperty("nodes", passed.stream().map(Passed::port).distinct().count());
+        seen.addProperty(
+                "writtenAt", writes.stream().map(Passed::port).distinct().count());
+        seen.addProperty(
+                "requestIds",
+                options.stream().map(WriteOptions::getRequestId).distinct().count());
+        seen.addProperty("strict", options.stream().allMatch(each -> each.getMode() == Mode.MODE_STRICT));
+        seen.add("attempts", attempts);
+        seen.addProperty("streams", streams);
+        seen.addProperty("atOwners", forwarded.isEmpty());
+        passed.clear();
+        forwarded.clear();
+        streams = 0;
+        return seen;
+    }
+
+    @Override
+    public void close() {
+        List<RelayPort> open;
+        synchronized (this) {
+            open = List.copyOf(ports.values());
+        }
+        open.forEach(RelayPort::close);
+    }
+}

@@ -1,0 +1,156 @@
+package dev.quorate.integration;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.quorate.integration.Situation.Line;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** One SDK in one situation, with keys, clients and a relay of its own. */
+final class SituationRun implements AutoCloseable {
+    private static final AtomicInteger RUNS = new AtomicInteger();
+    private static final Pattern REPEAT = Pattern.compile("%REPEAT\\((\\w+),(\\d+)\\)");
+    private static final Duration EVENTUALLY = Duration.ofSeconds(30);
+
+    /** A busy machine must not look like a fault; steps about time name their own. */
+    private static final String DEFAULTS = "{client: a, bucket: default, codec: json, key: '$k', timeout: 20000}";
+
+    private final SdkDriver driver;
+    private final Cluster cluster;
+    private final Relay relay = new Relay();
+    private final Map<String, String> placeholders;
+    private final Set<String> clients = new HashSet<>();
+    private @Nullable String failure;
+
+    /** @param placeholders texts of the steps, such as {@code %TOKEN}, and what they stand for */
+    SituationRun(SdkDriver driver, Cluster cluster, Map<String, String> placeholders) {
+        this.driver = driver;
+        this.cluster = cluster;
+        this.placeholders = new TreeMap<>(placeholders);
+        this.placeholders.put("$", "run" + RUNS.incrementAndGet() + "/");
+    }
+
+    /** The first step with a wrong result; later ones were left out. */
+    @Nullable
+    String failure() {
+        return failure;
+    }
+
+    void perform(Line written) {
+        if (failure != null) {
+            return;
+        }
+        Line line = new Line(filledIn(written.text()));
+        try {
+            long endNanos = System.nanoTime() + EVENTUALLY.toNanos();
+            JsonObject result = resultOf(line);
+            while (!line.accepts(result) && line.fields().has("eventually") && System.nanoTime() - endNanos < 0) {
+                result = resultOf(line);
+            }
+            failure = line.accepts(result) ? null : written.text() + "\n    gave " + result;
+        } catch (IOException | UncheckedIOException ended) {
+            failure = written.text() + "\n    " + ended.getMessage();
+        }
+    }
+
+    private String filledIn(String text) {
+        for (Map.Entry<String, String> each : placeholders.entrySet()) {
+            text = text.replace(each.getKey(), each.getValue());
+        }
+        return REPEAT.matcher(text).replaceAll(each -> each.group(1).repeat(Integer.parseInt(each.group(2))));
+    }
+
+    private JsonObject resultOf(Line line) throws IOException {
+        JsonObject fields = line.fields();
+        switch (line.op()) {
+            case "relay" -> relay.plan(fields);
+            case "level" -> relay.pretendLevel(fields.get("level").getAsInt());
+            case "seen" -> {
+                return relay.seen();
+            }
+            default -> {
+                return ask(line.op(), fields);
+            }
+        }
+        return new JsonObject();
+    }
+
+    private JsonObject ask(String op, JsonObject fields) throws IOException {
+        JsonObject step = JsonParser.parseString(filledIn(DEFAULTS)).getAsJsonObject();
+        fields.asMap().forEach(step::add);
+        step.addProperty("op", op);
+        String client = step.get("client").getAsString();
+        if (op.equals("connect")) {
+            clients.add(client);
+            step.add("seeds", fields.has("seeds") ? fields.get("seeds") : seeds(fields));
+        } else if (!clients.contains(client)) {
+            ask("connect", JsonParser.parseString("{client: " + client + "}").getAsJsonObject());
+        }
+        expand(step);
+        long beganNanos = System.nanoTime();
+        JsonObject result = driver.perform(step);
+        result.addProperty("millis", (System.nanoTime() - beganNanos) / 1_000_000);
+        if (result.has("context")) {
+            placeholders.put("%CONTEXT", result.get("context").getAsString());
+        }
+        if (result.has("values")) {
+            result.addProperty("size", result.getAsJsonObject("values").size());
+        }
+        if (fields.has("watched") && op.endsWith("Many")) {
+            relay.seen().asMap().forEach(result::add);
+        }
+        return result;
+    }
+
+    /** Writes out {@code many} keys. */
+    private void expand(JsonObject step) {
+        if (step.has("many")) {
+            JsonArray keys = new JsonArray();
+            JsonObject values = new JsonObject();
+            IntStream.range(0, step.get("many").getAsInt()).forEach(number -> {
+                keys.add(filledIn("$many" + number));
+                values.addProperty(filledIn("$many" + number), "v" + number);
+            });
+            step.add("keys", keys);
+            step.add("values", values);
+        }
+    }
+
+    private JsonArray seeds(JsonObject fields) {
+        List<ClusterNode> nodes = fields.has("nodes")
+                ? fields.getAsJsonArray("nodes").asList().stream()
+                        .map(number -> cluster.node(number.getAsInt()))
+                        .toList()
+                : cluster.nodes();
+        JsonArray seeds = new JsonArray();
+        nodes.stream()
+                .map(ClusterNode::clientAddress)
+                .forEach(address -> seeds.add(fields.has("watched") ? relay.addressOf(address) : address));
+        return seeds;
+    }
+
+    @Override
+    public void close() {
+        try {
+            for (String client : List.copyOf(clients)) {
+                ask("close", JsonParser.parseString("{client: " + client + "}").getAsJsonObject());
+            }
+        } catch (IOException ended) {
+            failure = Objects.requireNonNullElse(failure, "close\n    " + ended.getMessage());
+        } finally {
+            relay.close();
+        }
+    }
+}
