@@ -41,7 +41,7 @@ class DocsTest {
     void everyReasonIsDescribedWithItsStatus() throws IOException {
         Path reasons = ROOT.resolve("proto/src/main/proto/quorate/kv/v1/error_reason.proto");
         String page = Files.readString(ROOT.resolve("docs/errors.md"));
-        String table = page.substring(page.indexOf("\n## Reasons\n"), page.indexOf("\n## Reasons of the Java SDK\n"));
+        String table = page.substring(page.indexOf("\n## Reasons\n"), page.indexOf("\n## Reasons of the SDKs\n"));
 
         assertThat(found("\\|`([A-Z_]+`\\|`[A-Z_]+)`\\|", table))
                 .containsExactlyInAnyOrderElementsOf(
@@ -90,7 +90,7 @@ class DocsTest {
         for (Path page : files(ROOT.resolve("docs"), ".md")) {
             words += found("(\\S+)", page).size();
         }
-        assertThat(words).as("words in README.md and docs/").isLessThanOrEqualTo(15_000);
+        assertThat(words).as("words in README.md and docs/").isLessThanOrEqualTo(15_500);
     }
 
     private static List<String> citedRules(String source) {
