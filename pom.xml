@@ -243,6 +243,7 @@
           <configuration>
             <argLine>${jvm.flags} ${test.memory}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <systemPropertyVariables><fork>${surefire.forkNumber}</fork></systemPropertyVariables>
             <properties>
               <!-- A test that hangs shall say so by name, before the whole build is stopped. -->
               <configurationParameters>junit.jupiter.execution.timeout.default = 5 m</configurationParameters>

@@ -11,6 +11,10 @@
   <artifactId>quorate-sdk</artifactId>
   <name>Quorate Java SDK</name>
   <description>A client for Quorate, a replicated key-value store.</description>
+  <properties>
+    <!-- Most of the time of these tests is waiting. -->
+    <forkCount>2</forkCount>
+  </properties>
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto</artifactId></dependency>
     <!-- To compile only: programs get the version of quorate-proto, or bring their own. -->

@@ -10,6 +10,10 @@
   </parent>
   <artifactId>quorate-server</artifactId>
   <name>Quorate server</name>
+  <properties>
+    <!-- Most of the time of these tests is waiting. -->
+    <forkCount>2</forkCount>
+  </properties>
   <dependencies>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-proto</artifactId></dependency>

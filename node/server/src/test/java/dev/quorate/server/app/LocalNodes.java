@@ -25,6 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** Whole nodes in this JVM, over real sockets and files: each has its own event loop and its own directory. */
 final class LocalNodes implements AutoCloseable {
@@ -34,6 +35,11 @@ final class LocalNodes implements AutoCloseable {
 
     /** The system may give a port again that no node has taken yet. */
     private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
+
+    private static final int PORTS = 4_000;
+
+    /** Below the ports that the kernel gives out, and apart for the two JVMs of the build: a port is free while its node is down. */
+    private static final int FIRST_PORT = 12_000 + PORTS * (Integer.getInteger("fork", 0) % 2);
 
     private final Path folder;
     private final SortedMap<Integer, Integer> firstPorts = new TreeMap<>();
@@ -185,7 +191,8 @@ final class LocalNodes implements AutoCloseable {
     /** The first of three in a row. */
     private static int freePort() throws IOException {
         while (true) {
-            try (ServerSocket first = bind(0);
+            try (ServerSocket first =
+                            bind(FIRST_PORT + ThreadLocalRandom.current().nextInt(PORTS - 2));
                     ServerSocket second = bind(first.getLocalPort() + 1);
                     ServerSocket third = bind(first.getLocalPort() + 2)) {
                 List<Integer> ports = List.of(first.getLocalPort(), second.getLocalPort(), third.getLocalPort());
@@ -193,8 +200,8 @@ final class LocalNodes implements AutoCloseable {
                     GIVEN.addAll(ports);
                     return first.getLocalPort();
                 }
-            } catch (IOException | IllegalArgumentException taken) {
-                // One of the neighbours is in use, or beyond the last port: try elsewhere.
+            } catch (IOException taken) {
+                // One of the three is in use: try elsewhere.
                 continue;
             }
         }
