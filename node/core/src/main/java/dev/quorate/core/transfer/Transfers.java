@@ -385,6 +385,7 @@ public final class Transfers implements ChangeForwarder {
 
     private void advance() {
         RingState ring = node.ring().state();
+        // Asked first, since it must count the operations of paused times too.
         if (pace.allowsAnother() && !ring.paused()) {
             beginNext(ring);
         }

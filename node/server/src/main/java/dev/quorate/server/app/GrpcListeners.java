@@ -74,7 +74,7 @@ final class GrpcListeners {
         return admission;
     }
 
-    /** @param shortcut sees each connection after all other filters */
+    /** @param shortcut sees each connection after all other filters. Its calls pass no interceptor, so {@code CallHeaders} must know the headers that one reads */
     Server clients(List<BindableService> services, ServerTransportFilter shortcut) throws IOException {
         int messageBytes = KvGrpcService.MESSAGE_BYTES;
         int calls = settings.limits().callsPerConnection();

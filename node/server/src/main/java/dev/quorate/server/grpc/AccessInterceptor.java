@@ -70,9 +70,9 @@ public final class AccessInterceptor implements ServerInterceptor {
 
     /** Finds the users of one connection's calls for keys. */
     interface ConnectionUsers {
-        /** Null if the call must be refused, which is left to this interceptor. */
+        /** Notes that the connection is served. Null if the call must be refused, which is left to this interceptor. */
         @Nullable
-        Credential knownUser(@Nullable String authorization);
+        Credential admitted(@Nullable String authorization);
     }
 
     static ConnectionUsers usersOf(Attributes transport) {
@@ -150,7 +150,7 @@ public final class AccessInterceptor implements ServerInterceptor {
         }
 
         @Override
-        public @Nullable Credential knownUser(@Nullable String authorization) {
+        public @Nullable Credential admitted(@Nullable String authorization) {
             Credential credential = credentials.of(authorization);
             if (credential.user() == null) {
                 return null;

@@ -4,6 +4,7 @@ import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,7 @@ record CallHeaders(
 
     private static final long MALFORMED = -2;
     private static final int TIMEOUT_DIGITS = 8;
+    private static final AsciiString TIMEOUT = AsciiString.cached("grpc-timeout");
     private static final AsciiString POST = AsciiString.cached("POST");
     private static final AsciiString GRPC = AsciiString.cached("application/grpc");
     private static final AsciiString GRPC_PROTO = AsciiString.cached("application/grpc+proto");
@@ -77,6 +79,12 @@ record CallHeaders(
         return plain && typed && timeoutNanos != MALFORMED && bytes <= GrpcRefusals.METADATA_BYTES
                 ? new CallHeaders(method, timeoutNanos, authorization)
                 : null;
+    }
+
+    /** Rounded up to milliseconds, and at most what eight digits of them hold, a day. */
+    static void setTimeout(Http2Headers headers, Duration left) {
+        long millis = Math.max(1, Math.min(99_999_999, left.toMillis() + 1));
+        headers.set(TIMEOUT, AsciiString.of(millis + "m"));
     }
 
     /** Of up to eight digits and a unit. */

@@ -140,7 +140,7 @@ final class ClientConnection extends ChannelOutboundHandlerAdapter {
         }
     }
 
-    /** @param call whose headers gRPC gets now, though later ones may have arrived; null afterwards */
+    /** @param call whose headers gRPC gets now, though later ones may have arrived; null afterwards. gRPC runs its interceptors meanwhile, on this thread */
     void passing(@Nullable AdmittedCall call) {
         passing = call;
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The frames of one connection, before gRPC gets them. It keeps the headers of a call for the {@link UnaryShortcut} until the first frame of data shows
- * whether the call can take it; if not, gRPC gets the headers then. Confined to the event loop.
+ * whether the call can take it; if not, gRPC gets the headers then. A call whose data never comes keeps its stream, as one without a deadline does. Confined to the event loop.
  */
 final class ShortcutListener extends Http2FrameListenerDecorator {
     /**
@@ -86,7 +86,7 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
             return false;
         }
         CallHeaders plain = CallHeaders.of(method, headers, shortcut.clusterId);
-        Credential credential = plain == null ? null : users.knownUser(plain.authorization());
+        Credential credential = plain == null ? null : users.admitted(plain.authorization());
         if (plain == null || credential == null) {
             shortcut.passedOn.increment();
             return false;
@@ -129,6 +129,10 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
 
     private void passOn(ChannelHandlerContext channel, int streamId, HeldCall call) throws Http2Exception {
         shortcut.passedOn.increment();
+        Duration left = timeLeft(call);
+        if (left != null) {
+            CallHeaders.setTimeout(call.headers, left.plusNanos(KvGrpcService.MARGIN_NANOS));
+        }
         client.passing(new ClientConnection.AdmittedCall(streamId, call.admittedOf));
         try {
             short weight = Http2CodecUtil.DEFAULT_PRIORITY_WEIGHT;

@@ -79,7 +79,9 @@ class UnaryShortcutTest {
         double before = with.metric(1, PASSED_ON);
 
         with.kv(1).withCompression("gzip").put(put("compressed", "small").build());
-        with.kv(1).put(put("large", large).build());
+        with.kv(1)
+                .withDeadlineAfter(30, TimeUnit.SECONDS)
+                .put(put("large", large).build());
 
         assertThat(with.metric(1, PASSED_ON) - before).isEqualTo(2);
         assertThat(values(with.kv(1).get(get("compressed")))).containsExactly("small");
