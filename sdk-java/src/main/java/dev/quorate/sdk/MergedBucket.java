@@ -31,7 +31,7 @@ public final class MergedBucket<T> {
 
     MergedBucket(Engine engine, String name, MergedType<T> type, String writer) {
         Codec<MergedValue> codec = Codec.of(MergedValue::toByteArray, bytes -> MergedValues.decode(type.kind, bytes));
-        this.stored = new Bucket<>(engine, new ValueShape<>(name, codec, MergedValues::join));
+        this.stored = new Bucket<>(engine, new ValueShape<>(name, codec, MergedValues.JOIN));
         this.type = type;
         this.empty = MergedValue.newBuilder().setKind(type.kind).build();
         this.writer = writer;
@@ -69,6 +69,12 @@ public final class MergedBucket<T> {
     private WriteOptions exact(WriteOptions options) {
         if (type.kind != MergedValue.Kind.KIND_COUNTER) {
             return options;
+        }
+        if (options.w() != null) {
+            throw QuorateException.local(
+                    QuorateException.Reason.QUORUM_INVALID,
+                    "an update of a counter needs a quorum, and takes no w; nothing was sent",
+                    null);
         }
         boolean weak = options.consistency() == Consistency.DEFAULT || options.consistency() == Consistency.ONE;
         return options.withMode(Mode.STRICT).withConsistency(weak ? Consistency.QUORUM : options.consistency());

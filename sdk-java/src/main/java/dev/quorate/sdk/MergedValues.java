@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The stored form of sets, maps and counters, by the rules in {@code merged_value.proto}. */
 final class MergedValues {
+    static final Resolver<MergedValue> JOIN = MergedValues::join;
+
     private static final int REMOVAL_BYTES = 4096;
     private static final int BYTES_OF_A_REMOVAL = 16;
     private static final Comparator<ByteString> BYTES = ByteString.unsignedLexicographicalComparator();
@@ -67,7 +69,7 @@ final class MergedValues {
         long room = REMOVAL_BYTES;
         for (Entry removal : removals) {
             room -= BYTES_OF_A_REMOVAL + removal.getNameBytes().size();
-            if (room < 0) {
+            if (room < 0 && !before.containsKey(removal.getName())) {
                 entries.remove(removal.getNameBytes());
             }
         }

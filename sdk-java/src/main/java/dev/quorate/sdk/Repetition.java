@@ -33,6 +33,11 @@ final class Repetition<T> {
         this.change = change;
         this.siblingsAllowed = siblingsAllowed;
         this.changeRunsOn = changeRunsOn;
+        if (MergedValues.JOIN.equals(shape.resolver())) {
+            // Made again, a change would get a later stamp, and undo what others did in between. Its bytes may be sent
+            // again.
+            answer = Answer.HARMFUL;
+        }
     }
 
     boolean isHarmless() {
