@@ -66,8 +66,8 @@ func (b Bucket[T]) Read(ctx context.Context, key string) (Versioned[T], error) {
 }
 
 func (b Bucket[T]) read(ctx context.Context, key string, redo func() bool) (Versioned[T], error) {
-	request := b.request(key).bytes(3, b.quorum(4))
-	answer, err := (&call{client: b.client, bucket: b.name, key: key, kind: opGet, options: Options{Consistency: b.options.Consistency}, redo: redo}).run(ctx, request)
+	get := call{client: b.client, bucket: b.name, key: key, kind: opGet, options: Options{Consistency: b.options.Consistency}, redo: redo}
+	answer, err := get.run(ctx, b.request(key).bytes(3, b.quorum(4)))
 	return newVersioned(b.codec, key, answer, 1, 2), err
 }
 
@@ -124,7 +124,8 @@ func (b Bucket[T]) write(ctx context.Context, c *call, data, seen []byte) ([]byt
 	c.writeOptions = b.quorum(8).number(5, flag[b.options.IfAbsent]).bytes(6, []byte(rand.Text())).number(10, flag[b.options.IfCurrent])
 	request := b.request(c.key).bytes(3, seen)
 	if c.kind == opPut {
-		if request = b.request(c.key).bytes(3, data).bytes(4, seen); b.options.TTL != 0 {
+		request = b.request(c.key).bytes(3, data).bytes(4, seen)
+		if b.options.TTL != 0 {
 			c.writeOptions = c.writeOptions.duration(9, b.options.TTL)
 		}
 	}
@@ -171,7 +172,10 @@ func (b Bucket[T]) Update(ctx context.Context, key string, change func(T) (T, er
 			}
 		}
 	})
-	return result, err
+	if err != nil {
+		return *new(T), err
+	}
+	return result, nil
 }
 
 // GetMany reads keys at the same time, and leaves out absent ones. Its error joins those of the keys that failed.

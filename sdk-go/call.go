@@ -18,7 +18,7 @@ const (
 
 var optionsField = map[byte]byte{opPut: 5, opDelete: 4}
 
-var errNoNodes = newError("CONNECT_FAILED", nil, "Config.Seeds is empty, or a local quorum finds no node in Config.Datacenter")
+var errNoNodes = newError("CONNECT_FAILED", "Config.Seeds is empty, or a local quorum finds no node in Config.Datacenter")
 
 // call is one operation with its retries. A read goes to any node. Once a write may have been applied, it goes only to the same
 // start of the same owner, which knows its request id: elsewhere it could bring back a value that others have replaced since.
@@ -32,8 +32,12 @@ type call struct {
 	anywhere     bool        // applying the write twice does no harm
 	redo         func() bool // whether its update may begin again instead
 	handedBack   bool        // it has ended for that
-	tried        map[*node]int
-	unsettled    *Error // the first failure after which it may have been applied
+	first        *node       // is asked before all others
+
+	tried     map[*node]int
+	answers   int    // failed ones
+	unsettled *Error // the first failure after which it may have been applied
+	onlyBoot  string // of the one node that may get it from then on
 }
 
 func (c *call) run(ctx context.Context, request message) (message, error) {
@@ -43,108 +47,117 @@ func (c *call) run(ctx context.Context, request message) (message, error) {
 	ctx, cancel := c.client.bounded(ctx)
 	defer cancel()
 	if known := c.client.ring.Load(); known.epoch == 0 && c.kind != opTopology {
-		if err := c.client.fetch(ctx, known); err != nil {
-			return nil, c.failure(err.(*Error))
+		if err := c.client.fetch(ctx, known, nil); err != nil {
+			return nil, c.failure(ctx, err.(*Error))
 		}
 	}
 	answer, err := c.attempts(ctx, request)
-	if err == nil {
-		return answer, nil
+	if err != nil {
+		return nil, c.failure(ctx, err)
 	}
-	return nil, c.failure(err)
+	return answer, nil
 }
 
-func (c *call) failure(last *Error) *Error {
+func (c *call) failure(ctx context.Context, last *Error) *Error {
 	own := *cmp.Or(c.unsettled, last)
-	own.Key, own.OutcomeUnknown, own.cause = c.key, c.unsettled != nil, last.cause
+	if end := c.client.ended(ctx); end != nil && !end.is("DEADLINE") { // of a deadline, what a node has said tells more
+		own = *end
+	}
+	own.Key, own.OutcomeUnknown, own.cause = c.key, c.unsettled != nil, ctx.Err()
 	return &own
 }
 
-func (c *call) attempts(ctx context.Context, request message) (message, *Error) {
+func (c *call) attempts(ctx context.Context, request message) (answer message, err *Error) {
 	if level := c.client.ring.Load().level; level < 3 && (c.options.TTL != 0 || c.options.IfCurrent) { // older nodes ignore them
-		return nil, newError("NOT_BUILT", nil, "TTL and IfCurrent need cluster level 3, not %d; run 'kvctl cluster upgrade'", level)
+		return nil, newError("NOT_BUILT", "TTL and IfCurrent need cluster level 3, not %d; run 'kvctl cluster upgrade'", level)
 	}
 	if c.client.spent.Load() > 0 {
 		c.client.spent.Add(-1)
 	}
 	c.tried = map[*node]int{}
 	deadline, _ := ctx.Deadline()
-	failure, onlyBoot := errNoNodes, ""
-	for n, answers := c.choose(), 0; n != nil; {
-		if err := c.client.ended(ctx); err != nil {
-			return nil, err
-		}
-		a := &attempt{kind: c.kind, request: request, deadline: deadline, onlyBoot: onlyBoot, done: make(chan struct{})}
+	n := cmp.Or(c.first, c.choose())
+	for n != nil && c.client.ended(ctx) == nil {
+		a := &attempt{kind: c.kind, request: request, deadline: deadline, onlyBoot: c.onlyBoot, done: make(chan struct{})}
 		if field, writes := optionsField[c.kind]; writes {
 			a.request = slices.Clip(request).bytes(field, c.writeOptions.number(7, c.number+1))
 		}
 		c.tried[n]++
 		n.send(a)
-		answer, err, boot := c.await(ctx, n, a)
-		if err == nil {
+		var boot string
+		if answer, err, boot = c.await(ctx, n, a); err == nil {
 			return answer, nil
 		}
-		if boot != "" && c.kind > opGet && !slices.Contains(nothingWritten, err.Reason) {
-			c.unsettled, c.number = cmp.Or(c.unsettled, err), c.number+1
-			if !c.anywhere {
-				onlyBoot = boot
-			}
-		}
-		failure = err
-		if boot == "" && onlyBoot == "" && err.is("CONNECT_FAILED", "CLUSTER_MISMATCH") {
-			c.tried[n] = unreachable
-		} else if answers++; !c.backOff(ctx, err, answers) {
-			break
-		}
-		c.handedBack = onlyBoot != "" && c.redo != nil && c.redo()
-		if onlyBoot == "" {
-			n = c.choose()
-		} else if c.handedBack || err.is("CONNECT_FAILED") || !slices.Contains(c.client.ring.Load().owners(c.bucket, c.key), n) {
-			break
-		}
+		n = c.next(ctx, n, err, boot)
 	}
-	return nil, failure
+	return nil, cmp.Or(err, c.client.ended(ctx), errNoNodes)
 }
 
-// backOff waits for the next attempt, if there is one.
-func (c *call) backOff(ctx context.Context, err *Error, answers int) bool {
-	delay := max(err.retryAfter, min(5*time.Millisecond<<min(answers, 7), patience))
-	again := err.Retryable && ctx.Err() == nil && (answers < maxAnswers || c.redo != nil)
+// next returns the node for another attempt when that is due, or nil. The boot is empty if nothing was sent.
+func (c *call) next(ctx context.Context, n *node, err *Error, boot string) *node {
+	if boot != "" && c.kind > opGet && !slices.Contains(nothingWritten, err.Reason) {
+		c.unsettled, c.number = cmp.Or(c.unsettled, err), c.number+1
+		if !c.anywhere {
+			c.onlyBoot = boot
+		}
+	}
+	if err.is("NODE_STARTING", "NODE_DRAINING") {
+		n.avoid()
+	}
+	unreached := boot == "" && err.is("CONNECT_FAILED", "CLUSTER_MISMATCH")
+	if unreached {
+		c.tried[n] = unreachable
+	} else if !c.backOff(ctx, err) {
+		return nil
+	}
+	if c.onlyBoot == "" {
+		return c.choose()
+	}
+	c.handedBack = c.redo != nil && c.redo()
+	if c.handedBack || unreached || !slices.Contains(c.client.ring.Load().owners(c.bucket, c.key), n) {
+		return nil
+	}
+	return n
+}
+
+func (c *call) backOff(ctx context.Context, err *Error) bool {
+	c.answers++
+	delay := max(err.retryAfter, min(5*time.Millisecond<<min(c.answers, 7), patience))
+	again := err.Retryable && ctx.Err() == nil && (c.answers < maxAnswers || c.redo != nil)
 	return again && c.client.spend() && wait(ctx, c.client, time.After(delay)) == nil
 }
 
-// await leaves a silent node if another is worth asking, and that is safe. The boot is empty if nothing was sent.
 func (c *call) await(ctx context.Context, n *node, a *attempt) (_ message, err *Error, boot string) {
-	for err == nil {
+	for period := max(min(patience, time.Until(a.deadline)/2), time.Millisecond); err == nil; {
 		heard := n.heard.Load()
 		select {
 		case <-a.done:
-			if a.err != nil && c.client.ctx.Err() != nil {
-				return nil, c.client.ended(ctx), a.boot
-			}
 			return a.answer, a.err, a.boot
 		case <-ctx.Done():
 			err = c.client.ended(ctx)
-		case <-time.After(patience):
+		case <-time.After(period):
 			if n.heard.Load() == heard {
-				n.troubled.Store(true)
+				n.avoid()
 			}
-			other := c.choose()
-			better := other != nil && !other.troubled.Load() && (n.troubled.Load() || c.tried[other] == 0)
-			if !better || a.onlyBoot != "" || c.client.spent.Load()+10 > reserve {
-				continue
-			}
-			if err = newError("DEADLINE", nil, "%s does not answer", n.address); !a.taken.Swap(true) {
-				return nil, err, ""
-			} else if c.kind > opGet && !c.anywhere && (c.redo == nil || !c.redo()) {
-				err = nil
+			if c.leaves(n, a) {
+				err = newError("DEADLINE", "%s has not answered in time", n.address)
 			}
 		}
 	}
-	if a.taken.Swap(true) {
+	if !a.settle(withdrawn) {
 		boot = "unknown"
 	}
 	return nil, err, boot
+}
+
+// leaves says whether another node is worth asking in place of a slow one, and that is safe.
+func (c *call) leaves(n *node, a *attempt) bool {
+	other := c.choose()
+	better := other != nil && !other.troubled.Load() && (n.troubled.Load() || c.tried[other] == 0)
+	if !better || c.onlyBoot != "" || c.client.spent.Load()+10 > reserve {
+		return false
+	}
+	return a.settle(withdrawn) || c.kind <= opGet || c.anywhere || c.redo != nil && c.redo()
 }
 
 // choose prefers nodes that are well, then those tried least, near ones, and owners. It returns nil if none is left.
@@ -153,7 +166,7 @@ func (c *call) choose() (best *node) {
 	for _, n := range append(known.owners(c.bucket, c.key), known.nodes...) {
 		rank := 2*c.tried[n] + known.far[n]
 		if n.troubled.Load() {
-			n.send(nil)
+			n.probe()
 			rank += 1 << 20
 		}
 		if rank == 0 {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/tls"
+	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -40,7 +41,8 @@ type Client struct {
 // New makes a client, which connects at its first call.
 func New(config Config) *Client {
 	config.Timeout, config.Writer = cmp.Or(config.Timeout, 5*time.Second), cmp.Or(config.Writer, rand.Text()[:13])
-	c := &Client{config: config, lanes: lanes{busy: map[laneKey]chan struct{}{}, contexts: map[laneKey][]byte{}}}
+	config.Seeds = strings.Fields(strings.ReplaceAll(strings.Join(config.Seeds, " "), ",", " "))
+	c := &Client{config: config, lanes: lanes{last: map[laneKey]chan struct{}{}, contexts: map[laneKey][]byte{}}}
 	c.ctx, c.close = context.WithCancel(context.Background())
 	c.ring.Store(newRing(c, nil, nil))
 	return c
@@ -50,22 +52,22 @@ func New(config Config) *Client {
 func (c *Client) Close() { c.close() }
 
 // refresh fetches the ring in the background, at most four times a second: it changes more often while slots move.
-func (c *Client) refresh() {
+func (c *Client) refresh(from *node) {
 	if known := c.ring.Load(); known.epoch > 0 && !c.fetching.Swap(true) {
 		go func() {
-			_ = c.fetch(c.ctx, known) // the next message of a node, or the next failure, tries again
+			_ = c.fetch(c.ctx, known, from) // the next message of a node, or the next failure, tries again
 			time.AfterFunc(250*time.Millisecond, func() { c.fetching.Store(false) })
 		}()
 	}
 }
 
-// fetch replaces the known ring, unless another goroutine has done so.
-func (c *Client) fetch(ctx context.Context, known *ring) error {
+// fetch replaces the known ring, unless another goroutine has done so. The node, if any, has announced a newer one.
+func (c *Client) fetch(ctx context.Context, known *ring, from *node) error {
 	return c.inLane(ctx, laneKey{}, func(ctx context.Context, _ []byte) ([]byte, error) {
 		if c.ring.Load() != known {
 			return nil, nil
 		}
-		answer, err := (&call{client: c, kind: opTopology}).run(ctx, message{})
+		answer, err := (&call{client: c, kind: opTopology, first: from}).run(ctx, message{})
 		if topology := answer.fields()[1].data; err == nil && topology.fields()[2].number >= known.epoch {
 			c.ring.Store(newRing(c, topology, known.nodes))
 		}
@@ -95,11 +97,11 @@ func wait[T any](ctx context.Context, c *Client, done <-chan T) *Error {
 func (c *Client) ended(ctx context.Context) *Error {
 	switch err := ctx.Err(); {
 	case c.ctx.Err() != nil:
-		return newError("CLIENT_CLOSED", nil, "the client is closed")
+		return newError("CLIENT_CLOSED", "the client is closed")
 	case err == context.DeadlineExceeded:
-		return newError("DEADLINE", err, "no answer in time")
+		return newError("DEADLINE", "no answer in time")
 	case err != nil:
-		return newError("INTERRUPTED", err, "the call was cancelled")
+		return newError("INTERRUPTED", "the call was cancelled")
 	}
 	return nil
 }

@@ -38,7 +38,9 @@ func Latest[T any](oldestFirst []T) T { return oldestFirst[len(oldestFirst)-1] }
 
 // Set is a sorted set of strings, whose concurrent additions and removals merge. Change it with [Bucket.Update].
 func Set() Codec[[]string] {
-	view := func(entries map[string]string) []string { return slices.Sorted(maps.Keys(entries)) }
+	view := func(entries map[string]string) []string {
+		return append([]string{}, slices.Sorted(maps.Keys(entries))...)
+	}
 	return merged(1, view, func(items []string, _ map[string]string, _ string) map[string]string {
 		entries := map[string]string{}
 		for _, item := range items {

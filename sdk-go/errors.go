@@ -32,15 +32,16 @@ type Error struct {
 	cause      error
 }
 
-func newError(reason string, cause error, format string, values ...any) *Error {
-	return &Error{Reason: reason, Message: fmt.Sprintf(format, values...), Retryable: slices.Contains(retryable, reason), cause: cause}
+func newError(reason, format string, values ...any) *Error {
+	return &Error{Reason: reason, Message: fmt.Sprintf(format, values...), Retryable: slices.Contains(retryable, reason)}
 }
 
 func (e *Error) Error() string {
+	text := fmt.Sprintf("quorate: key %q: %s (%s)", e.Key, e.Message, e.Reason)
 	if e.OutcomeUnknown {
-		return fmt.Sprintf("quorate: %s (%s; the write may have been applied)", e.Message, e.Reason)
+		text += "; the write may have been applied"
 	}
-	return fmt.Sprintf("quorate: %s (%s)", e.Message, e.Reason)
+	return text
 }
 
 // Unwrap returns the error of the context or the codec, if that was the cause.
@@ -73,7 +74,7 @@ func statusError(address string, encoded message, fallback string) *Error {
 			delay = time.Duration(parts[1].number*1e9 + parts[2].number)
 		}
 	}
-	e := newError(reason, nil, "%s: %s", address, encoded.fields()[2].data)
+	e := newError(reason, "%s: %s", address, encoded.fields()[2].data)
 	e.Details, e.retryAfter = details, delay
 	return e
 }

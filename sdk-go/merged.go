@@ -35,7 +35,8 @@ func join(siblings []message) mergedValue {
 		for entry := range sibling.repeated(2) {
 			f := entry.fields()
 			old, next := all[string(f[1].data)], field{f[2].number, f[3].data}
-			if cmp.Or(cmp.Compare(next.number, old.number), bytes.Compare(next.data, old.data)) > 0 || next.number == old.number && old.data == nil {
+			winsTie := old.data == nil || bytes.Compare(next.data, old.data) > 0
+			if next.number > old.number || next.number == old.number && winsTie {
 				all[string(f[1].data)] = next
 			}
 		}
@@ -69,7 +70,8 @@ func (v mergedValue) become(entries map[string]string) {
 	room, newestFirst := removalBytes, func(a, b string) int { return cmp.Or(cmp.Compare(v[b].number, v[a].number), cmp.Compare(a, b)) }
 	for _, name := range slices.SortedFunc(maps.Keys(v), newestFirst) {
 		if v[name].data == nil {
-			if room -= 16 + len(name); room < 0 {
+			room -= 16 + len(name)
+			if _, removedNow := before[name]; room < 0 && !removedNow {
 				delete(v, name)
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -22,17 +23,24 @@ const opTopology, opScan, opGet, opPut, opDelete = 1, 2, 3, 4, 5
 
 var methods = map[byte]string{opTopology: "/quorate.kv.v1.TopologyService/GetTopology", opScan: "/quorate.kv.v1.KvService/Scan"}
 
+// What becomes of an attempt that waits: the sender or its caller comes first.
+const sent, withdrawn = 1, 2
+
 // attempt is one operation at one node. The fields after done are set when that is closed.
 type attempt struct {
 	kind     byte
 	request  message
 	deadline time.Time
-	onlyBoot string      // if set, the node must not have restarted since
-	taken    atomic.Bool // by the sender, or by the caller who withdraws it
+	onlyBoot string // if set, the node must not have restarted since
+	fate     atomic.Int32
 	done     chan struct{}
 	answer   message
 	err      *Error
 	boot     string // of the node, if the attempt was sent
+}
+
+func (a *attempt) settle(fate int32) bool {
+	return a.fate.CompareAndSwap(0, fate) || a.fate.Load() == fate
 }
 
 func (a *attempt) end(answer message, err *Error, boot string) {
@@ -46,45 +54,64 @@ type node struct {
 	address  string
 	troubled atomic.Bool // from a failure or a silence until its next message
 	heard    atomic.Int64
+	probeAt  atomic.Int64 // in Unix milliseconds
 
 	mu      sync.Mutex
 	running bool
-	endedAt time.Time
 	queue   chan *attempt
 	sent    map[uint64]*attempt // bounded by flow control
 }
 
 func (n *node) sameAddress(other *node) bool { return n.address == other.address }
 
-// send starts the stream if there is none. Without an attempt it does so at most once a second, to notice the node's return.
+func (n *node) avoid() {
+	n.troubled.Store(true)
+	n.probeAt.Store(time.Now().UnixMilli() + 1000)
+}
+
+func (n *node) answered() {
+	n.heard.Add(1)
+	n.troubled.Store(false)
+}
+
+// probe asks a troubled node for a sign of life, at most once a second.
+func (n *node) probe() {
+	now := time.Now()
+	if due := n.probeAt.Load(); now.UnixMilli() >= due && n.probeAt.CompareAndSwap(due, now.UnixMilli()+1000) {
+		knownEpoch := message{}.number(1, n.client.ring.Load().epoch)
+		n.send(&attempt{kind: opTopology, request: knownEpoch, deadline: now.Add(time.Second), done: make(chan struct{})})
+	}
+}
+
+// send starts the stream if there is none.
 func (n *node) send(a *attempt) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if !n.running && (a != nil || time.Since(n.endedAt) > time.Second) {
+	if !n.running {
 		n.running, n.queue, n.sent = true, make(chan *attempt, maxQueued), map[uint64]*attempt{}
 		go n.run()
 	}
-	if a != nil && len(n.queue) == maxQueued {
+	if len(n.queue) == maxQueued {
 		n.client.Counters.QueueFull.Add(1)
-		a.end(nil, newError("OVERLOADED", nil, "%d calls of this client wait for %s; make fewer at once", maxQueued, n.address), "")
-	} else if a != nil {
+		a.end(nil, newError("OVERLOADED", "%d calls of this client wait for %s; make fewer at once", maxQueued, n.address), "")
+	} else {
 		n.queue <- a
 	}
 }
 
 func (n *node) run() {
 	boot, err := n.receive()
-	n.troubled.Store(true)
-	n.client.refresh()
+	n.avoid()
+	n.client.refresh(nil)
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for _, a := range n.sent {
-		a.end(nil, newError("CONNECTION_LOST", nil, "%s: the connection ended before the answer: %v", n.address, err), boot)
+		a.end(nil, newError("CONNECTION_LOST", "%s: the connection ended before the answer: %v", n.address, err), boot)
 	}
 	for len(n.queue) > 0 {
 		(<-n.queue).end(nil, grpcError(n.address, err, "CONNECT_FAILED"), "")
 	}
-	n.running, n.endedAt = false, time.Now()
+	n.running = false
 }
 
 func (n *node) dial() (context.Context, *grpc.ClientConn, error) {
@@ -95,7 +122,7 @@ func (n *node) dial() (context.Context, *grpc.ClientConn, error) {
 		return nil, nil, errors.New("the token would travel in plaintext; set Config.TLS")
 	}
 	if config.Token != "" {
-		ctx = metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+config.Token)
+		ctx = metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+strings.TrimSpace(config.Token))
 	}
 	connection, err := grpc.NewClient("dns:///"+n.address, grpc.WithTransportCredentials(security), grpc.WithNoProxy(),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 20 * time.Second, Timeout: 5 * time.Second}),
@@ -118,8 +145,7 @@ func (n *node) receive() (string, error) {
 		if err = stream.RecvMsg(&response); err != nil {
 			break
 		}
-		n.heard.Add(1)
-		n.troubled.Store(false)
+		n.answered()
 		f := response.fields()
 		greeting := f[1].data.fields()
 		if f[1].data != nil {
@@ -127,7 +153,7 @@ func (n *node) receive() (string, error) {
 			sender.Go(func() { n.transmit(ctx, connection, stream, boot, string(greeting[3].data)) })
 		}
 		if max(f[4].number, greeting[4].number) > n.client.ring.Load().epoch {
-			n.client.refresh()
+			n.client.refresh(n)
 		}
 		n.mu.Lock()
 		for outcome := range response.repeated(2) {
@@ -155,11 +181,11 @@ func (n *node) transmit(ctx context.Context, connection *grpc.ClientConn, stream
 			return
 		}
 		switch own := n.client.ring.Load().clusterID; {
-		case a.taken.Swap(true):
+		case !a.settle(sent):
 		case own != "" && own != clusterID:
-			a.end(nil, newError("CLUSTER_MISMATCH", nil, "%s belongs to cluster %s, not to %s", n.address, clusterID, own), "")
+			a.end(nil, newError("CLUSTER_MISMATCH", "%s belongs to cluster %s, not to %s", n.address, clusterID, own), "")
 		case a.onlyBoot != "" && a.onlyBoot != boot:
-			a.end(nil, newError("CONNECT_FAILED", nil, "%s has restarted", n.address), "")
+			a.end(nil, newError("CONNECT_FAILED", "%s has restarted", n.address), "")
 		case a.kind < opGet:
 			go n.invoke(ctx, connection, a, boot)
 		default:
@@ -183,6 +209,7 @@ func (n *node) invoke(ctx context.Context, connection *grpc.ClientConn, a *attem
 	if err := connection.Invoke(ctx, methods[a.kind], a.request, &answer); err != nil {
 		a.end(nil, grpcError(n.address, err, "CONNECTION_LOST"), boot)
 	} else {
+		n.answered()
 		a.end(answer, nil, boot)
 	}
 }

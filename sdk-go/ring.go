@@ -26,7 +26,8 @@ func newRing(c *Client, topology message, before []*node) *ring {
 		if i := slices.IndexFunc(before, n.sameAddress); i >= 0 {
 			n = before[i]
 		}
-		if r.nodes = append(r.nodes, n); far {
+		r.nodes = append(r.nodes, n)
+		if far {
 			r.far[n] = 1
 		}
 	}
@@ -71,7 +72,9 @@ func slot(seed []byte, bucketID uint32, key string, log2Slots uint64) uint64 {
 		}
 	}
 	text := append(binary.BigEndian.AppendUint32(make([]byte, 0, 64), bucketID), key...)
-	for text = append(append(text, make([]byte, 7-len(text)%8)...), byte(len(text))); len(text) > 0; text = text[8:] {
+	size := len(text)
+	text = append(append(text, make([]byte, 7-size%8)...), byte(size))
+	for ; len(text) > 0; text = text[8:] {
 		word := binary.LittleEndian.Uint64(text)
 		v3 ^= word
 		rounds(2)

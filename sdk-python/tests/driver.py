@@ -22,7 +22,7 @@ def change_of(step: dict[str, Any]) -> Callable[[Any], Any]:
         "assign": lambda entries: {name: value for name, value in ((entries or {}) | step["assign"]).items() if value is not None},
         "plus": lambda count: (count or 0) + step["plus"],
         "append": lambda text: (text or "") + step["append"],
-        "to": lambda _: step["to"],
+        "to": lambda _: step["to"] or quorate.DELETE,
     }
     return next(change for name, change in changes.items() if name in step)
 

@@ -1,9 +1,12 @@
 import asyncio
+import math
 import socket
 import tempfile
+import time
 import unittest
 from collections.abc import Awaitable
 from pathlib import Path
+from typing import Any
 
 import quorate
 from quorate._session import read_authority
@@ -31,7 +34,32 @@ class SilentSeedTest(unittest.IsolatedAsyncioTestCase):
         await self.connected()
         write.cancel()
         await asyncio.wait([write])
-        self.assertEqual(self.client._session.busy, {})
+        self.assertFalse(any(lock.locked() for lock in self.client._session.lanes.values()))
+
+    async def test_writes_of_a_key_take_turns_in_their_order(self) -> None:
+        order = []
+
+        async def write(name: str, times: int) -> None:
+            for _ in range(times):
+                async with self.client._session.lane(b"default", b"key", time.monotonic() + 60):
+                    order.append(name)
+                    await asyncio.sleep(0)
+
+        await asyncio.gather(write("loop", 3), write("once", 1))
+        self.assertEqual(order, ["loop", "once", "loop", "loop"])
+
+    async def test_times_must_be_numbers_and_none_is_no_option(self) -> None:
+        options: Any
+        for options in ({"timeout": math.inf}, {"ttl": math.nan}):
+            with self.assertRaises(ValueError):
+                await self.bucket.put("key", b"", **options)
+        options = {"timeout": 0.05, "ttl": None, "context": None}
+        await self.assert_fails(self.bucket.put("key", b"", **options), "DEADLINE")
+
+    async def test_another_event_loop_is_refused(self) -> None:
+        await self.assert_fails(self.bucket.put("key", b"", timeout=0.05), "DEADLINE")
+        with self.assertRaisesRegex(RuntimeError, "another event loop"):
+            await asyncio.to_thread(asyncio.run, self.bucket.get("key"))
 
     async def test_the_timeout_ends_the_call(self) -> None:
         await self.assert_fails(self.bucket.put("key", b"", timeout=0.05), "DEADLINE")

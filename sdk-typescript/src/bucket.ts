@@ -1,13 +1,21 @@
 import { randomUUID } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
 import { Call, type Options } from './call.js';
 import { type Codec, counter, encoded, type Merged, Versioned } from './codecs.js';
-import { QuorateError } from './errors.js';
-import { DELETE, GET, PUT, SCAN } from './node.js';
+import { ManyKeysError, QuorateError } from './errors.js';
+import { DELETE as DELETION, GET, PUT, SCAN } from './node.js';
 import { Session, type Settings } from './session.js';
 import { EMPTY, Writer } from './wire.js';
 
 const LEVELS = [undefined, 'one', 'quorum', 'all', 'local_quorum'];
-const MAX_ROUNDS = 5, MANY_AT_ONCE = 256;
+const MAX_ROUNDS = 5, MANY_AT_ONCE = 256, MAX_TIMEOUT = 1e9, MAX_TTL = 1e12;
+
+class Deletion {
+  declare private readonly nominal: never;
+}
+
+/** The function of an update returns it to delete the key; undefined would be a forgotten return. @example notes.update('a', () => DELETE) */
+export const DELETE = new Deletion();
 
 /**
  * Keeps one stream to each node that it uses. Make one for a program; it connects at its first call.
@@ -19,7 +27,7 @@ export class Client {
   private readonly session: Session;
 
   constructor(seeds: string | readonly string[], settings: Settings = {}) {
-    this.session = new Session([seeds].flat(), settings);
+    this.session = new Session([seeds].flat().join().split(/[\s,]+/).filter(Boolean), settings);
     this.counters = this.session.counters;
   }
 
@@ -54,24 +62,27 @@ export class Bucket<T> {
    * @example await notes.put('todo', 'shop', { ttl: 3_600_000 });
    */
   async put(key: string, value: T, options: Options = {}): Promise<void> {
-    if ('kind' in this.codec) throw new QuorateError('REQUEST_INVALID', 'a put would drop concurrent changes of a set, map or counter; use update', key);
+    if ('kind' in this.codec) {
+      throw new QuorateError('REQUEST_INVALID', 'a put would drop concurrent changes of a set, map or counter; use update', key);
+    }
     await this.carry(this.call(PUT, key, options), encoded(this.codec, key, value));
   }
 
   /** Removes what a put would replace; of a set, map or counter all that it reads first. @example await notes.delete('todo'); */
   async delete(key: string, options: Options = {}): Promise<void> {
-    if ('kind' in this.codec && !options.context) await this.update(key, () => undefined, options);
-    else await this.carry(this.call(DELETE, key, options), EMPTY);
+    if ('kind' in this.codec && !options.context) await this.update(key, () => DELETE, options);
+    else await this.carry(this.call(DELETION, key, options), EMPTY);
   }
 
   /**
-   * Reads, resolves, changes and writes a value. The function gets undefined for an absent key, deletes by returning it, and may run
+   * Reads, resolves, changes and writes a value. The function gets undefined for an absent key, deletes by returning DELETE, and may run
    * several times. If a node fails meanwhile, the update goes on through another one where that does no harm: for sets, maps and
    * counters, and if the function and the resolver leave the result as it is. Else it fails with `outcomeUnknown`.
    * @example const cart = await carts.update('alice', (cart) => [...(cart ?? []), 'book']);
    */
-  async update<R extends T | undefined>(key: string, change: (value: T | undefined) => R, options?: Options): Promise<R extends T ? T : undefined>;
-  async update(key: string, change: (value: T | undefined) => T | undefined, options: Options = {}): Promise<T | undefined> {
+  update(key: string, change: (value: T | undefined) => T, options?: Options): Promise<T>;
+  update(key: string, change: (value: T | undefined) => T | Deletion, options?: Options): Promise<T | undefined>;
+  async update(key: string, change: (value: T | undefined) => T | Deletion, options: Options = {}): Promise<T | undefined> {
     const whole = this.call(GET, key, options), deadline = whole.deadline;
     return this.session.inLane(whole, async () => {
       for (let round = 1, unsettled: QuorateError | undefined; ; ) {
@@ -80,34 +91,49 @@ export class Bucket<T> {
           read.redo = () => true;
           const seen = await this.fetch(read);
           const last = !seen.partial || round === MAX_ROUNDS; // the change must not see a part of the siblings
-          const value = last ? change(seen.value) : seen.value;
-          if (value instanceof Promise) throw new TypeError('the function of an update must not be async');
-          if (value === undefined && !seen.stored.length) return undefined;
-          const stored = value === undefined ? EMPTY : seen.encode(value, this.session.writer);
-          let harmless: boolean | undefined;
-          write.redo = () => (harmless ??= seen.survives(change, stored));
-          [write.kind, write.anywhere] = [value === undefined ? DELETE : PUT, value === undefined || 'kind' in this.codec];
-          await this.write(write, stored, seen.context);
-          if (last) return value !== undefined && 'kind' in this.codec ? seen.decode([stored]) : value;
-          round++;
+          const value = await this.replace(seen, last ? change : (same) => same as T, write);
+          if (last) return value;
         } catch (error) {
           if (!(error instanceof QuorateError)) throw error;
-          if (write.handedBack) unsettled ??= error;
-          else if (round++ >= MAX_ROUNDS || !refused(error, 'TOO_MANY_SIBLINGS', 'CONTEXT_INVALID', 'PRECONDITION_FAILED')) throw unsettled ?? error;
+          if (write.handedBack) {
+            unsettled ??= error;
+            continue;
+          }
+          if (round === MAX_ROUNDS || !refused(error, 'TOO_MANY_SIBLINGS', 'CONTEXT_INVALID', 'PRECONDITION_FAILED')) throw unsettled ?? error;
         }
+        round++;
       }
     });
   }
 
-  /** Reads keys at the same time, and leaves out absent ones; rejects with an AggregateError. @example await carts.getMany(['alice', 'bob']) */
-  async getMany(keys: Iterable<string>, options: Options = {}): Promise<Map<string, T>> {
-    const values = await forMany([...keys], async (key) => [key, await this.get(key, options)] as const);
-    return new Map(values.flatMap(([key, value]) => (value === undefined ? [] : [[key, value]])));
+  private async replace(seen: Versioned<T>, change: (value: T | undefined) => T | Deletion, write: Call): Promise<T | undefined> {
+    const value = change(seen.value);
+    if (value === undefined || value instanceof Promise) {
+      throw new TypeError('the function of an update must return the new value or DELETE, and must not be async');
+    }
+    if (value instanceof Deletion) {
+      [write.kind, write.anywhere, write.redo] = [DELETION, true, () => false];
+      if (seen.stored.length) await this.write(write, EMPTY, seen.context);
+      return undefined;
+    }
+    const stored = seen.encode(value, this.session.writer);
+    let harmless: boolean | undefined;
+    write.redo = () => (harmless ??= seen.survives(change, stored));
+    write.anywhere = 'kind' in this.codec;
+    await this.write(write, stored, seen.context);
+    return write.anywhere ? seen.decode([stored]) : value;
   }
 
-  /** Writes keys at the same time, not as a transaction; rejects with an AggregateError. @example await notes.putMany([['a', 1], ['b', 2]]) */
+  /** Reads keys at the same time, and leaves out absent ones; rejects with a ManyKeysError. @example await carts.getMany(['alice', 'bob']) */
+  async getMany(keys: Iterable<string>, options: Options = {}): Promise<Map<string, T>> {
+    if (typeof keys === 'string') throw new TypeError('getMany takes a list of keys, not one key');
+    return forMany([...keys], (key) => this.get(key, options));
+  }
+
+  /** Writes keys at the same time, not as a transaction; rejects with a ManyKeysError. @example await notes.putMany([['a', 1], ['b', 2]]) */
   async putMany(values: Iterable<readonly [string, T]>, options: Options = {}): Promise<void> {
-    await forMany([...values], ([key, value]) => this.put(key, value, options));
+    const byKey = new Map(values);
+    await forMany([...byKey.keys()], (key) => this.put(key, byKey.get(key) as T, options));
   }
 
   /**
@@ -128,6 +154,10 @@ export class Bucket<T> {
     // Half a character would be stored as U+FFFD, and different keys would become one.
     if (typeof key !== 'string' || /\p{Surrogate}/u.test(key)) throw new TypeError('a key must be a string of whole characters');
     if (!LEVELS.includes(options.consistency)) throw new TypeError(`consistency must be one of${LEVELS.join(' ')}`);
+    const sane = Math.abs(options.timeout ?? this.session.timeout) < MAX_TIMEOUT && Math.abs(options.ttl ?? 0) < MAX_TTL;
+    if (!sane) throw new RangeError(`timeout must be a number below ${MAX_TIMEOUT} ms, and ttl below ${MAX_TTL} ms`);
+    // Each call under way listens, and Node.js would warn from ten on.
+    if (options.signal) setMaxListeners(0, options.signal);
     return new Call(this.session, kind, this.name, key, deadline, options);
   }
 
@@ -169,12 +199,15 @@ function refused(error: unknown, ...reasons: string[]): boolean {
   return error instanceof QuorateError && !error.outcomeUnknown && reasons.includes(error.reason);
 }
 
-async function forMany<I, R>(items: I[], work: (item: I) => Promise<R>): Promise<R[]> {
-  const rest = items.entries(), results: R[] = [], failures: unknown[] = [];
+async function forMany<T>(keys: string[], work: (key: string) => Promise<T | undefined>): Promise<Map<string, T>> {
+  const rest = keys.values(), found = new Map<string, T>(), failures: unknown[] = [];
   const worker = async () => {
-    for (const [index, item] of rest) await work(item).then((result) => (results[index] = result), (error) => failures.push(error));
+    for (const key of rest) {
+      const value = await work(key).catch((error: unknown) => void failures.push(error));
+      if (value !== undefined) found.set(key, value);
+    }
   };
-  await Promise.all(items.slice(0, MANY_AT_ONCE).map(worker));
-  if (failures.length) throw new AggregateError(failures, `${failures.length} of ${items.length} keys have failed`);
-  return results;
+  await Promise.all(keys.slice(0, MANY_AT_ONCE).map(worker));
+  if (failures.length) throw new ManyKeysError(failures, found);
+  return found;
 }

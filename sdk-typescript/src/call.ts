@@ -14,7 +14,7 @@ const UNREACHABLE = -1;
 export interface Options {
   /** "local_quorum" needs the client's datacenter if there are several. */
   consistency?: 'one' | 'quorum' | 'all' | 'local_quorum';
-  /** Milliseconds, retries included. */
+  /** Milliseconds, retries included; for each key or page, if there are several. */
   timeout?: number;
   /** Ends the call with the reason INTERRUPTED. */
   signal?: AbortSignal;
@@ -46,6 +46,10 @@ export class Call {
   number = 0;
   /** The first failure after which it may have been applied. */
   private unsettled: QuorateError | undefined;
+  /** Of the one node that may get it from then on. */
+  private onlyBoot: string | undefined;
+  /** Failed ones. */
+  private answers = 0;
   private readonly tried = new Map<Node, number>();
 
   constructor(private readonly session: Session, public kind: number, readonly bucket: string, readonly key: string,
@@ -55,33 +59,44 @@ export class Call {
     return `${this.bucket}\0${this.key}`;
   }
 
-  async run(request: Writer, writeOptions?: Writer): Promise<Fields> {
+  async run(request: Writer, writeOptions?: Writer, first?: Node): Promise<Fields> {
     const { session, options } = this;
-    // It would end the stream, with all its calls.
-    if (request.size > MAX_REQUEST_BYTES) this.fail(new QuorateError('VALUE_TOO_LARGE', `key and value have ${request.size} bytes; nodes take at most 1 MiB`));
-    if (!session.ring.epoch && this.kind !== TOPOLOGY) {
-      await session.fetch(session.ring, this.deadline, options.signal).catch((error: QuorateError) => this.fail(error));
+    if (request.size > MAX_REQUEST_BYTES) { // it would end the stream, with all its calls
+      this.fail(new QuorateError('VALUE_TOO_LARGE', `key and value have ${request.size} bytes; nodes take at most 1 MiB`));
     }
-    // Older nodes ignore them.
-    if (session.ring.level < 3 && (options.ttl || options.ifCurrent)) this.fail(new QuorateError('NOT_BUILT', "ttl and ifCurrent need cluster level 3; run 'kvctl cluster upgrade'"));
+    if (!session.ring.epoch && this.kind !== TOPOLOGY) {
+      await session.fetch(session.ring, undefined, this.deadline, options.signal).catch((error: QuorateError) => this.fail(error));
+    }
+    if (session.ring.level < 3 && (options.ttl || options.ifCurrent)) { // older nodes ignore them
+      this.fail(new QuorateError('NOT_BUILT', "ttl and ifCurrent need cluster level 3; run 'kvctl cluster upgrade'"));
+    }
     session.spent = Math.max(0, session.spent - 0.1);
-    let onlyBoot: string | undefined, error: QuorateError | undefined;
-    for (let node = this.choose(), answers = 0; node && !session.closed && !options.signal?.aborted; ) {
+    let error: QuorateError | undefined;
+    for (let node = first ?? this.choose(); node && !session.closed && !options.signal?.aborted; ) {
       const numbered = writeOptions && new Writer().append(writeOptions.bytes()).number(7, this.number + 1);
       const whole = numbered ? new Writer().append(request.bytes()).data(this.kind === PUT ? 5 : 4, numbered) : request;
-      const [result, boot] = await this.attempt(node, whole.bytes(), onlyBoot);
+      const [result, boot] = await this.attempt(node, whole.bytes());
       if (!(result instanceof QuorateError)) return result;
       error = result;
-      if (boot !== undefined && this.kind >= PUT && !NOTHING_WRITTEN.includes(error.reason)) {
-        [this.unsettled, this.number, onlyBoot] = [this.unsettled ?? error, this.number + 1, this.anywhere ? undefined : boot];
-      }
-      if (boot === undefined && onlyBoot === undefined && ['CONNECT_FAILED', 'CLUSTER_MISMATCH'].includes(error.reason)) this.tried.set(node, UNREACHABLE);
-      else if (!(await this.backOff(error, ++answers))) break;
-      this.handedBack = onlyBoot !== undefined && this.redo?.() === true;
-      if (onlyBoot === undefined) node = this.choose();
-      else if (this.handedBack || error.reason === 'CONNECT_FAILED' || !session.ring.owners(this.bucket, this.key).includes(node)) break;
+      node = await this.next(node, error, boot);
     }
     this.fail(error ?? new QuorateError('CONNECT_FAILED', 'the client has no seeds, or no node in its datacenter'));
+  }
+
+  /** The node for another attempt, when that is due. There is no boot if nothing was sent. */
+  private async next(node: Node, error: QuorateError, boot: string | undefined): Promise<Node | undefined> {
+    if (boot !== undefined && this.kind >= PUT && !NOTHING_WRITTEN.includes(error.reason)) {
+      this.unsettled ??= error;
+      this.number++;
+      this.onlyBoot = this.anywhere ? undefined : boot;
+    }
+    if (['NODE_STARTING', 'NODE_DRAINING'].includes(error.reason)) node.avoid();
+    const unreached = boot === undefined && ['CONNECT_FAILED', 'CLUSTER_MISMATCH'].includes(error.reason);
+    if (unreached) this.tried.set(node, UNREACHABLE);
+    else if (!(await this.backOff(error))) return undefined;
+    if (this.onlyBoot === undefined) return this.choose();
+    this.handedBack = this.redo?.() === true;
+    return this.handedBack || unreached || !this.session.ring.owners(this.bucket, this.key).includes(node) ? undefined : node;
   }
 
   private fail(last: QuorateError): never {
@@ -93,10 +108,11 @@ export class Call {
   }
 
   /** Gives the result, and the node's boot if anything was sent. */
-  private attempt(node: Node, request: Buffer, onlyBoot: string | undefined): Promise<[Fields | QuorateError, string | undefined]> {
+  private attempt(node: Node, request: Buffer): Promise<[Fields | QuorateError, string | undefined]> {
     this.tried.set(node, (this.tried.get(node) ?? 0) + 1);
     return new Promise((resolve) => {
-      const { kind, deadline, options: { signal } } = this;
+      const { kind, deadline, onlyBoot, options: { signal } } = this;
+      const period = Math.min(PATIENCE, (deadline - performance.now()) / 2);
       let timer: NodeJS.Timeout;
       const end = (result: Fields | QuorateError) => {
         clearTimeout(timer);
@@ -105,22 +121,27 @@ export class Call {
         resolve([result, attempt.boot]);
       };
       const abort = () => end(interrupted(signal));
-      const watch = (heard: number) => (timer = setTimeout(look, Math.min(PATIENCE, Math.ceil(deadline - performance.now())), heard));
-      const look = (heard: number): unknown => performance.now() >= deadline || this.leaves(node, attempt, node.heard === heard)
-        ? end(new QuorateError('DEADLINE', `${node.address} has not answered in time`)) : watch(node.heard);
+      const watch = () => {
+        const heard = node.heard;
+        timer = setTimeout(() => {
+          const over = performance.now() >= deadline || this.leaves(node, attempt, node.heard === heard);
+          if (over) end(new QuorateError('DEADLINE', `${node.address} has not answered in time`));
+          else watch();
+        }, Math.max(1, Math.ceil(Math.min(period, deadline - performance.now()))));
+      };
       const attempt: Attempt = { kind, request, deadline, onlyBoot, boot: undefined, ended: false, end };
       signal?.addEventListener('abort', abort);
-      watch(node.heard);
+      watch();
       node.send(attempt);
     });
   }
 
   /** A silent node is left if another is worth asking, and that is safe. */
   private leaves(node: Node, attempt: Attempt, silent: boolean): boolean {
-    node.troubled ||= silent;
+    if (silent) node.avoid();
     const other = this.choose();
     const better = other && !other.troubled && (node.troubled || !this.tried.has(other));
-    if (!better || attempt.onlyBoot !== undefined || this.session.spent + 1 > RESERVE) return false;
+    if (!better || this.onlyBoot !== undefined || this.session.spent + 1 > RESERVE) return false;
     return attempt.boot === undefined || this.kind < PUT || this.anywhere || this.redo?.() === true;
   }
 
@@ -132,7 +153,7 @@ export class Call {
       for (const node of nodes) {
         const tried = this.tried.get(node) ?? 0, far = ring.far.get(node)!, rank = (node.troubled ? 1e6 : 0) + 2 * tried + far;
         if (rank === 0) return node;
-        if (node.troubled && !this.session.closed) node.send();
+        if (node.troubled) node.probe();
         if (rank < bestRank && tried !== UNREACHABLE && !(far && this.options.consistency === 'local_quorum')) [best, bestRank] = [node, rank];
       }
     }
@@ -140,9 +161,9 @@ export class Call {
   }
 
   /** Retries are a tenth of the calls at most, or clients would multiply the load of a cluster that has too much. */
-  private async backOff(error: QuorateError, answers: number): Promise<boolean> {
-    const delay = Math.max(error.retryAfter, Math.min(5 * 2 ** answers, PATIENCE));
-    if (!error.retryable || performance.now() + delay >= this.deadline || (answers >= MAX_ANSWERS && !this.redo)) return false;
+  private async backOff(error: QuorateError): Promise<boolean> {
+    const delay = Math.max(error.retryAfter, Math.min(5 * 2 ** ++this.answers, PATIENCE));
+    if (!error.retryable || performance.now() + delay >= this.deadline || (this.answers >= MAX_ANSWERS && !this.redo)) return false;
     const allowed = this.session.spent + 1 <= RESERVE;
     this.session.counters[allowed ? 'retries' : 'retriesRefused']++;
     this.session.spent += Number(allowed);

@@ -35,7 +35,11 @@ export function json<T>(resolve?: (oldestFirst: T[]) => T): Codec<T> {
 export const latest = <T>(oldestFirst: T[]): T => oldestFirst.at(-1)!;
 
 /** A sorted set of strings, whose concurrent additions and removals merge. @example carts.update('alice', (cart) => [...(cart ?? []), 'book']) */
-export const set: Merged<string[]> = { kind: 1, view: (entries) => [...entries.keys()], entries: (items) => new Map(items.map((item) => [item, ''])) };
+export const set: Merged<string[]> = {
+  kind: 1,
+  view: (entries) => [...entries.keys()],
+  entries: (items) => new Map(items.map((item) => [item, ''])),
+};
 
 /** Strings by name, whose concurrent changes merge name by name. @example users.update('alice', (user) => ({ ...user, city: 'Oslo' })) */
 export const map: Merged<Record<string, string>> = { kind: 2, view: Object.fromEntries, entries: (value) => new Map(Object.entries(value)) };
@@ -44,7 +48,11 @@ export const map: Merged<Record<string, string>> = { kind: 2, view: Object.fromE
 export const counter: Merged<number> = {
   kind: 3,
   view: (sums) => Number(sum(sums)),
-  entries: (value, sums, writer) => sums.set(writer, String(BigInt(sums.get(writer) ?? 0) + BigInt(value) - BigInt(Number(sum(sums))))),
+  entries(value, sums, writer) {
+    // From the number that the program saw, which is rounded above 2^53.
+    const change = BigInt(value) - BigInt(this.view(sums));
+    return sums.set(writer, String(BigInt(sums.get(writer) ?? 0) + change));
+  },
 };
 
 const sum = (sums: Map<string, string>) => [...sums.values()].reduce((total, digits) => total + BigInt(digits), 0n);
@@ -64,7 +72,8 @@ export class Versioned<T> {
    * @param partial there are more siblings than an answer can carry; an update merges all
    * @param siblings as they came from the node
    */
-  constructor(private readonly codec: Codec<T> | Merged<T>, readonly key: string, siblings: Fields[], readonly context: Uint8Array, readonly partial: boolean) {
+  constructor(private readonly codec: Codec<T> | Merged<T>, readonly key: string, siblings: Fields[],
+    readonly context: Uint8Array, readonly partial: boolean) {
     this.stored = siblings.sort(byAge).map((sibling) => sibling.data(1));
   }
 
@@ -98,7 +107,7 @@ export class Versioned<T> {
   }
 
   /** @internal Whether the result of a change stays as it is if the change is made again, or the key comes to hold it twice. */
-  survives(change: (value: T) => T | undefined, stored: Buffer): boolean {
+  survives(change: (value: T) => unknown, stored: Buffer): boolean {
     try {
       const value = () => this.decode([stored]), resolve = 'kind' in this.codec ? undefined : this.codec.resolve;
       return !!resolve && isDeepStrictEqual(resolve([value(), value()]), value()) && isDeepStrictEqual(change(value()), value());

@@ -30,6 +30,16 @@ export class QuorateError extends Error {
   }
 }
 
+/**
+ * The failures of some keys, with what getMany has found of the others.
+ * @example const found = await carts.getMany(keys).catch((error: ManyKeysError<string[]>) => error.values);
+ */
+export class ManyKeysError<T = unknown> extends AggregateError {
+  constructor(errors: unknown[], readonly values: Map<string, T>) {
+    super(errors, `${errors.length} keys have failed`);
+  }
+}
+
 /** @internal Of a google.rpc.Status. */
 export function statusError(address: string, status: Fields): QuorateError {
   const detail = (type: string) => status.messages(3).find((packed) => packed.text(1).endsWith(type))?.message(2);

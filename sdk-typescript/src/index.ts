@@ -1,5 +1,5 @@
-export { Bucket, Client } from './bucket.js';
+export { Bucket, Client, DELETE } from './bucket.js';
 export type { Options } from './call.js';
 export { bytes, counter, json, latest, map, set, Versioned, type Codec, type Merged } from './codecs.js';
-export { QuorateError } from './errors.js';
+export { ManyKeysError, QuorateError } from './errors.js';
 export type { Settings } from './session.js';

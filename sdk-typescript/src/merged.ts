@@ -29,14 +29,16 @@ export function live(entries: Entries): Map<string, string> {
 /** Stamps what differs from the wanted entries, and drops the oldest removals. */
 export function encode(kind: number, entries: Entries, wanted: ReadonlyMap<string, string>): Buffer {
   if (![...wanted].flat().every((text) => typeof text === 'string' && !/\p{Surrogate}/u.test(text))) throw new TypeError('not all are valid strings');
-  const now = Date.now() * 1000, encoded = new Writer().number(1, kind);
+  const now = Date.now() * 1000, before = live(entries), encoded = new Writer().number(1, kind);
   for (const name of new Set([...entries.keys(), ...wanted.keys()])) {
     const old = entries.get(name), value = wanted.get(name);
     if (old?.value !== value) entries.set(name, { stamp: Math.max(now, (old?.stamp ?? 0) + 1), value });
   }
   let room = REMOVAL_BYTES;
   for (const [name, { value }] of sorted(entries).sort(([, a], [, b]) => b.stamp - a.stamp)) {
-    if (value === undefined && (room -= 16 + Buffer.byteLength(name)) < 0) entries.delete(name);
+    if (value !== undefined) continue;
+    room -= 16 + Buffer.byteLength(name);
+    if (room < 0 && !before.has(name)) entries.delete(name);
   }
   for (const [name, { stamp, value }] of sorted(entries)) {
     const entry = new Writer().data(1, name).number(2, stamp);

@@ -37,20 +37,37 @@ export class Node {
   heard = 0;
   private connection: Connection | undefined;
   private readonly queue: Attempt[] = [];
-  private endedAt = -Infinity;
+  private probeAt = 0;
   private lastId = 0;
 
   constructor(private readonly session: Session, readonly address: string) {}
 
-  /** Starts the stream if there is none. Without an attempt it does so at most once a second, to notice the node's return. */
-  send(attempt?: Attempt): void {
-    if (attempt && this.queue.length === MAX_QUEUED) {
+  avoid(): void {
+    [this.troubled, this.probeAt] = [true, performance.now() + 1000];
+  }
+
+  private answered(): void {
+    this.heard++;
+    this.troubled = false;
+  }
+
+  /** Asks a troubled node for a sign of life, at most once a second. */
+  probe(): void {
+    if (performance.now() < this.probeAt || this.session.closed) return;
+    this.avoid();
+    const request = new Writer().number(1, this.session.ring.epoch).bytes();
+    this.send({ kind: TOPOLOGY, request, deadline: this.probeAt, onlyBoot: undefined, boot: undefined, ended: false, end() {} });
+  }
+
+  /** Starts the stream if there is none. */
+  send(attempt: Attempt): void {
+    if (this.queue.length === MAX_QUEUED) {
       this.session.counters.queueFull++;
       return attempt.end(new QuorateError('OVERLOADED', `${MAX_QUEUED} calls of this client wait for ${this.address}; make fewer at once`));
     }
-    if (attempt) this.queue.push(attempt);
+    this.queue.push(attempt);
     if (this.connection) this.transmitSoon(this.connection);
-    else if (attempt || performance.now() - this.endedAt > 1000) this.connect();
+    else this.connect();
   }
 
   /** Each connection has a channel of its own, so gRPC's backoff never delays the next. */
@@ -70,7 +87,8 @@ export class Node {
 
   disconnect(cause: Error): void {
     const connection = this.connection;
-    [this.connection, this.troubled, this.endedAt] = [undefined, true, performance.now()];
+    this.connection = undefined;
+    this.avoid();
     this.session.connected.delete(this);
     connection?.stream.cancel();
     connection?.channel.close();
@@ -81,13 +99,13 @@ export class Node {
   }
 
   private receive(connection: Connection, response: Fields): void {
-    [this.heard, this.troubled] = [this.heard + 1, false];
+    this.answered();
     const greeting = response.message(1);
     if (response.has(1)) {
       connection.greeting = { boot: greeting.data(2).toString('hex'), clusterId: greeting.text(3) };
       this.transmitSoon(connection);
     }
-    if (Math.max(response.number(4), greeting.number(4)) > this.session.ring.epoch) this.session.refresh();
+    if (Math.max(response.number(4), greeting.number(4)) > this.session.ring.epoch) this.session.refresh(this);
     for (const outcome of response.messages(2)) {
       const attempt = connection.sent.get(outcome.number(1));
       connection.sent.delete(outcome.number(1));
@@ -116,7 +134,10 @@ export class Node {
         }
       }
       this.queue.splice(0, taken);
-      const written = () => ((connection.writing = false), this.transmitSoon(connection));
+      const written = () => {
+        connection.writing = false;
+        this.transmitSoon(connection);
+      };
       if (batch.size) connection.stream.write(batch.bytes(), written);
       else written();
     });
@@ -129,7 +150,10 @@ export class Node {
       return;
     }
     const method = `/quorate.kv.v1.${attempt.kind === SCAN ? 'KvService/Scan' : 'TopologyService/GetTopology'}`;
-    connection.channel.makeUnaryRequest(method, same, same, attempt.request, this.session.metadata, { deadline: Date.now() + timeout },
-      (error, answer) => attempt.end(answer ? new Fields(answer) : grpcError(this.address, error!, 'CONNECTION_LOST')));
+    const limits = { deadline: Date.now() + timeout };
+    connection.channel.makeUnaryRequest(method, same, same, attempt.request, this.session.metadata, limits, (error, answer) => {
+      if (answer) this.answered();
+      attempt.end(answer ? new Fields(answer) : grpcError(this.address, error!, 'CONNECTION_LOST'));
+    });
   }
 }

@@ -56,8 +56,10 @@ export class Session {
   /** Keeps the streams to nodes that stay. A node that has left ends its stream when it stops. */
   private ringOf(topology: Fields, before: Node[]): Ring {
     const nodes = new Map(before.map((node) => [node.address, node]));
-    const nodeAt = (address: string) => nodes.set(address, nodes.get(address) ?? new Node(this, address)).get(address)!;
-    return new Ring(topology, this.seeds, this.settings.datacenter, nodeAt);
+    return new Ring(topology, this.seeds, this.settings.datacenter, (address) => {
+      if (!nodes.has(address)) nodes.set(address, new Node(this, address));
+      return nodes.get(address)!;
+    });
   }
 
   dial(address: string): grpc.Client {
@@ -77,20 +79,20 @@ export class Session {
   }
 
   /** Fetches the ring in the background, at most four times a second: it changes more often while slots move. */
-  refresh(): void {
+  refresh(announcing?: Node): void {
     if (!this.ring.epoch || this.fetching || this.closed) return;
     this.fetching = true;
     const rest = () => setTimeout(() => (this.fetching = false), 250).unref();
     // After a failure, the next message of a node or the next failure tries again.
-    this.fetch(this.ring, performance.now() + this.timeout).then(rest, rest);
+    this.fetch(this.ring, announcing, performance.now() + this.timeout).then(rest, rest);
   }
 
   /** Replaces the known ring, unless another call has done so. */
-  fetch(known: Ring, deadline: number, signal?: AbortSignal): Promise<void> {
+  fetch(known: Ring, announcing: Node | undefined, deadline: number, signal?: AbortSignal): Promise<void> {
     const call = new Call(this, TOPOLOGY, '', '', deadline, { signal });
     return this.inLane(call, async () => {
       if (this.ring !== known) return;
-      const topology = (await call.run(new Writer())).message(1);
+      const topology = (await call.run(new Writer(), undefined, announcing)).message(1);
       if (topology.number(2) >= known.epoch) this.ring = this.ringOf(topology, [...known.far.keys()]);
     });
   }
@@ -100,7 +102,9 @@ export class Session {
     const lane = call.lane;
     const earlier = this.lanes.get(lane);
     const result = earlier ? until(earlier, call).then(work) : work();
-    const both = Promise.allSettled([earlier, result]).then(() => void (this.lanes.get(lane) === both && this.lanes.delete(lane)));
+    const both = Promise.allSettled([earlier, result]).then(() => {
+      if (this.lanes.get(lane) === both) this.lanes.delete(lane);
+    });
     this.lanes.set(lane, both);
     return result;
   }
@@ -111,7 +115,8 @@ export class Session {
 
   remember(lane: string, context: Buffer): void {
     // A copy, or it would keep the whole message in memory.
-    if (this.contexts.recent.set(lane, Buffer.from(new Uint8Array(context).buffer)).size < MAX_CONTEXTS / 2) return;
+    this.contexts.recent.set(lane, Buffer.from(new Uint8Array(context).buffer));
+    if (this.contexts.recent.size < MAX_CONTEXTS / 2) return;
     this.counters.contextsForgotten += this.contexts.older.size;
     this.contexts = { recent: new Map(), older: this.contexts.recent };
   }
@@ -126,7 +131,8 @@ function until(promise: Promise<unknown>, { key, deadline, options: { signal } }
       return error ? reject(error) : resolve();
     };
     const abort = () => end(interrupted(signal, key));
-    const timer = setTimeout(() => end(new QuorateError('DEADLINE', 'earlier calls took all the time', key)), deadline - performance.now());
+    const expire = () => end(new QuorateError('DEADLINE', 'earlier calls took all the time', key));
+    const timer = setTimeout(expire, Math.max(1, deadline - performance.now()));
     if (signal?.aborted) abort();
     else signal?.addEventListener('abort', abort);
     void promise.then(() => end());

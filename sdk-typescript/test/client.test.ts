@@ -38,3 +38,8 @@ void test('closing ends the call', async (context) => {
 void test('undefined is no value', async (context) => {
   await assert.rejects((await silent(context, () => {})).put('key', undefined), failure('CODEC_FAILED'));
 });
+
+void test('times must be numbers', async (context) => {
+  const bucket = await silent(context, () => {});
+  for (const options of [{ ttl: Infinity }, { timeout: NaN }]) await assert.rejects(bucket.put('key', 1, options), RangeError);
+});

@@ -1,6 +1,6 @@
 // Does what the conformance suite asks for; sdk-conformance/README.md has the protocol.
 import { createInterface } from 'node:readline';
-import { bytes, Client, type Codec, counter, json, latest, map, type Merged, type Options, QuorateError, set, type Settings } from '../src/index.js';
+import { bytes, Client, type Codec, counter, DELETE, json, latest, map, type Merged, type Options, QuorateError, set, type Settings } from '../src/index.js';
 
 interface Step extends Settings, Omit<Options, 'context'> {
   op: string;
@@ -31,7 +31,7 @@ function change({ add, remove, assign, plus, append, to }: Step, old: unknown): 
   if (add ?? remove) return [...((old ?? []) as string[]), ...(add ?? [])].filter((item) => !remove?.includes(item));
   if (assign) return Object.fromEntries(Object.entries({ ...(old as object), ...assign }).filter(([, value]) => value !== null));
   if (plus !== undefined) return ((old ?? 0) as number) + plus;
-  return append === undefined ? (to ?? undefined) : ((old ?? '') as string) + append;
+  return append === undefined ? (to ?? DELETE) : ((old ?? '') as string) + append;
 }
 
 async function perform(step: Step): Promise<object | void> {

@@ -10,13 +10,13 @@ import pkgutil
 from ._aio import AsyncBucket, AsyncClient
 from ._blocking import Bucket, Client
 from ._call import Options
-from ._codecs import BYTES, COUNTER, MAP, SET, Codec, Versioned, json_codec, latest
-from ._errors import QuorateError
+from ._codecs import BYTES, COUNTER, DELETE, MAP, SET, Codec, Versioned, json_codec, latest
+from ._errors import ManyKeysError, QuorateError
 from ._session import Settings
 
 __version__ = "0.1.0"
-__all__ = ["BYTES", "COUNTER", "MAP", "SET", "AsyncBucket", "AsyncClient", "Bucket", "Client", "Codec", "Options"]
-__all__ += ["QuorateError", "Settings", "Versioned", "json_codec", "latest"]
+__all__ = ["BYTES", "COUNTER", "DELETE", "MAP", "SET", "AsyncBucket", "AsyncClient", "Bucket", "Client", "Codec", "Options"]
+__all__ += ["ManyKeysError", "QuorateError", "Settings", "Versioned", "json_codec", "latest"]
 
 # A program may have generated stubs in a folder quorate/kv/v1 of its own.
 __path__ = pkgutil.extend_path(__path__, __name__)

@@ -3,17 +3,17 @@ import functools
 import os
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
-from typing import Generic, Self, Unpack
+from typing import Generic, Self, Unpack, cast
 
 from . import _wire as wire
 from ._call import Call, Options
-from ._codecs import COUNTER, Codec, Merged, T, Versioned, coded, survives
-from ._errors import QuorateError
+from ._codecs import COUNTER, Change, Codec, Deletion, Merged, T, Versioned, coded, survives
+from ._errors import ManyKeysError, QuorateError
 from ._node import DELETE, GET, PUT, SCAN
 from ._session import Session, Settings
 
 LEVELS = {None: 0, "one": 1, "quorum": 2, "all": 3, "local_quorum": 4}
-MAX_ROUNDS, MANY_AT_ONCE = 5, 256
+MAX_ROUNDS, MANY_AT_ONCE, MAX_SECONDS = 5, 256, 10**9
 
 
 class AsyncClient:
@@ -26,7 +26,7 @@ class AsyncClient:
     def __init__(self, *seeds: str, **settings: Unpack[Settings]) -> None:
         if unknown := settings.keys() - Settings.__optional_keys__:
             raise TypeError(f"unknown settings {sorted(unknown)}; there are {sorted(Settings.__optional_keys__)}")
-        self._session = Session(list(seeds), settings)
+        self._session = Session(",".join(seeds).replace(",", " ").split(), _without_none(settings))
         self.counters = self._session.counters  #: How often each bound was reached.
 
     def bucket(self, name: str, codec: Codec[T] | Merged[T]) -> "AsyncBucket[T]":
@@ -66,27 +66,23 @@ class AsyncBucket(Generic[T]):
 
     async def delete(self, key: str, **options: Unpack[Options]) -> None:
         """As `Bucket.delete`: `await notes.delete("todo")`."""
-        if isinstance(self._codec, Merged) and "context" not in options:
-            await self.update(key, lambda _: None, **options)
+        if isinstance(self._codec, Merged) and options.get("context") is None:
+            await self.update(key, lambda _: Deletion.DELETE, **options)
         else:
             await self._carry(self._call(DELETE, key, options), b"")
 
-    async def update(self, key: str, change: Callable[[T | None], T | None], **options: Unpack[Options]) -> T | None:
+    async def update(self, key: str, change: Change[T], **options: Unpack[Options]) -> T | None:
         """As `Bucket.update`: `cart = await carts.update("alice", lambda cart: (cart or set()) | {"book"})`."""
         whole, unsettled, round = self._call(GET, key, options), None, 1
         async with self._session.lane(self._name, whole.key, whole.deadline):
             while True:
-                write = Call(self._session, PUT, self._name, whole.key, whole.deadline, options)
+                write = Call(self._session, PUT, self._name, whole.key, whole.deadline, whole.options)
                 try:
-                    seen = await self._read(Call(self._session, GET, self._name, whole.key, whole.deadline, options, lambda: True), key)
+                    seen = await self._read(
+                        Call(self._session, GET, self._name, whole.key, whole.deadline, whole.options, lambda: True), key
+                    )
                     last = not seen.partial or round == MAX_ROUNDS  # the change must not see a part of the siblings
-                    value = change(seen.value) if last else seen.value
-                    if value is None and not seen._stored:
-                        return None
-                    stored = b"" if value is None else coded(key, seen._encode, value, self._session.writer)
-                    write.kind, write.anywhere = DELETE if value is None else PUT, value is None or isinstance(self._codec, Merged)
-                    write.redo = functools.cache(functools.partial(survives, self._codec, change, stored))
-                    await self._write(write, stored, seen.context)
+                    value = await self._replace(seen, change if last else _unchanged, write)
                     if last:
                         return value
                 except QuorateError as error:
@@ -98,10 +94,26 @@ class AsyncBucket(Generic[T]):
                         raise (unsettled or error) from error.__cause__
                 round += 1
 
+    async def _replace(self, seen: Versioned[T], change: Change[T], write: Call) -> T | None:
+        value = change(seen.value)
+        if value is None:
+            raise TypeError("the function of an update has returned None; return the new value, or quorate.DELETE")
+        if isinstance(value, Deletion):
+            if seen._stored:
+                write.kind, write.anywhere, write.redo = DELETE, True, lambda: False
+                await self._write(write, b"", seen.context)
+            return None
+        stored = coded(seen.key, seen._encode, value, self._session.writer)
+        write.anywhere = isinstance(self._codec, Merged)
+        write.redo = functools.cache(lambda: survives(self._codec, change, stored))
+        await self._write(write, stored, seen.context)
+        return value
+
     async def get_many(self, keys: Iterable[str], **options: Unpack[Options]) -> dict[str, T]:
         """As `Bucket.get_many`: `await carts.get_many(["alice", "bob"])`."""
-        values = await _for_many(keys, lambda key: self.get(key, **options))
-        return {key: value for key, value in values.items() if value is not None}
+        if isinstance(keys, str):
+            raise TypeError("get_many takes a list of keys, not one key")
+        return await _for_many(keys, lambda key: self.get(key, **options))
 
     async def put_many(self, values: Mapping[str, T], **options: Unpack[Options]) -> None:
         """As `Bucket.put_many`: `await notes.put_many({"a": b"1", "b": b"2"})`."""
@@ -119,9 +131,14 @@ class AsyncBucket(Generic[T]):
             token = page.get(2, b"")
 
     def _call(self, kind: int, key: str, options: Options) -> Call:
+        self._session.check_loop()
+        options = _without_none(options) if options else options
         if options and (options.keys() - Options.__optional_keys__ or options.get("consistency") not in LEVELS):
             raise TypeError(f"cannot use {options}; the options are {sorted(Options.__optional_keys__)}, the levels {list(LEVELS)[1:]}")
-        deadline = time.monotonic() + options.get("timeout", self._session.timeout)
+        timeout = options.get("timeout", self._session.timeout)
+        if not abs(timeout) + abs(options.get("ttl", 0)) < MAX_SECONDS:
+            raise ValueError(f"timeout and ttl must be numbers below {MAX_SECONDS} seconds")
+        deadline = time.monotonic() + timeout
         return Call(self._session, kind, self._name, key.encode(errors="surrogateescape"), deadline, options)
 
     def _quorum(self, call: Call, mode_field: int) -> bytes:
@@ -155,17 +172,29 @@ class AsyncBucket(Generic[T]):
         self._session.remember(self._name, call.key, wire.parse(answer)[1])
 
 
-async def _for_many(keys: Iterable[str], do: Callable[[str], Awaitable[T]]) -> dict[str, T]:
-    rest, results, failures = iter(order := dict.fromkeys(keys)), {}, []
+def _unchanged(value: T | None) -> T:
+    return cast(T, value)
+
+
+def _without_none(keywords: T) -> T:
+    return cast(T, {name: value for name, value in cast(dict[str, object], keywords).items() if value is not None})
+
+
+async def _for_many(keys: Iterable[str], do: Callable[[str], Awaitable[T | None]]) -> dict[str, T]:
+    results: dict[str, T | None] = dict.fromkeys(keys)
+    rest, failures = iter(list(results)), []
 
     async def work() -> None:
         for key in rest:
             try:
                 results[key] = await do(key)
-            except QuorateError as error:
+            except Exception as error:
                 failures.append(error)
 
-    await asyncio.gather(*(work() for _ in range(min(MANY_AT_ONCE, len(order)))))
+    await asyncio.gather(*(work() for _ in range(min(MANY_AT_ONCE, len(results)))))
+    values = {key: value for key, value in results.items() if value is not None}
     if failures:
-        raise ExceptionGroup(f"{len(failures)} of {len(order)} keys have failed", failures)
-    return {key: results[key] for key in order}
+        group = ManyKeysError(f"{len(failures)} of {len(results)} keys have failed", failures)
+        group.values = values
+        raise group
+    return values

@@ -2,12 +2,13 @@ import asyncio
 import functools
 import os
 import threading
-from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping
+from collections.abc import Awaitable, Iterable, Iterator, Mapping
+from contextlib import suppress
 from typing import Generic, Self, Unpack
 
 from ._aio import AsyncBucket, AsyncClient
 from ._call import Options
-from ._codecs import Codec, Merged, T, Versioned
+from ._codecs import Change, Codec, Merged, T, Versioned
 from ._session import Settings
 
 _STARTING = threading.Lock()
@@ -16,7 +17,14 @@ _STARTING = threading.Lock()
 @functools.cache
 def _background(_process: int) -> tuple[asyncio.AbstractEventLoop, threading.Thread]:
     loop = asyncio.new_event_loop()
-    (thread := threading.Thread(target=loop.run_forever, name="quorate", daemon=True)).start()
+
+    def run() -> None:
+        while True:
+            with suppress(SystemExit, KeyboardInterrupt):  # from the function of an update; its caller gets them
+                loop.run_forever()
+
+    thread = threading.Thread(target=run, name="quorate", daemon=True)
+    thread.start()
     return loop, thread
 
 
@@ -79,21 +87,21 @@ class Bucket(Generic[T]):
         """Removes what a put would replace; of a set, map or counter all that it reads first: `notes.delete("todo")`."""
         _wait(self._bucket.delete(key, **options))
 
-    def update(self, key: str, change: Callable[[T | None], T | None], **options: Unpack[Options]) -> T | None:
+    def update(self, key: str, change: Change[T], **options: Unpack[Options]) -> T | None:
         """Reads, resolves, changes and writes a value: `cart = carts.update("alice", lambda cart: (cart or set()) | {"book"})`.
 
-        The function gets None for an absent key, deletes by returning None, and may run several times. If a node fails meanwhile, the
+        The function gets None for an absent key, deletes by returning DELETE, and may run several times. If a node fails meanwhile, the
         update goes on through another one where that does no harm: for sets, maps and counters, and if the function and the resolver
         leave the result as it is. Else it fails with `outcome_unknown`.
         """
         return _wait(self._bucket.update(key, change, **options))
 
     def get_many(self, keys: Iterable[str], **options: Unpack[Options]) -> dict[str, T]:
-        """Reads keys at the same time, and leaves out absent ones; raises an ExceptionGroup: `carts.get_many(["alice", "bob"])`."""
+        """Reads keys at the same time, and leaves out absent ones; raises ManyKeysError: `carts.get_many(["alice", "bob"])`."""
         return _wait(self._bucket.get_many(keys, **options))
 
     def put_many(self, values: Mapping[str, T], **options: Unpack[Options]) -> None:
-        """Writes keys at the same time, not as a transaction; raises an ExceptionGroup: `notes.put_many({"a": b"1", "b": b"2"})`."""
+        """Writes keys at the same time, not as a transaction; raises ManyKeysError: `notes.put_many({"a": b"1", "b": b"2"})`."""
         _wait(self._bucket.put_many(values, **options))
 
     def scan(self, prefix: str = "", **options: Unpack[Options]) -> Iterator[Versioned[T]]:

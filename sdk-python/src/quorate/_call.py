@@ -23,7 +23,7 @@ class Options(TypedDict, total=False):
     """The keywords of calls: `sessions.put("s1", session, ttl=1800, consistency="all")`."""
 
     consistency: Literal["one", "quorum", "all", "local_quorum"]  #: The last needs the client's datacenter if there are several.
-    timeout: float  #: Seconds, retries included.
+    timeout: float  #: Seconds, retries included; for each key or page, if there are several.
     ttl: float  #: Seconds after which a written value expires.
     context: bytes  #: Of a read: put and delete replace exactly what that has seen.
     if_absent: bool  #: Fail with PRECONDITION_FAILED if the key has a value; no lock.
@@ -49,6 +49,9 @@ class Call:
     number: int = 0  # of attempts that may have been applied
     handed_back: bool = False  # it has ended so that its update begins again
     unsettled: QuorateError | None = None  # the first failure after which it may have been applied
+    only_boot: bytes | None = None  # of the one node that may get it from then on
+    first: Node | None = None  # is asked before all others
+    answers: int = 0  # failed ones
     tried: dict[Node, int] = field(default_factory=dict)
 
     async def run(self, request: bytes, write_options: bytes = b"") -> bytes:
@@ -56,32 +59,37 @@ class Call:
             raise self.failure(QuorateError("VALUE_TOO_LARGE", f"key and value have {len(request)} bytes; nodes take at most 1 MiB"))
         if not self.session.ring.epoch and self.kind != TOPOLOGY:
             try:
-                await self.session.fetch(self.session.ring, self.deadline)
+                await self.session.fetch(self.session.ring, None, self.deadline)
             except QuorateError as unknown_ring:
                 raise self.failure(unknown_ring) from None
         if self.session.ring.level < 3 and (self.options.get("ttl") or self.options.get("if_current")):  # older nodes ignore them
             raise self.failure(QuorateError("NOT_BUILT", "ttl and if_current need cluster level 3; run 'kvctl cluster upgrade'"))
         self.session.spent = max(0, self.session.spent - 0.1)
-        node, answers, only_boot, error = self.choose(), 0, None, None
+        node, error = self.first or self.choose(), None
         while node and not self.session.closed:
             numbered = wire.data(OPTIONS_FIELD[self.kind], write_options + wire.number(7, self.number + 1)) if write_options else b""
-            attempt = Attempt(self.kind, request + numbered, self.deadline, only_boot)
+            attempt = Attempt(self.kind, request + numbered, self.deadline, self.only_boot)
             if isinstance(result := await self.result_of(attempt, node), bytes):
                 return result
-            error = result
-            if attempt.boot is not None and self.kind >= PUT and error.reason not in NOTHING_WRITTEN:
-                self.unsettled, self.number = self.unsettled or error, self.number + 1
-                only_boot = None if self.anywhere else attempt.boot
-            if attempt.boot is None and only_boot is None and error.reason in ("CONNECT_FAILED", "CLUSTER_MISMATCH"):
-                self.tried[node] = UNREACHABLE
-            elif not await self.back_off(error, answers := answers + 1):
-                break
-            self.handed_back = only_boot is not None and self.redo is not None and self.redo()
-            if only_boot is None:
-                node = self.choose()
-            elif self.handed_back or error.reason == "CONNECT_FAILED" or node not in self.session.ring.owners(self.bucket, self.key):
-                break
+            error, node = result, await self.next(node, result, attempt.boot)
         raise self.failure(error or QuorateError("CONNECT_FAILED", "the client has no seeds, or no node in its datacenter"))
+
+    async def next(self, node: Node, error: QuorateError, boot: bytes | None) -> Node | None:
+        """The node for another attempt, when that is due. There is no boot if nothing was sent."""
+        if boot is not None and self.kind >= PUT and error.reason not in NOTHING_WRITTEN:
+            self.unsettled, self.number = self.unsettled or error, self.number + 1
+            self.only_boot = None if self.anywhere else boot
+        if error.reason in ("NODE_STARTING", "NODE_DRAINING"):
+            node.avoid()
+        unreached = boot is None and error.reason in ("CONNECT_FAILED", "CLUSTER_MISMATCH")
+        if unreached:
+            self.tried[node] = UNREACHABLE
+        elif not await self.back_off(error):
+            return None
+        if self.only_boot is None:
+            return self.choose()
+        self.handed_back = self.redo is not None and self.redo()
+        return None if self.handed_back or unreached or node not in self.session.ring.owners(self.bucket, self.key) else node
 
     def failure(self, last: QuorateError) -> QuorateError:
         error = QuorateError("CLIENT_CLOSED", "the client is closed") if self.session.closed else self.unsettled or last
@@ -92,10 +100,10 @@ class Call:
         """Leaves a silent node if another is worth asking, and that is safe."""
         self.tried[node] = self.tried.get(node, 0) + 1
         node.send(attempt)
-        loop = asyncio.get_running_loop()
+        loop, period = asyncio.get_running_loop(), min(PATIENCE, (self.deadline - time.monotonic()) / 2)
         while attempt.result is None:
             heard, attempt.waiter = node.heard, loop.create_future()
-            timer = loop.call_later(min(PATIENCE, self.deadline - time.monotonic()), attempt.end, None)
+            timer = loop.call_later(min(period, self.deadline - time.monotonic()), attempt.end, None)
             try:
                 await attempt.waiter
             except asyncio.CancelledError:
@@ -108,10 +116,11 @@ class Call:
         return attempt.result
 
     def leaves(self, node: Node, attempt: Attempt, silent: bool) -> bool:
-        node.troubled |= silent
+        if silent:
+            node.avoid()
         other = self.choose()
         better = other is not None and not other.troubled and (node.troubled or other not in self.tried)
-        if not better or attempt.only_boot is not None or self.session.spent + 1 > RESERVE:
+        if not better or self.only_boot is not None or self.session.spent + 1 > RESERVE:
             return False
         return attempt.boot is None or self.kind < PUT or self.anywhere or (self.redo is not None and self.redo())
 
@@ -122,16 +131,17 @@ class Call:
             rank = node.troubled, self.tried.get(node, 0), ring.far[node]
             if not any(rank):
                 return node
-            if node.troubled and not self.session.closed:
-                node.send(None)
+            if node.troubled:
+                node.probe()
             if rank[1] != UNREACHABLE and not (rank[2] and self.options.get("consistency") == "local_quorum"):
                 ranked.append((rank, node))
         return min(ranked, key=lambda pair: pair[0])[1] if ranked else None
 
-    async def back_off(self, error: QuorateError, answers: int) -> bool:
+    async def back_off(self, error: QuorateError) -> bool:
         """Retries are a tenth of the calls at most, or clients would multiply the load of a cluster that has too much."""
-        delay = max(error.retry_after, min(0.005 * 2 ** min(answers, 7), PATIENCE))
-        if not error.retryable or time.monotonic() + delay >= self.deadline or (answers >= MAX_ANSWERS and not self.redo):
+        self.answers += 1
+        delay = max(error.retry_after, min(0.005 * 2 ** min(self.answers, 7), PATIENCE))
+        if not error.retryable or time.monotonic() + delay >= self.deadline or (self.answers >= MAX_ANSWERS and not self.redo):
             return False
         allowed = self.session.spent + 1 <= RESERVE
         self.session.counters["retries" if allowed else "retries_refused"] += 1

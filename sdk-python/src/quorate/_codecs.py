@@ -1,3 +1,4 @@
+import enum
 import json
 import operator
 from collections.abc import Callable
@@ -9,6 +10,15 @@ from ._errors import QuorateError
 from ._wire import parse
 
 T = TypeVar("T")
+
+
+class Deletion(enum.Enum):
+    DELETE = "delete"
+
+
+#: The function of an update returns it to delete the key. None would be too easy: `lambda cart: cart.add("book")` returns that.
+DELETE = Deletion.DELETE
+Change = Callable[[T | None], T | Deletion]
 
 
 @dataclass(frozen=True)
@@ -71,7 +81,8 @@ class Versioned(Generic[T]):
         self.context = context
         self.partial = partial  #: There are more siblings than an answer can carry; an update merges all.
         self._codec = codec
-        self._stored: list[bytes] = [fields.get(1, b"") for fields in sorted(map(parse, siblings), key=_age if siblings[1:] else len)]
+        parsed = [parse(sibling) for sibling in siblings]
+        self._stored: list[bytes] = [fields.get(1, b"") for fields in (sorted(parsed, key=_age) if len(parsed) > 1 else parsed)]
 
     @property
     def siblings(self) -> list[T]:
@@ -86,9 +97,7 @@ class Versioned(Generic[T]):
         if isinstance(self._codec, Merged):
             return coded(self.key, self._codec.decode, *self._stored)
         if not self._codec.resolve:
-            raise QuorateError(
-                "CONFLICT", f"the key has {len(self._stored)} concurrent values; give the codec a resolver, or use read", self.key
-            )
+            raise QuorateError("CONFLICT", f"the key has {len(self._stored)} siblings; give the codec a resolver, or use read", self.key)
         return coded(self.key, self._codec.resolve, self.siblings)
 
     def _encode(self, value: T, writer: str) -> bytes:
@@ -111,10 +120,11 @@ def coded(key: str, function: Callable[..., T], *arguments: object) -> T:
         raise QuorateError("CODEC_FAILED", f"the codec or resolver has failed: {cause!r}", key) from cause
 
 
-def survives(codec: Codec[T] | Merged[T], change: Callable[[T | None], T | None], stored: bytes) -> bool:
+def survives(codec: Codec[T] | Merged[T], change: Change[T], stored: bytes) -> bool:
     """Whether the result of a change stays as it is if the change is made again, or the key comes to hold it twice."""
+    if isinstance(codec, Merged) or not codec.resolve:
+        return False
     try:
-        twice = isinstance(codec, Codec) and codec.resolve and codec.resolve([codec.decode(stored), codec.decode(stored)])
-        return isinstance(codec, Codec) and codec.resolve is not None and twice == codec.decode(stored) == change(codec.decode(stored))
+        return codec.decode(stored) == codec.resolve([codec.decode(stored), codec.decode(stored)]) == change(codec.decode(stored))
     except Exception:
         return False

@@ -28,6 +28,12 @@ class QuorateError(Exception):
         return f"{self.args[1]} ({self.reason}{'; the write may have been applied' if self.outcome_unknown else ''})"
 
 
+class ManyKeysError(ExceptionGroup[Exception]):
+    """The failures of some keys: `except ManyKeysError as failed: found = failed.values`."""
+
+    values: dict[str, Any]  #: What get_many has found of the other keys.
+
+
 def status_error(address: str, status: bytes) -> QuorateError:
     """Of a google.rpc.Status."""
     fields = parse(status, 3)

@@ -31,7 +31,8 @@ def encode(kind: int, entries: Entries, wanted: dict[str, str]) -> bytes:
     changes = {name for name, _ in before.items() ^ wanted.items()}
     entries = entries | {name: (max(now, entries.get(name, ABSENT)[0] + 1), name in wanted, wanted.get(name, "")) for name in changes}
     for _, name in sorted((-stamp, name) for name, (stamp, present, _) in entries.items() if not present):
-        if (room := room - 16 - len(name.encode())) < 0:
+        room -= 16 + len(name.encode())
+        if room < 0 and name not in changes:
             del entries[name]
     return wire.number(1, kind) + b"".join(
         wire.data(2, wire.data(1, name.encode()) + wire.number(2, stamp) + (wire.data(3, value.encode()) if present else b""))

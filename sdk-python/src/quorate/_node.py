@@ -46,20 +46,32 @@ class Node:
         self.session, self.address = session, address
         self.troubled = False  # from a failure or a silence until its next message
         self.heard = 0
-        self.running, self.ended_at = False, 0.0
+        self.running, self.probe_at = False, 0.0
         self.queue: deque[Attempt] = deque()
         self.queued = asyncio.Event()
         self.sent: dict[int, Attempt] = {}  # bounded by flow control
 
-    def send(self, attempt: Attempt | None) -> None:
-        """Starts the stream if there is none. Without an attempt it does so at most once a second, to notice the node's return."""
-        if not self.running and (attempt or time.monotonic() - self.ended_at > 1):
+    def avoid(self) -> None:
+        self.troubled, self.probe_at = True, time.monotonic() + 1
+
+    def answered(self) -> None:
+        self.heard, self.troubled = self.heard + 1, False
+
+    def probe(self) -> None:
+        """Asks a troubled node for a sign of life, at most once a second."""
+        if time.monotonic() >= self.probe_at and not self.session.closed:
+            self.avoid()
+            self.send(Attempt(TOPOLOGY, wire.number(1, self.session.ring.epoch), self.probe_at, None))
+
+    def send(self, attempt: Attempt) -> None:
+        """Starts the stream if there is none."""
+        if not self.running:
             self.running = True
             self.session.spawn(self.run())
-        if attempt and len(self.queue) == MAX_QUEUED:
+        if len(self.queue) == MAX_QUEUED:
             self.session.counters["queue_full"] += 1
             attempt.end(QuorateError("OVERLOADED", f"{MAX_QUEUED} calls of this client wait for {self.address}; make fewer at once"))
-        elif attempt:
+        else:
             self.queue.append(attempt)
             self.queued.set()
 
@@ -72,13 +84,14 @@ class Node:
         except (grpc.RpcError, ValueError) as error:
             cause = error
         finally:
-            self.troubled, self.running, self.ended_at = True, False, time.monotonic()
+            self.running = False
+            self.avoid()
             why = grpc_error(self.address, cause, "CONNECTION_LOST").args[1]
             while self.sent:
                 self.sent.popitem()[1].end(QuorateError("CONNECTION_LOST", f"the connection ended before the answer: {why}"))
             while self.queue:
                 self.queue.popleft().end(grpc_error(self.address, cause, "CONNECT_FAILED"))
-            self.session.refresh()
+        self.session.refresh(None)
 
     async def receive(self, channel: grpc.aio.Channel) -> None:
         stream: grpc.aio.StreamStreamCall[bytes, bytes]
@@ -87,12 +100,13 @@ class Node:
         message: bytes
         try:
             async for message in stream:
-                self.heard, self.troubled = self.heard + 1, False
+                self.answered()
                 response = wire.parse(message, 2)
-                if greeting := wire.parse(response[1]) if 1 in response else {}:
+                greeting = wire.parse(response[1]) if 1 in response else {}
+                if greeting:
                     sender = self.session.spawn(self.transmit(channel, stream, greeting.get(2, b""), greeting[3]))
                 if max(response.get(4, 0), greeting.get(4, 0)) > self.session.ring.epoch:
-                    self.session.refresh()
+                    self.session.refresh(self)
                 for outcome in map(wire.parse, response[2]):
                     attempt = self.sent.pop(outcome[1])
                     attempt.end(status_error(self.address, outcome[5]) if 5 in outcome else outcome[attempt.kind - 1])
@@ -120,7 +134,8 @@ class Node:
                     attempt.boot = boot
                     self.session.spawn(self.invoke(channel, attempt))
                 elif attempt.result is None:
-                    attempt.boot, count, self.sent[id := next(ids)] = boot, count + 1, attempt
+                    attempt.boot, count, id = boot, count + 1, next(ids)
+                    self.sent[id] = attempt
                     timeout = wire.duration(2, max(attempt.deadline - now, 1e-6))
                     batch += wire.data(1, wire.number(1, id) + timeout + wire.data(attempt.kind, attempt.request))
             try:
@@ -133,5 +148,6 @@ class Node:
         try:
             method: grpc.aio.UnaryUnaryMultiCallable[bytes, bytes] = channel.unary_unary(METHODS[attempt.kind])
             attempt.end(await method(attempt.request, timeout=attempt.deadline - time.monotonic(), metadata=self.session.metadata))
+            self.answered()
         except (grpc.RpcError, grpc.aio.BaseError, asyncio.CancelledError) as error:
             attempt.end(grpc_error(self.address, error, "CONNECTION_LOST"))

@@ -8,6 +8,7 @@ from collections.abc import AsyncIterator, Coroutine
 from contextlib import asynccontextmanager, suppress
 from pathlib import Path
 from typing import Any, TypedDict
+from weakref import WeakValueDictionary
 
 import grpc
 
@@ -37,16 +38,27 @@ class Session:
 
     def __init__(self, seeds: list[str], settings: Settings) -> None:
         self.seeds, self.settings = seeds, settings
-        self.timeout, self.writer = settings.get("timeout", 5), settings.get("writer") or secrets.token_urlsafe(8)
+        self.timeout, self.random_name = settings.get("timeout", 5), secrets.token_urlsafe(6)
+        self.loop: asyncio.AbstractEventLoop | None = None
         self.metadata = (("authorization", f"Bearer {settings['token'].strip()}"),) if "token" in settings else ()
         self.tls = grpc.ssl_channel_credentials(read_authority(Path(settings["ca"]))) if "ca" in settings else None
         self.counters: Counter[str] = Counter()
         self.tasks: set[asyncio.Task[None]] = set()
         self.closed = self.fetching = False
         self.spent = 0.0  # retries, less a tenth for each call
-        self.busy: dict[tuple[bytes, bytes], asyncio.Event] = {}
+        self.lanes: WeakValueDictionary[tuple[bytes, bytes], asyncio.Lock] = WeakValueDictionary()
         self.contexts: OrderedDict[tuple[bytes, bytes], bytes] = OrderedDict()
         self.ring = self.ring_of(b"", {})
+
+    @property
+    def writer(self) -> str:
+        # Processes that were forked before the first call must not share a name.
+        return self.settings.get("writer") or f"{self.random_name}{os.getpid():x}"
+
+    def check_loop(self) -> None:
+        self.loop = self.loop or asyncio.get_running_loop()
+        if self.loop is not asyncio.get_running_loop():
+            raise RuntimeError("the client was used in another event loop, or before a fork; make a new one")
 
     def ring_of(self, topology: bytes, nodes: dict[str, Node]) -> Ring:
         """Keeps the streams to nodes that stay. A node that has left ends its stream when it stops."""
@@ -72,12 +84,12 @@ class Session:
             task.cancel()
         await asyncio.gather(*self.tasks, return_exceptions=True)
 
-    def refresh(self) -> None:
+    def refresh(self, announcing: Node | None) -> None:
         """Fetches the ring in the background, at most four times a second: it changes more often while slots move."""
 
         async def fetch_and_rest() -> None:
             with suppress(QuorateError):  # the next message of a node, or the next failure, tries again
-                await self.fetch(self.ring, time.monotonic() + self.timeout)
+                await self.fetch(self.ring, announcing, time.monotonic() + self.timeout)
             await asyncio.sleep(0.25)
             self.fetching = False
 
@@ -85,27 +97,27 @@ class Session:
             self.fetching = True
             self.spawn(fetch_and_rest())
 
-    async def fetch(self, known: Ring, deadline: float) -> None:
+    async def fetch(self, known: Ring, announcing: Node | None, deadline: float) -> None:
         """Replaces the known ring, unless another task has done so."""
         async with self.lane(b"", b"", deadline):
             if self.ring is known:
-                topology = parse(await Call(self, TOPOLOGY, b"", b"", deadline).run(b""))[1]
+                topology = parse(await Call(self, TOPOLOGY, b"", b"", deadline, first=announcing).run(b""))[1]
                 if parse(topology)[2] >= known.epoch:
                     self.ring = self.ring_of(topology, {node.address: node for node in known.far})
 
     @asynccontextmanager
     async def lane(self, bucket: bytes, key: bytes, deadline: float) -> AsyncIterator[None]:
         """A client's writes of one key go one after the other, each with the context of the last, so they never conflict."""
+        lock = self.lanes.setdefault((bucket, key), asyncio.Lock())
         try:
-            while (bucket, key) in self.busy:
-                await asyncio.wait_for(self.busy[bucket, key].wait(), deadline - time.monotonic())
+            async with asyncio.timeout(deadline - time.monotonic()):
+                await lock.acquire()
         except TimeoutError:
             raise QuorateError("DEADLINE", "earlier calls took all the time", key.decode(errors="surrogateescape")) from None
-        self.busy[bucket, key] = asyncio.Event()
         try:
             yield
         finally:
-            self.busy.pop((bucket, key)).set()
+            lock.release()
 
     def remember(self, bucket: bytes, key: bytes, context: bytes) -> None:
         self.contexts[bucket, key] = context

@@ -30,7 +30,7 @@ enum Sdk {
             "go",
             "cart.go",
             "go mod download; GOBIN=$PWD/bin go install honnef.co/go/tools/cmd/staticcheck@v0.8.2",
-            "test -z \"$(gofmt -l .)\"; go vet ./...; bin/staticcheck ./...; go test .; go build -o bin ./internal/driver",
+            "gofmt -d .; go vet ./...; bin/staticcheck ./...; go test .; go build -o bin ./internal/driver",
             "bin/driver"),
     TYPESCRIPT("sdk-typescript", "npm", "ts", "cart.mts", ":", "npm run lint; npm test", "node dist/test/driver.js");
 

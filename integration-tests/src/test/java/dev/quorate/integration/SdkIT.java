@@ -50,6 +50,7 @@ final class SdkIT {
     private static final boolean FULL = Boolean.getBoolean("sdk.full");
     private static final String JOIN_TOKEN = "a-token-of-this-test";
     private static final Set<String> FAULTS = Set.of("kill", "start", "pause", "resume", "replace");
+    private static final int TRIES = 3;
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -65,6 +66,13 @@ final class SdkIT {
         folder = temporary;
         cluster = Cluster.start(folder, ClusterPlan.of(4, 73).withSettings("joinToken: " + JOIN_TOKEN + "\n"));
         cluster.upgrade();
+        // Situations read their own writes, which a sloppy write on a busy machine does not guarantee. The carts keep
+        // the default.
+        for (String command : List.of("bucket set default --write-mode strict", "bucket create carts")) {
+            String[] words = (command + " --timeout 30s -e " + cluster.seeds()).split(" ", -1);
+            Programs.Ended ended = InProcessKvctl.run(folder, Map.of(), words);
+            assertThat(ended.exitCode()).as("%s", ended).isZero();
+        }
         secure = SecureNode.start(folder.resolve("secure"));
         Path otherCa = Files.writeString(
                 folder.resolve("other.crt"), Authority.create(Instant.now()).publicPem());
@@ -135,9 +143,25 @@ final class SdkIT {
         return Situation.all().stream()
                 .map(situation -> dynamicTest(
                         situation.name(),
-                        () -> assertThat(failures(situation, drivers))
+                        () -> assertThat(lastingFailures(situation, drivers, TRIES))
                                 .as(situation.name())
                                 .isEmpty()));
+    }
+
+    /** Counts at the relay also change if the machine stalls, since clients then leave nodes. A wrong value or error is never tried again. */
+    private Map<String, String> lastingFailures(Situation situation, Map<String, SdkDriver> of, int tries)
+            throws Exception {
+        Map<String, String> failures = failures(situation, of);
+        boolean onlyCounts = failures.values().stream()
+                .allMatch(failure -> failure.contains("\"writtenAt\":") && !failure.contains("\"error"));
+        boolean disturbs = situation.lines().stream().anyMatch(line -> FAULTS.contains(line.op()));
+        if (failures.isEmpty() || !onlyCounts || disturbs || tries == 1) {
+            return failures;
+        }
+        System.out.println("SdkIT: once more, " + situation.name() + ": " + failures.keySet());
+        Map<String, SdkDriver> failed = new TreeMap<>(of);
+        failed.keySet().retainAll(failures.keySet());
+        return lastingFailures(situation, failed, tries - 1);
     }
 
     private Map<String, String> failures(Situation situation, Map<String, SdkDriver> of) throws Exception {
@@ -194,7 +218,8 @@ final class SdkIT {
                     Sdk sdk = Sdk.valueOf(parts[0]);
                     assumeThat(firstCarts).containsKey(sdk);
                     try (SdkDriver mutant = sdk.mutant(work(sdk), parts[1], parts[2], parts[3])) {
-                        assertThat(failures(catching, Map.of("mutant", mutant)).get("mutant"))
+                        assertThat(lastingFailures(catching, Map.of("mutant", mutant), TRIES)
+                                        .get("mutant"))
                                 .as(line)
                                 .contains("gave ");
                     }

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 final class SharedCarts {
     private static final int CARTS = 50;
     private static final int ITEMS_OF_A_FULL_CART = 30;
-    private static final String COUNTER = "carts/changes";
+    private static final String COUNTER = "changes";
 
     /** Acknowledged, and no removal was begun. */
     private final Set<String> added = ConcurrentHashMap.newKeySet();
@@ -39,7 +39,7 @@ final class SharedCarts {
 
     /** Adds an item, and removes one if the cart is full. */
     void change(SdkDriver driver, Random random) {
-        String cart = "carts/" + random.nextInt(CARTS);
+        String cart = "cart" + random.nextInt(CARTS);
         String item = Integer.toString(items.incrementAndGet(), Character.MAX_RADIX);
         JsonObject result = update(driver, cart, "codec: set, add: ['" + item + "']");
         if (result.has("error")) {
@@ -75,7 +75,7 @@ final class SharedCarts {
     /** Call when no change is under way, and all nodes are up. */
     void judge(SdkDriver reader) {
         Set<String> found = IntStream.range(0, CARTS)
-                .mapToObj(cart -> "carts/" + cart)
+                .mapToObj(cart -> "cart" + cart)
                 .flatMap(cart -> Stream.of(read(reader, cart, "set"))
                         .filter(JsonElement::isJsonArray)
                         .flatMap(content -> content.getAsJsonArray().asList().stream())
@@ -95,7 +95,7 @@ final class SharedCarts {
     }
 
     private static JsonObject ask(SdkDriver driver, String op, String fields) {
-        String step = "{op: " + op + ", client: carts, bucket: default, timeout: 20000, " + fields + "}";
+        String step = "{op: " + op + ", client: carts, bucket: carts, timeout: 20000, " + fields + "}";
         try {
             return driver.perform(JsonParser.parseString(step).getAsJsonObject());
         } catch (IOException ended) {

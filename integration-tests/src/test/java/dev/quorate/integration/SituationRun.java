@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -54,15 +55,24 @@ final class SituationRun implements AutoCloseable {
         }
         Line line = new Line(filledIn(written.text()));
         try {
-            long endNanos = System.nanoTime() + EVENTUALLY.toNanos();
-            JsonObject result = resultOf(line);
-            while (!line.accepts(result) && line.fields().has("eventually") && System.nanoTime() - endNanos < 0) {
-                result = resultOf(line);
+            JsonObject result = lastResultOf(line);
+            if (!line.accepts(result)) {
+                // The large fields last, where they are cut off.
+                Optional.ofNullable(result.remove("values")).ifPresent(values -> result.add("values", values));
+                failure = String.format("%s%n    gave %.1000s", written.text(), result);
             }
-            failure = line.accepts(result) ? null : written.text() + "\n    gave " + result;
         } catch (IOException | UncheckedIOException ended) {
             failure = written.text() + "\n    " + ended.getMessage();
         }
+    }
+
+    private JsonObject lastResultOf(Line line) throws IOException {
+        long endNanos = System.nanoTime() + EVENTUALLY.toNanos();
+        JsonObject result = resultOf(line);
+        while (!line.accepts(result) && line.fields().has("eventually") && System.nanoTime() - endNanos < 0) {
+            result = resultOf(line);
+        }
+        return result;
     }
 
     private String filledIn(String text) {
@@ -104,6 +114,9 @@ final class SituationRun implements AutoCloseable {
         result.addProperty("millis", (System.nanoTime() - beganNanos) / 1_000_000);
         if (result.has("context")) {
             placeholders.put("%CONTEXT", result.get("context").getAsString());
+            result.getAsJsonArray("siblings").asList().stream()
+                    .limit(1)
+                    .forEach(first -> placeholders.put("%VALUE", first.getAsString()));
         }
         if (result.has("values")) {
             result.addProperty("size", result.getAsJsonObject("values").size());
