@@ -23,6 +23,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     /** If the node started a whole message at once, client and node would wait for each other by turns. */
     private static final int OPERATIONS_PER_TURN = 16;
 
+    /** Of one message. The outcomes of each turn are a message too, which costs a client in Python as much as five operations. */
+    private static final int MOST_TURNS = 4;
+
     /**
      * The loop runs tasks for up to a second before it reads its sockets again, so many busy streams would keep all other clients waiting. An older message
      * continues with a timer, which runs after the sockets were read.
@@ -131,7 +134,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
 
     /** Starts a few at a time: while the node works on the next ones, the client already has these outcomes, and the log these writes. */
     private void begin(PipelineRequest request, int from, boolean later) {
-        int end = Math.min(request.getOperationsCount(), from + OPERATIONS_PER_TURN);
+        int end = Math.min(
+                request.getOperationsCount(),
+                from + Math.max(OPERATIONS_PER_TURN, request.getOperationsCount() / MOST_TURNS));
         int next = from;
         while (next < end && !closed && mayBegin()) {
             begin(request.getOperations(next++), later);
@@ -234,7 +239,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private void confined(Runnable task) {
         context.defects().confine("pipeline", task, () -> {
             close();
-            observer.onError(StatusMapping.exception(StatusMapping.streamEnded(
+            observer.onError(StatusMapping.exception(StatusMapping.streamFailed(
                     "The node failed because of a defect in its code; its log has the details. Operations without an"
                             + " outcome may have been applied.")));
         });

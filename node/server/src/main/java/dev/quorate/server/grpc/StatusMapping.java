@@ -378,6 +378,11 @@ final class StatusMapping {
         return status(new Form(Code.UNAVAILABLE, 1, "", why), "NODE_DRAINING", Map.of());
     }
 
+    /** Not {@link #streamEnded}, whose reason tells clients that operations without an outcome were not begun. */
+    static Status streamFailed(String why) {
+        return status(new Form(Code.INTERNAL, why), "INTERNAL", Map.of());
+    }
+
     static StatusRuntimeException exception(Status status) {
         return StatusProto.toStatusRuntimeException(status);
     }

@@ -44,6 +44,7 @@ import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.system.SystemClock;
 import dev.quorate.server.system.SystemRandom;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -108,7 +109,9 @@ class DefectTest {
                 .isEqualTo(request.build().getSerializedSize());
         assertThat(client.ended.get(20, TimeUnit.SECONDS)).isSameAs(stream);
         assertThat(metrics.value("admission_arriving_bytes")).isZero();
-        assertThat(client.error.get(20, TimeUnit.SECONDS)).hasMessageContaining("UNAVAILABLE");
+        // NODE_DRAINING would tell the client that none of its open operations was applied.
+        assertThat(StatusMapping.reasonOf((StatusRuntimeException) client.error.get(20, TimeUnit.SECONDS)))
+                .isEqualTo("INTERNAL");
         assertThat(ofTheNode).isEmpty();
     }
 
