@@ -95,6 +95,8 @@ final class AutoscaleIT {
                             return Instant.now().isAfter(end)
                                     && cluster.machines().size() == 3;
                         });
+                // Reading all writes back is demand too.
+                copies.forEach(copy -> copy.destroyForcibly().onExit().join());
                 load.judge();
             }
             assertThat(most).hasValue(6);
