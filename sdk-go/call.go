@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"sync"
 	"time"
 )
 
@@ -15,6 +16,8 @@ const (
 	patience    = 500 * time.Millisecond // with one node, if another may be asked
 	unreachable = -1                     // in call.tried
 )
+
+var timers = sync.Pool{New: func() any { return time.NewTimer(time.Hour) }}
 
 var optionsField = map[byte]byte{opPut: 5, opDelete: 4}
 
@@ -34,6 +37,7 @@ type call struct {
 	handedBack   bool        // it has ended for that
 	first        *node       // is asked before all others
 
+	deadline  time.Time // not a context of its own, which would cost as much as the rest of a get
 	tried     map[*node]int
 	answers   int    // failed ones
 	unsettled *Error // the first failure after which it may have been applied
@@ -44,8 +48,7 @@ func (c *call) run(ctx context.Context, request message) (message, error) {
 	if len(request) > maxRequestBytes { // it would end the stream, with all its calls
 		return nil, keyError(c.key, "VALUE_TOO_LARGE", fmt.Errorf("key and value have %d bytes; nodes take at most 1 MiB", len(request)))
 	}
-	ctx, cancel := c.client.bounded(ctx)
-	defer cancel()
+	c.deadline = c.client.deadline(ctx)
 	if known := c.client.ring.Load(); known.epoch == 0 && c.kind != opTopology {
 		if err := c.client.fetch(ctx, known, nil); err != nil {
 			return nil, c.failure(ctx, err.(*Error))
@@ -64,6 +67,9 @@ func (c *call) failure(ctx context.Context, last *Error) *Error {
 		own = *end
 	}
 	own.Key, own.OutcomeUnknown, own.cause = c.key, c.unsettled != nil, ctx.Err()
+	if own.cause == nil && time.Until(c.deadline) <= 0 {
+		own.cause = context.DeadlineExceeded
+	}
 	return &own
 }
 
@@ -74,15 +80,12 @@ func (c *call) attempts(ctx context.Context, request message) (answer message, e
 	if c.client.spent.Load() > 0 {
 		c.client.spent.Add(-1)
 	}
-	c.tried = map[*node]int{}
-	deadline, _ := ctx.Deadline()
-	n := cmp.Or(c.first, c.choose())
+	n := cmp.Or(c.first, c.choose(nil))
 	for n != nil && c.client.ended(ctx) == nil {
-		a := &attempt{kind: c.kind, request: request, deadline: deadline, onlyBoot: c.onlyBoot, done: make(chan struct{})}
+		a := &attempt{kind: c.kind, request: request, deadline: c.deadline, onlyBoot: c.onlyBoot, done: make(chan struct{})}
 		if field, writes := optionsField[c.kind]; writes {
 			a.request = slices.Clip(request).bytes(field, c.writeOptions.number(7, c.number+1))
 		}
-		c.tried[n]++
 		n.send(a)
 		var boot string
 		if answer, err, boot = c.await(ctx, n, a); err == nil {
@@ -95,6 +98,10 @@ func (c *call) attempts(ctx context.Context, request message) (answer message, e
 
 // next returns the node for another attempt when that is due, or nil. The boot is empty if nothing was sent.
 func (c *call) next(ctx context.Context, n *node, err *Error, boot string) *node {
+	if c.tried == nil {
+		c.tried = map[*node]int{}
+	}
+	c.tried[n]++
 	if boot != "" && c.kind > opGet && !slices.Contains(nothingWritten, err.Reason) {
 		c.unsettled, c.number = cmp.Or(c.unsettled, err), c.number+1
 		if !c.anywhere {
@@ -111,7 +118,7 @@ func (c *call) next(ctx context.Context, n *node, err *Error, boot string) *node
 		return nil
 	}
 	if c.onlyBoot == "" {
-		return c.choose()
+		return c.choose(nil)
 	}
 	c.handedBack = c.redo != nil && c.redo()
 	if c.handedBack || unreached || !slices.Contains(c.client.ring.Load().owners(c.bucket, c.key), n) {
@@ -123,23 +130,26 @@ func (c *call) next(ctx context.Context, n *node, err *Error, boot string) *node
 func (c *call) backOff(ctx context.Context, err *Error) bool {
 	c.answers++
 	delay := max(err.retryAfter, min(5*time.Millisecond<<min(c.answers, 7), patience))
-	again := err.Retryable && ctx.Err() == nil && (c.answers < maxAnswers || c.redo != nil)
+	again := err.Retryable && delay < time.Until(c.deadline) && (c.answers < maxAnswers || c.redo != nil)
 	return again && c.client.spend() && wait(ctx, c.client, time.After(delay)) == nil
 }
 
 func (c *call) await(ctx context.Context, n *node, a *attempt) (_ message, err *Error, boot string) {
-	for period := max(min(patience, time.Until(a.deadline)/2), time.Millisecond); err == nil; {
+	timer := timers.Get().(*time.Timer)
+	defer func() { timer.Stop(); timers.Put(timer) }()
+	for period := min(patience, time.Until(c.deadline)/2); err == nil; period = min(period, time.Until(c.deadline)) {
+		timer.Reset(period)
 		heard := n.heard.Load()
 		select {
 		case <-a.done:
 			return a.answer, a.err, a.boot
 		case <-ctx.Done():
 			err = c.client.ended(ctx)
-		case <-time.After(period):
+		case <-timer.C:
 			if n.heard.Load() == heard {
 				n.avoid()
 			}
-			if c.leaves(n, a) {
+			if time.Until(c.deadline) <= 0 || c.leaves(n, a) {
 				err = newError("DEADLINE", "%s has not answered in time", n.address)
 			}
 		}
@@ -152,7 +162,7 @@ func (c *call) await(ctx context.Context, n *node, a *attempt) (_ message, err *
 
 // leaves says whether another node is worth asking in place of a slow one, and that is safe.
 func (c *call) leaves(n *node, a *attempt) bool {
-	other := c.choose()
+	other := c.choose(n)
 	better := other != nil && !other.troubled.Load() && (n.troubled.Load() || c.tried[other] == 0)
 	if !better || c.onlyBoot != "" || c.client.spent.Load()+10 > reserve {
 		return false
@@ -160,19 +170,22 @@ func (c *call) leaves(n *node, a *attempt) bool {
 	return a.settle(withdrawn) || c.kind <= opGet || c.anywhere || c.redo != nil && c.redo()
 }
 
-// choose prefers nodes that are well, then those tried least, near ones, and owners. It returns nil if none is left.
-func (c *call) choose() (best *node) {
+// choose prefers nodes that are well, then those tried least, near ones, and owners. It returns nil if no other is left.
+func (c *call) choose(except *node) (best *node) {
 	known, bestRank := c.client.ring.Load(), math.MaxInt
-	for _, n := range append(known.owners(c.bucket, c.key), known.nodes...) {
-		rank := 2*c.tried[n] + known.far[n]
-		if n.troubled.Load() {
-			n.probe()
-			rank += 1 << 20
-		}
-		if rank == 0 {
-			return n
-		} else if rank < bestRank && c.tried[n] != unreachable && (known.far[n] == 0 || c.options.Consistency != LocalQuorum) {
-			best, bestRank = n, rank
+	for _, nodes := range [][]*node{known.owners(c.bucket, c.key), known.nodes} {
+		for _, n := range nodes {
+			rank := 2*c.tried[n] + known.far[n]
+			if n.troubled.Load() {
+				n.probe()
+				rank += 1 << 20
+			}
+			allowed := n != except && c.tried[n] != unreachable && (known.far[n] == 0 || c.options.Consistency != LocalQuorum)
+			if allowed && rank == 0 {
+				return n
+			} else if allowed && rank < bestRank {
+				best, bestRank = n, rank
+			}
 		}
 	}
 	return best

@@ -75,11 +75,11 @@ func (c *Client) fetch(ctx context.Context, known *ring, from *node) error {
 	})
 }
 
-func (c *Client) bounded(ctx context.Context) (context.Context, context.CancelFunc) {
-	if _, has := ctx.Deadline(); has {
-		return ctx, func() {}
+func (c *Client) deadline(ctx context.Context) time.Time {
+	if deadline, has := ctx.Deadline(); has {
+		return deadline
 	}
-	return context.WithTimeout(ctx, c.config.Timeout)
+	return time.Now().Add(c.config.Timeout)
 }
 
 // wait returns nil if done comes before the end of the call and of the client.

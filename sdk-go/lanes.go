@@ -18,7 +18,7 @@ type lanes struct {
 
 // inLane runs a write, which gets the carried context and returns the next. The wait counts towards its deadline.
 func (c *Client) inLane(ctx context.Context, key laneKey, write func(ctx context.Context, carried []byte) ([]byte, error)) error {
-	ctx, cancel := c.bounded(ctx)
+	ctx, cancel := context.WithDeadline(ctx, c.deadline(ctx))
 	defer cancel()
 	earlier, leave := c.lanes.enter(key)
 	if earlier != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -105,8 +106,12 @@ func (n *node) run() {
 	n.client.refresh(nil)
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	unanswered := grpcError(n.address, err, "CONNECTION_LOST")
+	if !unanswered.is("NODE_DRAINING") { // a node that stops has answered all that it began
+		unanswered = newError("CONNECTION_LOST", "the connection ended before the answer: %s", unanswered.Message)
+	}
 	for _, a := range n.sent {
-		a.end(nil, newError("CONNECTION_LOST", "%s: the connection ended before the answer: %v", n.address, err), boot)
+		a.end(nil, unanswered, boot)
 	}
 	for len(n.queue) > 0 {
 		(<-n.queue).end(nil, grpcError(n.address, err, "CONNECT_FAILED"), "")
@@ -194,6 +199,9 @@ func (n *node) transmit(ctx context.Context, connection *grpc.ClientConn, stream
 			n.mu.Unlock()
 			operation = operation[:0].number(1, id).duration(2, max(time.Until(a.deadline), 1)).bytes(a.kind, a.request)
 			batch, count = batch.bytes(1, operation), count+1
+		}
+		if len(n.queue) == 0 {
+			runtime.Gosched() // callers that are about to run add their operations to this message
 		}
 		if count > 0 && (len(n.queue) == 0 || count == batchOperations || len(batch) >= batchBytes) {
 			_ = stream.SendMsg(batch) // the receiver gets the error

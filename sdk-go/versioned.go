@@ -19,16 +19,26 @@ type Versioned[T any] struct {
 }
 
 func newVersioned[T any](codec Codec[T], key string, answer message, siblingsField, contextField uint64) Versioned[T] {
-	stored := slices.SortedFunc(answer.repeated(siblingsField), func(a, b message) int {
+	v := Versioned[T]{Key: key, codec: codec}
+	for number, value := range answer.each {
+		switch number {
+		case siblingsField:
+			v.stored = append(v.stored, value.data)
+		case contextField:
+			v.Context = value.data
+		case 5:
+			v.Partial = true
+		}
+	}
+	slices.SortFunc(v.stored, func(a, b message) int {
 		timeA, timeB := a.fields()[3].data.fields(), b.fields()[3].data.fields()
 		return cmp.Or(cmp.Compare(timeA[1].number, timeB[1].number), cmp.Compare(timeA[2].number, timeB[2].number),
 			bytes.Compare(a.fields()[2].data, b.fields()[2].data))
 	})
-	for i, sibling := range stored {
-		stored[i] = sibling.fields()[1].data
+	for i, sibling := range v.stored {
+		v.stored[i] = sibling.fields()[1].data
 	}
-	f := answer.fields()
-	return Versioned[T]{key, f[contextField].data, f[5].number != 0, codec, stored}
+	return v
 }
 
 // Found says whether the key has a value.

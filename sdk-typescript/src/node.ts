@@ -93,7 +93,9 @@ export class Node {
     connection?.stream.cancel();
     connection?.channel.close();
     const lost = `${this.address}: the connection ended before the answer: ${cause.message}`;
-    connection?.sent.forEach((attempt) => attempt.end(new QuorateError('CONNECTION_LOST', lost)));
+    // A node that stops has answered all that it began.
+    const reason = grpcError(this.address, cause, '').reason === 'NODE_DRAINING' ? 'NODE_DRAINING' : 'CONNECTION_LOST';
+    connection?.sent.forEach((attempt) => attempt.end(new QuorateError(reason, lost)));
     this.queue.splice(0).forEach((attempt) => attempt.end(grpcError(this.address, cause, 'CONNECT_FAILED')));
     this.session.refresh();
   }

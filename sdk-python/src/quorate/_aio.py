@@ -27,6 +27,7 @@ class AsyncClient:
         if unknown := settings.keys() - Settings.__optional_keys__:
             raise TypeError(f"unknown settings {sorted(unknown)}; there are {sorted(Settings.__optional_keys__)}")
         self._session = Session(",".join(seeds).replace(",", " ").split(), _without_none(settings))
+        _checked({"timeout": self._session.timeout})
         self.counters = self._session.counters  #: How often each bound was reached.
 
     def bucket(self, name: str, codec: Codec[T] | Merged[T]) -> "AsyncBucket[T]":
@@ -49,10 +50,15 @@ class AsyncBucket(Generic[T]):
 
     def __init__(self, session: Session, name: str, codec: Codec[T] | Merged[T]) -> None:
         self._session, self._name, self._codec = session, (name or "default").encode(), codec
+        self._head = wire.data(1, self._name)
 
     async def get(self, key: str, **options: Unpack[Options]) -> T | None:
         """As `Bucket.get`: `cart = await carts.get("alice")`."""
-        return (await self._read(self._call(GET, key, options), key)).value
+        call = self._call(GET, key, options)
+        answer = wire.parse(await call.run(self._read_request(call)), 1)
+        if len(answer[1]) == 1:  # the usual case, in which a Versioned would only cost time
+            return coded(key, self._codec.decode, wire.parse(answer[1][0]).get(1, b""))
+        return Versioned(self._codec, key, answer[1], b"", False).value
 
     async def read(self, key: str, **options: Unpack[Options]) -> Versioned[T]:
         """As `Bucket.read`: `siblings = (await notes.read("todo")).siblings`."""
@@ -124,7 +130,7 @@ class AsyncBucket(Generic[T]):
         token = None
         while token != b"":
             call = self._call(SCAN, prefix, options)
-            request = wire.data(1, self._name) + wire.data(3, call.key) + wire.data(9, token or b"") + wire.data(10, self._quorum(call, 4))
+            request = self._head + wire.data(3, call.key) + wire.data(9, token or b"") + wire.data(10, self._quorum(call, 4))
             page = wire.parse(await call.run(request), 1)
             for entry in (wire.parse(entry, 3) for entry in page[1]):
                 yield Versioned(self._codec, entry[2].decode(errors="surrogateescape"), entry[3], entry[4], 5 in entry)
@@ -132,13 +138,8 @@ class AsyncBucket(Generic[T]):
 
     def _call(self, kind: int, key: str, options: Options) -> Call:
         self._session.check_loop()
-        options = _without_none(options) if options else options
-        if options and (options.keys() - Options.__optional_keys__ or options.get("consistency") not in LEVELS):
-            raise TypeError(f"cannot use {options}; the options are {sorted(Options.__optional_keys__)}, the levels {list(LEVELS)[1:]}")
-        timeout = options.get("timeout", self._session.timeout)
-        if not abs(timeout) + abs(options.get("ttl", 0)) < MAX_SECONDS:
-            raise ValueError(f"timeout and ttl must be numbers below {MAX_SECONDS} seconds")
-        deadline = time.monotonic() + timeout
+        options = _checked(options) if options else options
+        deadline = time.monotonic() + options.get("timeout", self._session.timeout)
         return Call(self._session, kind, self._name, key.encode(errors="surrogateescape"), deadline, options)
 
     def _quorum(self, call: Call, mode_field: int) -> bytes:
@@ -146,8 +147,12 @@ class AsyncBucket(Generic[T]):
         level = LEVELS[call.options.get("consistency")]
         return wire.number(1, max(level, 2)) + wire.number(mode_field, 1) if self._codec is COUNTER else wire.number(1, level)
 
+    def _read_request(self, call: Call) -> bytes:
+        quorum = wire.data(3, self._quorum(call, 4)) if call.options or self._codec is COUNTER else b""
+        return self._head + wire.data(2, call.key) + quorum
+
     async def _read(self, call: Call, key: str) -> Versioned[T]:
-        answer = wire.parse(await call.run(wire.data(1, self._name) + wire.data(2, call.key) + wire.data(3, self._quorum(call, 4))), 1)
+        answer = wire.parse(await call.run(self._read_request(call)), 1)
         return Versioned(self._codec, key, answer[1], answer.get(2, b""), 5 in answer)
 
     async def _carry(self, call: Call, stored: bytes) -> None:
@@ -166,10 +171,19 @@ class AsyncBucket(Generic[T]):
         options = self._quorum(call, 8) + wire.number(5, call.options.get("if_absent", 0)) + wire.data(6, os.urandom(16))
         options += wire.number(10, call.options.get("if_current", 0))
         if call.kind == PUT and "ttl" in call.options:
-            options += wire.duration(9, max(0, call.options["ttl"]))
+            options += wire.duration(9, max(0, round(1000 * call.options["ttl"])))
         change = wire.data(3, stored) + wire.data(4, seen) if call.kind == PUT else wire.data(3, seen)
-        answer = await call.run(wire.data(1, self._name) + wire.data(2, call.key) + change, options)
+        answer = await call.run(self._head + wire.data(2, call.key) + change, options)
         self._session.remember(self._name, call.key, wire.parse(answer)[1])
+
+
+def _checked(given: Options) -> Options:
+    options = _without_none(given)
+    if options.keys() - Options.__optional_keys__ or options.get("consistency") not in LEVELS:
+        raise TypeError(f"cannot use {options}; the options are {sorted(Options.__optional_keys__)}, the levels {list(LEVELS)[1:]}")
+    if not abs(options.get("timeout", 0)) + abs(options.get("ttl", 0)) < MAX_SECONDS:
+        raise ValueError(f"timeout and ttl must be numbers below {MAX_SECONDS} seconds")
+    return options
 
 
 def _unchanged(value: T | None) -> T:

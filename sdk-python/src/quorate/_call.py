@@ -1,4 +1,5 @@
 import asyncio
+import itertools
 import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
@@ -64,7 +65,8 @@ class Call:
                 raise self.failure(unknown_ring) from None
         if self.session.ring.level < 3 and (self.options.get("ttl") or self.options.get("if_current")):  # older nodes ignore them
             raise self.failure(QuorateError("NOT_BUILT", "ttl and if_current need cluster level 3; run 'kvctl cluster upgrade'"))
-        self.session.spent = max(0, self.session.spent - 0.1)
+        if self.session.spent > 0:
+            self.session.spent -= 0.1
         node, error = self.first or self.choose(), None
         while node and not self.session.closed:
             numbered = wire.data(OPTIONS_FIELD[self.kind], write_options + wire.number(7, self.number + 1)) if write_options else b""
@@ -100,18 +102,18 @@ class Call:
         """Leaves a silent node if another is worth asking, and that is safe."""
         self.tried[node] = self.tried.get(node, 0) + 1
         node.send(attempt)
-        loop, period = asyncio.get_running_loop(), min(PATIENCE, (self.deadline - time.monotonic()) / 2)
+        now = time.monotonic()
+        period = min(PATIENCE, (self.deadline - now) / 2)
         while attempt.result is None:
-            heard, attempt.waiter = node.heard, loop.create_future()
-            timer = loop.call_later(min(period, self.deadline - time.monotonic()), attempt.end, None)
+            heard = node.heard
             try:
-                await attempt.waiter
+                await self.session.watch(attempt, min(now + period, self.deadline))
             except asyncio.CancelledError:
                 attempt.end(b"")  # so it is not sent
                 raise
             finally:
-                timer.cancel()
-            if attempt.result is None and (time.monotonic() >= self.deadline or self.leaves(node, attempt, node.heard == heard)):
+                self.session.watched.discard(attempt)
+            if attempt.result is None and ((now := time.monotonic()) >= self.deadline or self.leaves(node, attempt, node.heard == heard)):
                 attempt.end(QuorateError("DEADLINE", f"{node.address} has not answered in time"))
         return attempt.result
 
@@ -127,9 +129,9 @@ class Call:
     def choose(self) -> Node | None:
         """Prefers nodes that are well, then those tried least, near ones, and owners."""
         ring, ranked = self.session.ring, []
-        for node in (*ring.owners(self.bucket, self.key), *ring.far):
+        for node in itertools.chain(ring.owners(self.bucket, self.key), ring.far):
             rank = node.troubled, self.tried.get(node, 0), ring.far[node]
-            if not any(rank):
+            if rank == (False, 0, 0):
                 return node
             if node.troubled:
                 node.probe()

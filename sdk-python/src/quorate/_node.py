@@ -17,9 +17,10 @@ if TYPE_CHECKING:
 TOPOLOGY, SCAN, GET, PUT, DELETE = 1, 2, 3, 4, 5
 METHODS = {TOPOLOGY: "/quorate.kv.v1.TopologyService/GetTopology", SCAN: "/quorate.kv.v1.KvService/Scan"}
 MAX_QUEUED, BATCH_OPERATIONS, BATCH_BYTES = 4096, 1024, 1 << 20
+FEW_OPERATIONS, GATHER_MILLIS = 16, 3
 
 
-@dataclass(slots=True)
+@dataclass(slots=True, eq=False)
 class Attempt:
     """One operation at one node."""
 
@@ -30,6 +31,7 @@ class Attempt:
     boot: bytes | None = None  # of the node, once the attempt is sent
     result: bytes | QuorateError | None = None
     waiter: asyncio.Future[None] | None = None
+    wake_at: float = 0
 
     def end(self, result: bytes | QuorateError | None) -> None:
         """Wakes the caller; with None, only to look at the time."""
@@ -86,9 +88,11 @@ class Node:
         finally:
             self.running = False
             self.avoid()
-            why = grpc_error(self.address, cause, "CONNECTION_LOST").args[1]
+            end = grpc_error(self.address, cause, "CONNECTION_LOST")
+            # A node that stops has answered all that it began.
+            reason = end.reason if end.reason == "NODE_DRAINING" else "CONNECTION_LOST"
             while self.sent:
-                self.sent.popitem()[1].end(QuorateError("CONNECTION_LOST", f"the connection ended before the answer: {why}"))
+                self.sent.popitem()[1].end(QuorateError(reason, f"the connection ended before the answer: {end.args[1]}"))
             while self.queue:
                 self.queue.popleft().end(grpc_error(self.address, cause, "CONNECT_FAILED"))
         self.session.refresh(None)
@@ -120,6 +124,10 @@ class Node:
         """Sends what has gathered in one message."""
         ids = itertools.count(1)
         while self.queue or await self.queued.wait():
+            # A message costs gRPC as much as ten operations, so one waits a moment while many more answers are due.
+            for _ in range(GATHER_MILLIS):
+                if len(self.queue) + FEW_OPERATIONS < len(self.sent):
+                    await asyncio.sleep(0.001)
             self.queued.clear()
             batch, count, now, own = bytearray(), 0, time.monotonic(), self.session.ring.cluster_id
             while self.queue and count < BATCH_OPERATIONS and len(batch) < BATCH_BYTES:
@@ -136,7 +144,7 @@ class Node:
                 elif attempt.result is None:
                     attempt.boot, count, id = boot, count + 1, next(ids)
                     self.sent[id] = attempt
-                    timeout = wire.duration(2, max(attempt.deadline - now, 1e-6))
+                    timeout = wire.duration(2, max(int(1000 * (attempt.deadline - now)), 1))
                     batch += wire.data(1, wire.number(1, id) + timeout + wire.data(attempt.kind, attempt.request))
             try:
                 if batch:

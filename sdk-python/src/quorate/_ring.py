@@ -1,3 +1,4 @@
+import functools
 import struct
 from collections.abc import Callable
 
@@ -36,6 +37,7 @@ class Ring:
         return self.table[first : first + replicas]
 
 
+@functools.lru_cache(16384)  # hashing takes as long as the rest of a get
 def slot(seed: bytes, bucket_id: int, key: bytes, log2_slots: int) -> int:
     """Takes the first bits of SipHash-2-4-128, so the second half of the hash is not computed."""
     k0, k1 = struct.unpack("<2Q", seed)

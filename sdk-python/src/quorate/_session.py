@@ -14,11 +14,11 @@ import grpc
 
 from ._call import Call
 from ._errors import QuorateError
-from ._node import TOPOLOGY, Node
+from ._node import TOPOLOGY, Attempt, Node
 from ._ring import Ring
 from ._wire import parse
 
-MAX_CONTEXTS = 65536
+MAX_CONTEXTS, TICK = 65536, 0.02
 CHANNEL_OPTIONS = {"keepalive_time_ms": 20000, "keepalive_timeout_ms": 5000, "http2.max_pings_without_data": 0}
 CHANNEL_OPTIONS |= {"enable_http_proxy": 0, "enable_retries": 0, "use_local_subchannel_pool": 1}
 
@@ -44,7 +44,8 @@ class Session:
         self.tls = grpc.ssl_channel_credentials(read_authority(Path(settings["ca"]))) if "ca" in settings else None
         self.counters: Counter[str] = Counter()
         self.tasks: set[asyncio.Task[None]] = set()
-        self.closed = self.fetching = False
+        self.watched: set[Attempt] = set()
+        self.closed = self.fetching = self.ticking = False
         self.spent = 0.0  # retries, less a tenth for each call
         self.lanes: WeakValueDictionary[tuple[bytes, bytes], asyncio.Lock] = WeakValueDictionary()
         self.contexts: OrderedDict[tuple[bytes, bytes], bytes] = OrderedDict()
@@ -56,9 +57,10 @@ class Session:
         return self.settings.get("writer") or f"{self.random_name}{os.getpid():x}"
 
     def check_loop(self) -> None:
-        self.loop = self.loop or asyncio.get_running_loop()
         if self.loop is not asyncio.get_running_loop():
-            raise RuntimeError("the client was used in another event loop, or before a fork; make a new one")
+            if self.loop:
+                raise RuntimeError("the client was used in another event loop, or before a fork; make a new one")
+            self.loop = asyncio.get_running_loop()
 
     def ring_of(self, topology: bytes, nodes: dict[str, Node]) -> Ring:
         """Keeps the streams to nodes that stay. A node that has left ends its stream when it stops."""
@@ -76,6 +78,23 @@ class Session:
         self.tasks.add(task := asyncio.create_task(work))
         task.add_done_callback(self.tasks.discard)
         return task
+
+    def watch(self, attempt: Attempt, until: float) -> asyncio.Future[None]:
+        """Completes when the attempt ends, or at that time. A timer for each attempt would cost a fifth of a get."""
+        attempt.waiter, attempt.wake_at = asyncio.Future(loop=self.loop), until
+        self.watched.add(attempt)
+        if not self.ticking:
+            self.ticking = True
+            asyncio.get_running_loop().call_later(TICK, self.tick)
+        return attempt.waiter
+
+    def tick(self) -> None:
+        now, self.ticking = time.monotonic(), bool(self.watched)
+        for attempt in self.watched:
+            if attempt.wake_at <= now:
+                attempt.end(None)
+        if self.ticking:
+            asyncio.get_running_loop().call_later(TICK, self.tick)
 
     async def close(self) -> None:
         self.closed = True

@@ -1,22 +1,30 @@
 """Protobuf messages, with the field numbers of proto/src/main/proto/quorate/kv/v1. Generated classes would need another package."""
 
+import functools
 from typing import Any
+
+BYTE = [bytes((value,)) for value in range(256)]
 
 
 def varint(value: int) -> bytes:
-    return bytes((value,)) if value < 0x80 else bytes((value & 0x7F | 0x80,)) + varint(value >> 7)
+    encoded = b""
+    while value >= 0x80:
+        encoded, value = encoded + BYTE[value & 0x7F | 0x80], value >> 7
+    return encoded + BYTE[value]
 
 
 def number(field: int, value: int) -> bytes:
-    return bytes((field << 3,)) + varint(value) if value else b""
+    return BYTE[field << 3] + varint(value) if value else b""
 
 
 def data(field: int, value: bytes) -> bytes:
-    return bytes((field << 3 | 2,)) + varint(len(value)) + value
+    size = len(value)
+    return BYTE[field << 3 | 2] + (BYTE[size] if size < 0x80 else varint(size)) + value
 
 
-def duration(field: int, seconds: float) -> bytes:
-    return data(field, number(1, int(seconds)) + number(2, int(seconds % 1 * 1e9)))
+@functools.lru_cache(256)
+def duration(field: int, millis: int) -> bytes:
+    return data(field, number(1, millis // 1000) + number(2, millis % 1000 * 1_000_000))
 
 
 def read_varint(message: bytes, at: int) -> tuple[int, int]:
@@ -31,11 +39,13 @@ def parse(message: bytes, repeated: int = 0) -> dict[int, Any]:
     fields: dict[int, Any] = {repeated: []}
     at, end = 0, len(message)
     while at < end:
-        tag, at = (message[at], at + 1) if message[at] < 0x80 else read_varint(message, at)
-        if tag & 7 in (1, 5):  # a fixed number, of 8 or 4 bytes
-            size = 9 - (tag & 7)
-        else:
-            size, at = (message[at], at + 1) if message[at] < 0x80 else read_varint(message, at)
+        tag, size, at = message[at], message[at + 1], at + 2
+        if tag >= 0x80 or tag & 1:
+            tag, at = read_varint(message, at - 2)
+            # A fixed number has 8 or 4 bytes.
+            size, at = (9 - (tag & 7), at) if tag & 1 else read_varint(message, at)
+        elif size >= 0x80:
+            size, at = (size - 0x80 | message[at] << 7, at + 1) if message[at] < 0x80 else read_varint(message, at - 1)
         if tag & 7 == 0:
             fields[tag >> 3] = size
         elif tag >> 3 == repeated:

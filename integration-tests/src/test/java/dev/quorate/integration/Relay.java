@@ -33,6 +33,8 @@ final class Relay implements AutoCloseable {
         NONE,
         /** It gets an error, and does not reach the node. */
         REFUSE,
+        /** It does not reach the node, and the stream ends with the reason. */
+        END,
         /** The node applies it, and the stream ends in place of the answer. */
         BREAK,
         /** As BREAK, and the node then greets with another boot. */

@@ -14,6 +14,7 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -117,6 +118,8 @@ final class RelayPort implements AutoCloseable {
                 if (fault == Fault.STRANGER) {
                     lasting = fault;
                     end();
+                } else if (fault == Fault.END) {
+                    end(StatusProto.toStatusException(relay.refusal()));
                 } else if (fault == Fault.REFUSE) {
                     var refused = PipelineResponse.Outcome.newBuilder()
                             .setId(operation.getId())
@@ -163,9 +166,13 @@ final class RelayPort implements AutoCloseable {
             }
         }
 
-        private synchronized void end() {
+        private void end() {
+            end(Status.UNAVAILABLE.asException());
+        }
+
+        private synchronized void end(Exception why) {
             if (client != null) {
-                client.onError(Status.UNAVAILABLE.asException());
+                client.onError(why);
                 client = null;
             }
         }

@@ -1,10 +1,12 @@
 package dev.quorate.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
@@ -52,6 +54,12 @@ final class SdkReadsIT {
                     .boxed()
                     .collect(Collectors.toMap(key -> "key" + key, key -> "v".repeat(100)));
             client.bucket("default", Codec.utf8()).multiPut(values).values().forEach(outcome -> outcome.orElseThrow());
+            // For the node's compiler.
+            await().atMost(Duration.ofMinutes(5))
+                    .pollInterval(Duration.ZERO)
+                    .during(Duration.ofSeconds(15))
+                    .until(() ->
+                            !client.bucket("default").multiGet(values.keySet()).isEmpty());
         }
     }
 
