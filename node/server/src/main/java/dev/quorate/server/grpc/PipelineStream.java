@@ -23,8 +23,10 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     /** If the node started a whole message at once, client and node would wait for each other by turns. */
     private static final int OPERATIONS_PER_TURN = 16;
 
-    /** Of one message. The outcomes of each turn are a message too, which costs a client in Python as much as five operations. */
+    /** Of a small message. The outcomes of each turn are a message too, which costs a client in Python as much as five operations. */
     private static final int MOST_TURNS = 4;
+
+    private static final int SMALL_MESSAGE_BYTES = 64 << 10;
 
     /**
      * The loop runs tasks for up to a second before it reads its sockets again, so many busy streams would keep all other clients waiting. An older message
@@ -134,9 +136,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
 
     /** Starts a few at a time: while the node works on the next ones, the client already has these outcomes, and the log these writes. */
     private void begin(PipelineRequest request, int from, boolean later) {
-        int end = Math.min(
-                request.getOperationsCount(),
-                from + Math.max(OPERATIONS_PER_TURN, request.getOperationsCount() / MOST_TURNS));
+        int share = request.getSerializedSize() <= SMALL_MESSAGE_BYTES ? request.getOperationsCount() / MOST_TURNS : 0;
+        int end = Math.min(request.getOperationsCount(), from + Math.max(OPERATIONS_PER_TURN, share));
         int next = from;
         while (next < end && !closed && mayBegin()) {
             begin(request.getOperations(next++), later);
