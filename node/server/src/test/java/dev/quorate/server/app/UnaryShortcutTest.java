@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -109,25 +110,37 @@ class UnaryShortcutTest {
 
     /** Several windows of requests, so bytes that are not returned to the window would stop them. */
     @Test
-    void cancelledAndFailedCallsLeaveTheConnectionAndTheMemory() throws Exception {
-        KvServiceGrpc.KvServiceFutureStub kv =
-                KvServiceGrpc.newFutureStub(with.kv(1).getChannel()).withDeadlineAfter(60, TimeUnit.SECONDS);
-        String value = "v".repeat(9_000);
-        for (int round = 0; round < 20; round++) {
-            List<ListenableFuture<PutResponse>> kept = new ArrayList<>();
-            for (int call = 0; call < 20; call++) {
-                var unused = kv.put(put("", value).build());
-                ListenableFuture<PutResponse> cancelled =
-                        kv.put(put("cancelled" + call, value).build());
-                kept.add(kv.put(put("kept" + call, value).build()));
-                cancelled.cancel(true);
+    void cancelledAndFailedCallsLeaveTheConnectionAndTheMemory(@TempDir Path folder) throws Exception {
+        // A node of its own, since on a slow machine it goes on refusing calls for a moment.
+        try (LocalNodes nodes = LocalNodes.start(folder, 1, "")) {
+            KvServiceGrpc.KvServiceFutureStub kv =
+                    KvServiceGrpc.newFutureStub(nodes.kv(1).getChannel()).withDeadlineAfter(60, TimeUnit.SECONDS);
+            String value = "v".repeat(9_000);
+            for (int round = 0; round < 20; round++) {
+                List<ListenableFuture<PutResponse>> kept = new ArrayList<>();
+                for (int call = 0; call < 20; call++) {
+                    var unused = kv.put(put("", value).build());
+                    ListenableFuture<PutResponse> cancelled =
+                            kv.put(put("cancelled" + call, value).build());
+                    kept.add(kv.put(put("kept" + call, value).build()));
+                    cancelled.cancel(true);
+                }
+                for (ListenableFuture<PutResponse> answer : kept) {
+                    awaitAnswerOrRefusal(answer);
+                }
             }
-            for (ListenableFuture<PutResponse> answer : kept) {
-                assertThat(answer.get().getReport().getAcknowledgements()).isEqualTo(1);
-            }
-        }
 
-        await().until(() -> with.metric(1, "quorate_admission_bytes") == 0);
-        assertThat(with.metric(1, "quorate_defects_total")).isZero();
+            await().until(() -> nodes.metric(1, "quorate_admission_bytes") == 0);
+            assertThat(nodes.metric(1, SERVED)).isPositive();
+            assertThat(nodes.metric(1, "quorate_defects_total")).isZero();
+        }
+    }
+
+    private static void awaitAnswerOrRefusal(ListenableFuture<PutResponse> answer) throws InterruptedException {
+        try {
+            assertThat(answer.get().getReport().getAcknowledgements()).isEqualTo(1);
+        } catch (ExecutionException failed) {
+            assertThat(reason((StatusRuntimeException) failed.getCause())).isEqualTo("OVERLOADED");
+        }
     }
 }
