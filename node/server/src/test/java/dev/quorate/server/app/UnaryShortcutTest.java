@@ -19,6 +19,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -58,7 +59,7 @@ class UnaryShortcutTest {
     @Test
     void plainCallsTakeItUnlessTheSettingForbidsThat() {
         for (LocalNodes nodes : List.of(with, without)) {
-            double before = nodes.metric(1, SERVED);
+            double before = nodes.metric(1, SERVED) + nodes.metric(1, PASSED_ON);
             KvServiceBlockingStub kv = nodes.kv(1);
 
             kv.put(put("plain", "one").build());
@@ -70,8 +71,14 @@ class UnaryShortcutTest {
 
             assertThat(values(read)).containsExactly("one");
             assertThat(values(kv.get(get("plain")))).isEmpty();
-            assertThat(nodes.metric(1, SERVED) - before).isEqualTo(nodes == with ? 4 : 0);
+            assertThat(nodes.metric(1, SERVED) + nodes.metric(1, PASSED_ON) - before)
+                    .isEqualTo(nodes == with ? 4 : 0);
         }
+        // This client sometimes ends a request in a frame of its own, and such a call goes to gRPC.
+        double served = with.metric(1, SERVED);
+        await().pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> with.kv(1).get(get("plain")).hasReport() && with.metric(1, SERVED) > served);
     }
 
     @Test
@@ -93,7 +100,10 @@ class UnaryShortcutTest {
     void anErrorIsTheSameAsFromGrpc() {
         GetRequest request = get("key").toBuilder().setBucket("100% Zürich~\n").build();
 
-        StatusRuntimeException ours = refusal(() -> with.kv(1).get(request));
+        double served = with.metric(1, SERVED);
+        StatusRuntimeException ours = await().pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> refusal(() -> with.kv(1).get(request)), any -> with.metric(1, SERVED) > served);
         StatusRuntimeException grpcs = refusal(() -> without.kv(1).get(request));
 
         assertThat(reason(ours)).isEqualTo("BUCKET_NOT_FOUND");
