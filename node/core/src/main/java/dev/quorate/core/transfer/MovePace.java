@@ -6,7 +6,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the moves that a busy node begins, so that they take less than a tenth of its throughput. Even an empty slot costs all nodes together about ten
+ * Limits the moves that a busy node begins, so that they leave its time to clients. Even an empty slot costs all nodes together about ten
  * milliseconds of processor time, which no pace of keys and bytes counts. Confined to the event loop.
  */
 final class MovePace {

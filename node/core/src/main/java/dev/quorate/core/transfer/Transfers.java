@@ -59,7 +59,7 @@ public final class Transfers implements ChangeForwarder {
     private final TransferConfig config;
     private final AntiEntropy antiEntropy;
     private final MovePermits permits;
-    private final MovePace pace;
+    private final MovePace movePace;
     private final int mostRunning;
     private final Duration tick;
     private final HeldSlots held;
@@ -84,7 +84,7 @@ public final class Transfers implements ChangeForwarder {
         this.antiEntropy = antiEntropy;
         this.leftovers = local.moving().leftovers();
         this.permits = new MovePermits(local, NodeServices.MoveSide.SOURCE, config);
-        this.pace = new MovePace(node.clock(), local.work()::operations, local.range()::share);
+        this.movePace = new MovePace(node.clock(), local.work()::operations, local.range()::share);
         this.mostRunning = config.outgoing() + local.range().share(EXTRA_FLIPPING);
         pace(config.bytesPerSecond());
         Duration retry = config.retry();
@@ -97,7 +97,7 @@ public final class Transfers implements ChangeForwarder {
         metrics.gauge("transfers_outgoing", "Current transfers from this node", () -> count(MoveSource::isRunning));
         metrics.gauge(
                 "transfers_flipping", "Copied slots that wait for the ring", () -> count(MoveSource::waitsForRing));
-        metrics.gauge("transfers_paced", "1 while moves wait for a busy node", () -> pace.isLimiting() ? 1 : 0);
+        metrics.gauge("transfers_paced", "1 while moves wait for a busy node", () -> movePace.isLimiting() ? 1 : 0);
         metrics.gauge("transfer_leftover_slots", "Transferred slots not yet deleted here", leftovers::size);
         node.ring().onChange(this::follow);
     }
@@ -386,7 +386,7 @@ public final class Transfers implements ChangeForwarder {
     private void advance() {
         RingState ring = node.ring().state();
         // Asked first, since it must count the operations of paused times too.
-        if (pace.allowsAnother() && !ring.paused()) {
+        if (movePace.allowsAnother() && !ring.paused()) {
             beginNext(ring);
         }
         purgeNext();
@@ -434,7 +434,7 @@ public final class Transfers implements ChangeForwarder {
             next = firstDue(ring, refusing::contains);
         }
         if (next != null && permits.take(copying)) {
-            pace.began();
+            movePace.began();
             next.begin();
         }
     }

@@ -88,11 +88,10 @@ public final class Admission implements ServerInterceptor {
 
     /** Whether the call goes on. If not, its client has got the refusal. */
     boolean admits(Stage stage, ServedCall<?, ?> call, ClientConnection client) {
-        StatusRuntimeException refusal = refusal(stage, call, client);
+        StatusRuntimeException refusal = counted(refusal(stage, call, client), client);
         if (refusal == null) {
             return true;
         }
-        countRefusal(client);
         if (stage == Stage.PART) {
             // The service may be at work on earlier messages.
             call.refuse(refusal);
@@ -145,14 +144,10 @@ public final class Admission implements ServerInterceptor {
     private @Nullable StatusRuntimeException counted(
             @Nullable StatusRuntimeException refusal, ClientConnection client) {
         if (refusal != null) {
-            countRefusal(client);
+            countRefusal();
+            client.refused();
         }
         return refusal;
-    }
-
-    private void countRefusal(ClientConnection client) {
-        countRefusal();
-        client.refused();
     }
 
     private boolean lacksRoom(ClientConnection client) {
