@@ -130,9 +130,10 @@ class DevCommandsTest {
                     .contains("\nbuckets:\n  - {name: \"carts\", id: 2}\n  - {name: \"on\", id: 3}\nmembers:\n");
         }
 
+        // Both nodes end at once, and either may be the first.
         assertThat(kvctl("dev", "up", "--bucket", "carts", "--bucket", "default")
                         .err())
-                .contains("n1 ended before it was ready");
+                .containsPattern("n[12] ended before it was ready");
         // Not refused by the files: the ring may have it.
         assertThat(kvctl("dev", "up", "--bucket", "sessions").err()).contains("ended before it was ready");
     }
