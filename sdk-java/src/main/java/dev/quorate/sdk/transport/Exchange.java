@@ -27,9 +27,11 @@ public abstract class Exchange {
 
     long sentAtNanos;
     long sentAtBoot;
-    boolean queued;
+    /** Where it waits to be sent; null if it does not. */
+    @Nullable
+    Line<Exchange> line;
 
-    /** In the connection's line, while queued. */
+    /** In {@link #line}. */
     long place;
 
     @Nullable
@@ -59,7 +61,7 @@ public abstract class Exchange {
     }
 
     final void markSent(long nowNanos, long boot) {
-        queued = false;
+        line = null;
         sentAtNanos = nowNanos;
         sentAtBoot = boot;
     }
@@ -68,7 +70,7 @@ public abstract class Exchange {
         id = 0;
         sentAtNanos = 0;
         sentAtBoot = 0;
-        queued = false;
+        line = null;
         cancel = null;
     }
 }

@@ -85,7 +85,7 @@ public final class NodeConnection {
     /** The node did not know it when it was last presented, so {@link #stream} is still in use. */
     private @Nullable Token refusedToken;
 
-    private final Line<Exchange> outbox = new Line<>();
+    private final Outbox outbox = new Outbox();
     private final Outstanding outstanding = new Outstanding();
     private boolean flushScheduled;
     private boolean backedUp;
@@ -235,8 +235,7 @@ public final class NodeConnection {
     /** Takes the exchange until it calls back. Connects first when needed. */
     public void send(Exchange exchange) {
         exchange.clearMarks();
-        exchange.queued = true;
-        exchange.place = outbox.join(exchange);
+        outbox.add(exchange);
         if (state == State.READY) {
             scheduleFlush();
         } else {
@@ -247,8 +246,8 @@ public final class NodeConnection {
     /** The exchange's time is over: it gets no callback, and an answer that comes later is dropped. */
     public void forget(Exchange exchange) {
         Runnable cancel = exchange.cancel;
-        if (exchange.queued) {
-            outbox.leave(exchange.place);
+        if (exchange.line != null) {
+            outbox.remove(exchange);
         } else if (cancel != null) {
             outstanding.callEnds();
         } else if (exchange.id != 0) {
@@ -281,7 +280,7 @@ public final class NodeConnection {
     /** Drops everything without callbacks: the caller has ended its exchanges. */
     public void close() {
         state = State.CLOSED;
-        takeUnsent();
+        outbox.takeAll();
         outstanding.clear();
         channel.shutdownNow();
     }
@@ -322,10 +321,10 @@ public final class NodeConnection {
         }
         long nowNanos = System.nanoTime();
         if (settings.pipelined()) {
-            stream.sendBatches(outbox, outstanding, nowNanos);
+            stream.sendBatches(outbox, outstanding, nowNanos, nowNanos + latency.safeNanos());
             backedUp = !outbox.isEmpty();
         } else {
-            for (Exchange next = outbox.next(); next != null; next = outbox.next()) {
+            for (Exchange next : outbox.takeAll()) {
                 sendAsCall(next, nowNanos);
             }
         }
@@ -359,13 +358,7 @@ public final class NodeConnection {
         }
     }
 
-    private List<Exchange> takeUnsent() {
-        List<Exchange> unsent = new ArrayList<>(outbox.size());
-        for (Exchange next = outbox.next(); next != null; next = outbox.next()) {
-            unsent.add(next);
-        }
-        return unsent;
-    }
+    
 
     private void down(Failure failure) {
         state = State.DOWN;
@@ -379,7 +372,7 @@ public final class NodeConnection {
                 one.cancel(failure.text());
             }
         }
-        List<Exchange> unsent = takeUnsent();
+        List<Exchange> unsent = outbox.takeAll();
         List<Exchange> sent = outstanding.takeStreamed();
         watcher.lost(this, failure);
         boolean wrongCluster = failure.kind() == Failure.Kind.WRONG_CLUSTER;

@@ -56,13 +56,13 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     }
 
     /** Sends what gRPC takes now; {@link NodeConnection#streamReady} says when it takes more. */
-    void sendBatches(Line<Exchange> outbox, Outstanding outstanding, long nowNanos) {
+    void sendBatches(Outbox outbox, Outstanding outstanding, long nowNanos, long answeredByNanos) {
         while (!outbox.isEmpty() && call.isReady()) {
             PipelineRequest.Builder batch = PipelineRequest.newBuilder();
             long boot = connection.boot();
             int bytes = 0;
             while (bytes < BATCH_BYTES && batch.getOperationsCount() < BATCH_OPERATIONS) {
-                Exchange exchange = outbox.next();
+                Exchange exchange = outbox.next(answeredByNanos);
                 if (exchange == null) {
                     break;
                 }
