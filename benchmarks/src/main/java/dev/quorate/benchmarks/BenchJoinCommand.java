@@ -35,6 +35,9 @@ import picocli.CommandLine.Option;
                     + " LOSS leaves that out: it is the fall in operations per processor time of the first three"
                     + " nodes. Old copies are deleted after a second, so this work counts too.",
             "",
+            "With --only turns, one node joins under that load while the transfers run and pause by turns. Use it on a"
+                    + " machine whose speed varies.",
+            "",
             "Examples:",
             "  kvctl bench join",
             "  kvctl bench join --only load --key-count 1000000"
@@ -48,7 +51,8 @@ final class BenchJoinCommand extends OwnNodesCommand {
     /** The parts of the measurement. */
     enum Part {
         rest,
-        load
+        load,
+        turns
     }
 
     /** @param cpuMicros of the first nodes together */
@@ -69,7 +73,7 @@ final class BenchJoinCommand extends OwnNodesCommand {
         }
     }
 
-    @Option(names = "--only", paramLabel = "PART", description = "rest or load. Default: both.")
+    @Option(names = "--only", paramLabel = "PART", description = "rest, load or turns. Default: the first two.")
     private @Nullable Part only;
 
     @Option(names = "--key-count", paramLabel = "NUMBER", description = "Number of keys. Default: ${DEFAULT-VALUE}.")
@@ -122,6 +126,12 @@ final class BenchJoinCommand extends OwnNodesCommand {
             fill(target, keys);
             ServerProcesses first = cluster.processes();
             JoinTrial trial = new JoinTrial(cluster, admin, heap(), patience);
+            if (only == Part.turns) {
+                JoinByTurns result = byTurns(trial, first, Loads.uniform(target, USERS, Mix.HALF, keys));
+                JsonObject json = json();
+                json.add("byTurns", result.json());
+                return report(json, result.text());
+            }
             if (only != Part.load) {
                 joinAndLeave(trial, first, 3);
                 joinAndLeave(trial, first, 1);
@@ -162,6 +172,19 @@ final class BenchJoinCommand extends OwnNodesCommand {
             steady = moveUnderLoad(trial, first, load, "gives back", steady);
             trial.stageWeight(added, 1);
             moveUnderLoad(trial, first, load, "gets again", steady);
+        } finally {
+            load.stop();
+        }
+    }
+
+    private JoinByTurns byTurns(JoinTrial trial, ServerProcesses first, Load load)
+            throws IOException, InterruptedException {
+        trial.start(1);
+        load.start();
+        try {
+            say("warming up for " + Text.span(warmUp.toMillis() / 1e3));
+            Measurement.take(load, first, warmUp);
+            return JoinByTurns.measure(trial, first, load, this::say);
         } finally {
             load.stop();
         }

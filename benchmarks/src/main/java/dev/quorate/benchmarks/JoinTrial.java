@@ -1,5 +1,7 @@
 package dev.quorate.benchmarks;
 
+import dev.quorate.proto.admin.v1.ResumeTransfersRequest;
+import dev.quorate.proto.admin.v1.PauseTransfersRequest;
 import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.local.ClusterFile;
@@ -78,12 +80,35 @@ final class JoinTrial {
                         .build());
     }
 
+    /** Commits what is staged. */
+    GetPlanResponse commit() {
+        return ClusterChanges.commitCurrent(admin, ClusterChanges.plan(admin, "")).plan();
+    }
+
+    int movesLeft() {
+        return ClusterChanges.cluster(admin).getMoves();
+    }
+
+    void pause() {
+        admin.change(stubs -> stubs.cluster().pauseTransfers(PauseTransfersRequest.getDefaultInstance()));
+    }
+
+    void resume() {
+        admin.change(stubs -> stubs.cluster().resumeTransfers(ResumeTransfersRequest.getDefaultInstance()));
+    }
+
+    /** Fails if slots have moved for longer than the user allows. */
+    void requirePatience(double seconds) {
+        if (seconds > patience.toSeconds()) {
+            throw tooLate("slots still move");
+        }
+    }
+
     /** Commits what is staged, and waits until all slots have moved. */
     Moved move() throws InterruptedException {
-        GetPlanResponse plan = ClusterChanges.commitCurrent(admin, ClusterChanges.plan(admin, ""))
-                .plan();
+        GetPlanResponse plan = commit();
         long beganNanos = System.nanoTime();
-        await("slots still move", () -> ClusterChanges.cluster(admin).getMoves() == 0);
+        await("slots still move", () -> movesLeft() == 0);
         int most = plan.getNodesList().stream()
                 .mapToInt(node -> Math.max(node.getSlotsIn(), node.getSlotsOut()))
                 .max()
@@ -110,12 +135,14 @@ final class JoinTrial {
         long giveUpAtNanos = System.nanoTime() + patience.toNanos();
         while (!done.getAsBoolean()) {
             if (System.nanoTime() > giveUpAtNanos) {
-                throw new CommandFailure(
-                        ExitCode.DEADLINE,
-                        otherwise + " after " + patience.toSeconds() + " s",
-                        "allow more time with --patience");
+                throw tooLate(otherwise);
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
+    }
+
+    private CommandFailure tooLate(String state) {
+        return new CommandFailure(
+                ExitCode.DEADLINE, state + " after " + patience.toSeconds() + " s", "allow more time with --patience");
     }
 }
