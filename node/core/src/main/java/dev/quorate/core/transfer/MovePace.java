@@ -13,7 +13,7 @@ final class MovePace {
     /** The moves of a period begin together, so they share a change of the ring. */
     static final Duration PERIOD = Duration.ofSeconds(3);
 
-    static final int MOVES_WHILE_BUSY = 8;
+    static final int MOVES_WHILE_BUSY = 4;
 
     /** Reads and writes of a replica in a period. Below it, a node has time to spare. */
     static final int BUSY_OPERATIONS = 3_000;
