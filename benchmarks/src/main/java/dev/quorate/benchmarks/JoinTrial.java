@@ -1,13 +1,13 @@
 package dev.quorate.benchmarks;
 
-import dev.quorate.proto.admin.v1.ResumeTransfersRequest;
-import dev.quorate.proto.admin.v1.PauseTransfersRequest;
 import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.GetPlanResponse;
+import dev.quorate.proto.admin.v1.PauseTransfersRequest;
+import dev.quorate.proto.admin.v1.ResumeTransfersRequest;
 import dev.quorate.proto.admin.v1.StagedChange;
 import java.io.IOException;
 import java.time.Duration;
@@ -82,7 +82,8 @@ final class JoinTrial {
 
     /** Commits what is staged. */
     GetPlanResponse commit() {
-        return ClusterChanges.commitCurrent(admin, ClusterChanges.plan(admin, "")).plan();
+        return ClusterChanges.commitCurrent(admin, ClusterChanges.plan(admin, ""))
+                .plan();
     }
 
     int movesLeft() {

@@ -18,6 +18,9 @@ final class OpenLoop implements Load {
     private static final long LAST_ANSWERS_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long NANOS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
 
+    /** While operations are dropped, the pacer wakes this seldom. Else it would take processor time from the nodes for nothing. */
+    private static final long DROPPING_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
     private final Target target;
     private final Work work;
     private final DoubleUnaryOperator rateAtSecond;
@@ -60,7 +63,8 @@ final class OpenLoop implements Load {
             long intendedNanos = beginNanos + (long) (second * NANOS_PER_SECOND);
             long waitNanos = intendedNanos - System.nanoTime();
             while (waitNanos > 0 && !stopping) {
-                LockSupport.parkNanos(waitNanos);
+                LockSupport.parkNanos(
+                        recording.inFlight() >= mostInFlight ? Math.max(waitNanos, DROPPING_NANOS) : waitNanos);
                 waitNanos = intendedNanos - System.nanoTime();
             }
             if (recording.inFlight() >= mostInFlight) {

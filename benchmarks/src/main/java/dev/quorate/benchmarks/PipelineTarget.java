@@ -1,6 +1,7 @@
 package dev.quorate.benchmarks;
 
 import dev.quorate.sdk.Bucket;
+import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.ReadOptions;
@@ -51,7 +52,8 @@ final class PipelineTarget implements Target {
                 .maxInFlight(MOST_IN_FLIGHT)
                 .maxInFlightBytes(Integer.MAX_VALUE)
                 .build();
-        bucket = client.bucket(bucketName);
+        // Values never change here. With a copy of each, the generator would spend an overload collecting garbage.
+        bucket = client.bucket(bucketName, Codec.of(value -> value, bytes -> bytes));
         this.values = values;
         this.missingIsFailure = missingIsFailure;
         this.reads = reads;
