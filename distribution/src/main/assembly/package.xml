@@ -27,6 +27,7 @@
     <fileSet><directory>../node/server/target/package</directory><outputDirectory>lib</outputDirectory></fileSet>
     <fileSet><directory>../node/server/src/main/conf</directory><outputDirectory>conf</outputDirectory></fileSet>
     <fileSet><directory>../proto/src/main/proto</directory><outputDirectory>proto</outputDirectory></fileSet>
+    <fileSet><directory>../deploy</directory><outputDirectory>deploy</outputDirectory></fileSet>
     <fileSet><directory>src/main/completion</directory><outputDirectory>completion</outputDirectory></fileSet>
     <fileSet>
       <directory>..</directory>

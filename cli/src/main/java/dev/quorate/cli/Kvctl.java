@@ -27,6 +27,7 @@ import dev.quorate.cli.terminal.ProcessArguments;
 import dev.quorate.cli.terminal.RawText;
 import dev.quorate.cli.terminal.StandardOutput;
 import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.cli.top.TopCommand;
 import dev.quorate.cli.user.UserGroup;
 import io.grpc.netty.shaded.io.netty.util.internal.logging.InternalLoggerFactory;
 import io.grpc.netty.shaded.io.netty.util.internal.logging.JdkLoggerFactory;
@@ -90,8 +91,8 @@ public final class Kvctl {
     private static final Logger GRPC_LOG = Logger.getLogger("io.grpc");
 
     /** The commands that help lists after those of the annotation: see {@link #lateCommand}. */
-    private static final List<String> LATE_COMMANDS =
-            List.of("scan", "bucket", "backup", "cert", "user", "autoscale", "bench", "sim", "completion", "version");
+    private static final List<String> LATE_COMMANDS = List.of(
+            "scan", "top", "bucket", "backup", "cert", "user", "autoscale", "bench", "sim", "completion", "version");
 
     static {
         // Picocli looks for converters to these by reflection, for each command it builds.
@@ -166,6 +167,7 @@ public final class Kvctl {
     private static @Nullable Class<?> lateCommand(String name) {
         return switch (name) {
             case "scan" -> ScanCommand.class;
+            case "top" -> TopCommand.class;
             case "bucket" -> BucketGroup.class;
             case "cert" -> CertGroup.class;
             case "user" -> UserGroup.class;

@@ -17,6 +17,7 @@ import dev.quorate.proto.admin.v1.ListLinksRequest;
 import dev.quorate.proto.admin.v1.ListLinksResponse;
 import dev.quorate.proto.admin.v1.ListUsersRequest;
 import dev.quorate.proto.admin.v1.ListUsersResponse;
+import dev.quorate.proto.admin.v1.MonitoringServiceGrpc;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.proto.admin.v1.RepairServiceGrpc;
 import dev.quorate.proto.admin.v1.SecurityServiceGrpc;
@@ -79,6 +80,10 @@ public record Stubs(ManagedChannel channel, Deadline deadline) {
 
     public AutoscaleServiceGrpc.AutoscaleServiceBlockingStub autoscale() {
         return AutoscaleServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
+    }
+
+    public MonitoringServiceGrpc.MonitoringServiceBlockingStub monitoring() {
+        return MonitoringServiceGrpc.newBlockingStub(channel).withDeadline(deadline);
     }
 
     public GetAutoscaleResponse getAutoscale() {

@@ -314,7 +314,19 @@ public final class DevUpCommand extends DevCommand {
         if (!options().json()) {
             print(table(cluster));
         }
+        sayPage(cluster);
         return cluster;
+    }
+
+    private void sayPage(LocalCluster cluster) {
+        try (AdminConnection admin = admin(cluster, cluster.file().nodes())) {
+            String address = admin.call(Stubs::getNodeStatus).getMonitoringAddress();
+            if (!address.isEmpty()) {
+                say("watch it at http://" + address + "/ or with: kvctl top");
+            }
+        } catch (CommandFailure failure) {
+            say("warning: the address of the page is unknown: " + failure.text());
+        }
     }
 
     private void raiseLevel(LocalCluster cluster) throws InterruptedException {

@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -36,6 +37,11 @@ public final class LocalCluster implements ProxiedNetwork {
     private static final int MOST_ATTEMPTS = 5;
 
     private static final int MOST_REPLICAS = 3;
+
+    /** The page's port is not in the files: nothing depends on it, so it may differ at each start. A user's own setting comes first. */
+    private static final String PAGE_VARIABLE = "QUORATE_METRICS_LISTEN";
+
+    private static final Pattern PAGE_SETTING = Pattern.compile("(?m)^[\"']?metrics\\b");
 
     private final ClusterFolder folder;
     private final Path launcher;
@@ -318,6 +324,10 @@ public final class LocalCluster implements ProxiedNetwork {
         logs.begin(node);
         Map<String, String> withHeap = new TreeMap<>(variables);
         withHeap.put("KVNODE_HEAP", node.heap());
+        if (!PAGE_SETTING.matcher(folder.readConfiguration(node)).find()) {
+            int usual = node.adminPort() + 1;
+            withHeap.putIfAbsent(PAGE_VARIABLE, "127.0.0.1:" + (FreePorts.free(usual) ? usual : 0));
+        }
         List<String> command = List.of(
                 launcher.toString(),
                 "run",

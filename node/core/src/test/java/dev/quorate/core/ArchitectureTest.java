@@ -36,6 +36,7 @@ class ArchitectureTest {
             Map.entry("ring", 1),
             Map.entry("runtime", 1),
             Map.entry("operation", 2),
+            Map.entry("monitoring", 2),
             Map.entry("storage", 3),
             Map.entry("peer", 3),
             Map.entry("node", 4),

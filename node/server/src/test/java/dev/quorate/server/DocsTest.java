@@ -52,7 +52,7 @@ class DocsTest {
 
     @Test
     void everyMetricAndSettingExists() throws IOException {
-        List<String> metrics = found("(?m)^\\|`(quorate_[a-z_]+)`", ROOT.resolve("docs/monitoring.md"));
+        List<String> metrics = found("(?m)^\\|`(quorate_[a-z_]+)`", ROOT.resolve("docs/metrics.md"));
         List<String> settings = found("(?m)^\\|`([a-zA-Z.]+)`", ROOT.resolve("docs/configuration.md"));
         for (Path page : pages()) {
             assertThat(found("(quorate_[a-z][a-z_]+)", page))
@@ -90,7 +90,7 @@ class DocsTest {
         for (Path page : files(ROOT.resolve("docs"), ".md")) {
             words += found("(\\S+)", page).size();
         }
-        assertThat(words).as("words in README.md and docs/").isLessThanOrEqualTo(15_500);
+        assertThat(words).as("words in README.md and docs/").isLessThanOrEqualTo(16_000);
     }
 
     private static List<String> citedRules(String source) {

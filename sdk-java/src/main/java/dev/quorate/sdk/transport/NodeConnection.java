@@ -8,7 +8,6 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -357,8 +356,6 @@ public final class NodeConnection {
             scheduleFlush();
         }
     }
-
-    
 
     private void down(Failure failure) {
         state = State.DOWN;

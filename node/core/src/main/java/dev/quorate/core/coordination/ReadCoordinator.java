@@ -99,6 +99,7 @@ final class ReadCoordinator {
         private final long asOf = node.asOf();
         private final boolean again;
         private final ReadQuorum quorum;
+        private final ReplicaTimes times;
         private final int required;
         private DeadlineWheel.Handle timer;
         private DeadlineWheel.Handle hedge = DeadlineWheel.Handle.NONE;
@@ -131,6 +132,7 @@ final class ReadCoordinator {
             this.key = command.key();
             this.hash = hash;
             this.deadlineNanos = node.clock().nanos() + timeout.toNanos();
+            this.times = new ReplicaTimes(local, deadlineNanos - timeout.toNanos());
             this.again = again;
             this.done = done;
             List<NodeId> row = local.ownership().owners(key, hash);
@@ -288,6 +290,7 @@ final class ReadCoordinator {
                             .with("node", node.self())
                             .with("cause", capacity.account())));
                 } else {
+                    times.answered(replica);
                     boolean asOwner = local.rules().countsAsOwner(replica.equals(owners.get(position)));
                     decide(quorum.answered(position, replica, read.object(), asOwner));
                 }
@@ -301,6 +304,7 @@ final class ReadCoordinator {
             if (refusal == PeerReply.Refusal.OVERLOADED && !answering && !finished) {
                 // The owner is up. A fallback would find nothing, and only add to the load.
                 overloaded++;
+                times.failed(replica);
                 decide(quorum.failed(replica.equals(owners.get(position))));
                 return;
             }
@@ -338,6 +342,7 @@ final class ReadCoordinator {
             if (abandoned) {
                 return;
             }
+            times.failed(replica);
             if (sloppy && !answering && !quorum.isAnswered(position)) {
                 addFallback(position);
             }
@@ -389,7 +394,8 @@ final class ReadCoordinator {
                     && local.lifetimes().shown(all).size() > 1) {
                 conflicting.increment();
             }
-            Report report = new Report(node.self(), acknowledged, required, quorum.primaries(), List.of());
+            Report report = new Report(node.self(), acknowledged, required, quorum.primaries(), List.of())
+                    .withTimes(times.ifSlow(asked()));
             GetAnswer answer = new GetAnswer(all, report);
             if (all != null && mustRepairFirst(all)) {
                 waited.increment();
@@ -523,11 +529,16 @@ final class ReadCoordinator {
             for (ReadQuorum.Answer answer : quorum.answers()) {
                 answered.add(answer.replica());
             }
-            return Failure.of(Failure.Kind.QUORUM_NOT_MET)
+            Failure failure = Failure.of(Failure.Kind.QUORUM_NOT_MET)
                     .with("required", required)
                     .with("acknowledged", answered.size())
                     .with("nodes", answered)
                     .with("replicas", owners);
+            return times.addedTo(failure, asked());
+        }
+
+        private List<NodeId> asked() {
+            return spare.subList(0, nextSpare);
         }
 
         private void finish(Result<GetAnswer> result) {

@@ -483,11 +483,11 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
 
     private Failure quorumNotMet() {
         WriteQuorum quorum = fanOut.quorum();
-        return Failure.of(Failure.Kind.QUORUM_NOT_MET)
+        return fanOut.withTimes(Failure.of(Failure.Kind.QUORUM_NOT_MET)
                 .with("required", command.w())
                 .with("acknowledged", quorum.acknowledged().size())
                 .with("nodes", quorum.acknowledged())
-                .with("replicas", countingOwners());
+                .with("replicas", countingOwners()));
     }
 
     private void finish(Result<WriteAnswer> result) {

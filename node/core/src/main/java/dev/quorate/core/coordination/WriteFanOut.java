@@ -7,6 +7,7 @@ import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.Contest;
+import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
@@ -96,6 +97,7 @@ final class WriteFanOut {
     private final long deadlineNanos;
     private final QuorumListener listener;
     private final WriteQuorum quorum;
+    private final ReplicaTimes times;
     private final int ownPosition;
     private PeerRequest.@Nullable Replicate sent;
     private @Nullable List<NodeId> asked;
@@ -122,6 +124,7 @@ final class WriteFanOut {
         this.rowEpoch = ownership.rowEpoch(hash);
         this.sloppy = local.rules().usesFallbacks(mode);
         this.deadlineNanos = deadlineNanos;
+        this.times = new ReplicaTimes(local, node.clock().nanos());
         this.quorum = quorum;
         this.listener = listener;
         int own = owners.indexOf(node.self());
@@ -239,6 +242,7 @@ final class WriteFanOut {
                 position.hint = HintState.STORED;
             }
         }
+        times.answered(node.self());
         tell(quorum.acknowledged(ownPosition, node.self(), local.rules().countsAsOwner(owns())));
     }
 
@@ -264,7 +268,17 @@ final class WriteFanOut {
             }
         }
         return new Report(
-                node.self(), List.copyOf(quorum.acknowledged()), required, quorum.primaries(), keptFor, contest);
+                node.self(),
+                List.copyOf(quorum.acknowledged()),
+                required,
+                quorum.primaries(),
+                keptFor,
+                contest,
+                times.ifSlow(owners));
+    }
+
+    Failure withTimes(Failure failure) {
+        return times.addedTo(failure, owners);
     }
 
     /** Owners have not answered for so long that fallbacks are asked as well. */
@@ -383,6 +397,7 @@ final class WriteFanOut {
         public void answered(PeerReply reply) {
             awaited = awaited.without(Awaited.OWNER);
             if (reply instanceof PeerReply.Replicated stored) {
+                times.answered(owner());
                 listener.heard(index, stored.contest());
                 tell(quorum.acknowledged(index, owner(), true));
             } else if (!askUnderNewRow(owner(), reply)) {
@@ -397,6 +412,7 @@ final class WriteFanOut {
         }
 
         private void ownerFailed(boolean mayHaveItLater) {
+            times.failed(owner());
             listener.heard(index, Contest.UNKNOWN);
             tell(quorum.ownerFailed(index));
             if (!quorum.isHeld(index) && !awaited.includes(Awaited.FALLBACK) && !askNextFallback()) {
@@ -425,6 +441,7 @@ final class WriteFanOut {
         private void answered(NodeId fallback, PeerReply reply) {
             awaited = awaited.without(Awaited.FALLBACK);
             if (reply instanceof PeerReply.Replicated) {
+                times.answered(fallback);
                 hint = HintState.STORED;
                 tell(quorum.acknowledged(index, fallback, local.rules().countsAsOwner(false)));
             } else if (!askUnderNewRow(fallback, reply)) {

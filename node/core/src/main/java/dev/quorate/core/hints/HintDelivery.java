@@ -92,6 +92,14 @@ public final class HintDelivery {
                 config.shareOf(local.range()), node.clock(), local.hybridClock(), node.storage(), lag, node.metrics());
         node.ring().onChange(this::follow);
         node.metrics().gauge("hint_passes", "Owners receiving hints", () -> passes);
+        node.metrics().gauge("hint_oldest_seconds", "Age of the oldest hint", this::oldestSeconds);
+    }
+
+    private long oldestSeconds() {
+        long nowMillis = node.clock().wallMillis();
+        return status().stream()
+                .mapToLong(owner -> (nowMillis - owner.sinceMillis()) / 1000)
+                .reduce(0, Math::max);
     }
 
     /** Begins to deliver hints. */

@@ -12,6 +12,9 @@ import java.util.stream.Collectors;
  * @param details the numbers and names needed to act on it, keyed as the API publishes them
  */
 public record Failure(Kind kind, SortedMap<String, String> details) {
+    /** The detail of a slow operation that is {@link Report#replicaTimes} for one that succeeds. */
+    public static final String REPLICA_TIMES = "replica_times";
+
     /** The published reasons. {@link #nothingWritten} says whether a write can safely be retried at another node. */
     public enum Kind {
         /**

@@ -10,6 +10,7 @@ import java.util.List;
  * @param required R or W
  * @param primaries how many of {@code acknowledged} own the key; the others are fallbacks
  * @param hinted for a write, the unreachable owners for which other nodes keep a hint
+ * @param replicaTimes for the log, when each replica answered; empty unless the operation was slow
  */
 public record Report(
         NodeId coordinator,
@@ -17,10 +18,27 @@ public record Report(
         int required,
         int primaries,
         List<NodeId> hinted,
-        Contest contest) {
+        Contest contest,
+        String replicaTimes) {
+    public Report(
+            NodeId coordinator,
+            List<NodeId> acknowledged,
+            int required,
+            int primaries,
+            List<NodeId> hinted,
+            Contest contest) {
+        this(coordinator, acknowledged, required, primaries, hinted, contest, "");
+    }
+
     /** For all operations but conditional writes. */
     public Report(NodeId coordinator, List<NodeId> acknowledged, int required, int primaries, List<NodeId> hinted) {
         this(coordinator, acknowledged, required, primaries, hinted, Contest.UNKNOWN);
+    }
+
+    public Report withTimes(String times) {
+        return times.isEmpty()
+                ? this
+                : new Report(coordinator, acknowledged, required, primaries, hinted, contest, times);
     }
 
     /** How many fallbacks took part in place of owners. */

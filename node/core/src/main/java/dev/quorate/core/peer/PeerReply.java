@@ -1,5 +1,6 @@
 package dev.quorate.core.peer;
 
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.Contest;
@@ -63,6 +64,9 @@ public sealed interface PeerReply {
 
     /** To {@link PeerRequest.ForwardWrite}. */
     record ForwardedWrite(Result<WriteAnswer> result) implements PeerReply {}
+
+    /** To {@link PeerRequest.AskLoad}, in the server's encoding. */
+    record LoadReported(Bytes load) implements PeerReply {}
 
     /** To {@link PeerRequest.ProbeFor}: whether the target answered the sender's ping. */
     record Probed(boolean answered) implements PeerReply {}

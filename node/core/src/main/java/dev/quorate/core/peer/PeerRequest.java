@@ -209,6 +209,11 @@ public sealed interface PeerRequest {
     /** Remove each record that still is this object. The keys are as in {@link Vouch}. */
     record Collect(List<KeyDigest> keys) implements OfCollection {}
 
+    /** Report the load, for an operator. The server answers it, not core; earlier releases refuse it as MALFORMED. */
+    record AskLoad() implements PeerRequest {
+        public static final AskLoad INSTANCE = new AskLoad();
+    }
+
     /** Answer at once, in any state of the node. */
     record Ping() implements PeerRequest {
         public static final Ping INSTANCE = new Ping();

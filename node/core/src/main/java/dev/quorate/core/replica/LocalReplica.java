@@ -19,6 +19,7 @@ import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionedObject;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +54,7 @@ public final class LocalReplica {
     private final MovingSlots moving;
     private final Ownership ownership;
     private final WorkMeter work;
+    private long slowNanos = Long.MAX_VALUE;
 
     /** @param recovers false if no anti-entropy runs: then an empty disk is trusted */
     public LocalReplica(
@@ -162,6 +164,15 @@ public final class LocalReplica {
 
     public long largestRecordBytes() {
         return node.storage().largestBatchBytes() - BESIDE_RECORD;
+    }
+
+    /** Operations that take this long report when each replica answered. Without this call none does. */
+    public void slowFrom(Duration limit) {
+        slowNanos = limit.toNanos();
+    }
+
+    public long slowNanos() {
+        return slowNanos;
     }
 
     /** Since 2020. */

@@ -52,6 +52,7 @@ public final class MethodRights {
         admin("InspectService", Need.ADMIN, "GetPlacement", "InspectKey");
         admin("LinkService", Need.ADMIN, "ListLinks");
         admin("LinkService", Need.AUDITED, "AddLink", "RemoveLink");
+        admin("MonitoringService", Need.ADMIN, "GetLoad", "GetHotKeys");
         admin("NodeService", Need.ADMIN, "GetNodeStatus", "GetNodeMetrics", "GetConfig");
         admin("RepairService", Need.ADMIN, "GetRepairStatus");
         admin("RepairService", Need.AUDITED, "StartRepair");

@@ -11,7 +11,6 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -46,13 +45,9 @@ final class NodeHealth {
         say(false, false);
     }
 
-    /** The same states by their paths on the monitoring port, for probes without credentials. Ask them on the loop. */
-    Map<String, BooleanSupplier> probes() {
-        return Map.of(
-                "/healthz",
-                () -> true,
-                "/readyz",
-                () -> !stopping && serves.getAsBoolean() && answersAllReads.getAsBoolean());
+    /** The state of {@link #READY}, for probes on the monitoring port. Call on the loop. */
+    boolean isReady() {
+        return !stopping && serves.getAsBoolean() && answersAllReads.getAsBoolean();
     }
 
     BindableService service() {

@@ -42,12 +42,12 @@ import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.TopologyGrpcService;
 import dev.quorate.server.grpc.UnaryShortcut;
 import dev.quorate.server.grpc.UserGrpcService;
+import dev.quorate.server.grpc.monitoring.SlowRequests;
 import dev.quorate.server.lmdb.FormerData;
 import dev.quorate.server.lmdb.LmdbStorage;
 import dev.quorate.server.log.FatalErrors;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.metrics.MetricsListener;
-import dev.quorate.server.metrics.PrometheusText;
 import dev.quorate.server.system.Daemons;
 import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.IdentityFile;
@@ -104,7 +104,7 @@ public final class NodeProcess implements AutoCloseable {
     private final NodeCore core;
     private final KvGrpcService kv;
     private final PeerNetwork network;
-    private final PrometheusText metricsText;
+    private final NodeMonitoring monitoring;
     private final Server clients;
     private final Server peers;
     private final Server admin;
@@ -178,6 +178,12 @@ public final class NodeProcess implements AutoCloseable {
             security.watchFiles();
             undo.push(security::close);
             undo.push(access::close);
+            this.metricsListener = given.metricsListen().isEmpty()
+                    ? null
+                    : new MetricsListener(given.metricsListen().get().resolveToListen(), loop);
+            if (metricsListener != null) {
+                undo.push(metricsListener::close);
+            }
             ClusterSettings cluster = loader.obtain(loop, security, access);
             this.self = cluster.node();
             named.accept(self);
@@ -212,7 +218,13 @@ public final class NodeProcess implements AutoCloseable {
                     core.whole().ring(),
                     addressBook::location);
             GrpcListeners listeners = new GrpcListeners(settings, context, access::guard);
-            ClientOperations operations = new ClientOperations(context, core, listeners.admission());
+            this.monitoring = new NodeMonitoring(cluster, context, metrics, core, addressBook::nodes);
+            ClientOperations operations = new ClientOperations(
+                    context,
+                    core,
+                    listeners.admission(),
+                    monitoring.hotKeys(),
+                    new SlowRequests(core.shard(), settings.logSlow()));
             UnaryShortcut shortcut = new UnaryShortcut(operations, listeners.admission(), context, cluster.clusterId());
             this.kv = new KvGrpcService(
                     operations,
@@ -221,9 +233,16 @@ public final class NodeProcess implements AutoCloseable {
                     settings.limits().pipelineOperations(),
                     settings.replication().maxTimeout());
             this.network = new PeerNetwork(
-                    context, peerLimits, clusterIdentity, transport, links, linkPort, addressBook, core);
+                    context,
+                    peerLimits,
+                    clusterIdentity,
+                    links,
+                    linkPort,
+                    addressBook,
+                    core,
+                    monitoring.before(core.router()::onPeerRequest));
             metrics.gauge("log_lines_lost", "Log lines lost: standard error too slow", LogSetup::lostLines);
-            this.metricsText = new PrometheusText(metrics, loop);
+
             this.health = new NodeHealth(
                     loop,
                     this::serves,
@@ -233,6 +252,7 @@ public final class NodeProcess implements AutoCloseable {
             runOnLoop(
                     () -> access.follow(self, core.whole().ring(), core.whole().topology()));
             runOnLoop(network::followOwnRing);
+            runOnLoop(monitoring::start);
             requireWelcome(cluster);
             var joins = new MembershipGrpcService(
                     cluster, core.whole().ring(), loader.joinToken(cluster), core.whole()::admit, context.clock());
@@ -261,16 +281,23 @@ public final class NodeProcess implements AutoCloseable {
                     SecurityGrpcService.of(self, core, transport, links),
                     new HintGrpcService(self, core, context.defects()),
                     new NodeGrpcService(
-                            self.toString(), version(), core, context.clock(), storage::stats, metricsText::page, yaml),
+                            self.toString(),
+                            version(),
+                            core,
+                            context.clock(),
+                            storage::stats,
+                            monitoring.metricsText()::page,
+                            yaml,
+                            monitoringAddress().map(Address::toString).orElse("")),
+                    monitoring.service(),
                     health.service()));
             undo.push(admin::shutdownNow);
             // With port 0 the addresses are known only once the sockets are bound.
             addressBook.bound(clients.getPort(), peers.getPort(), admin.getPort());
             runOnLoop(() -> addressBook.location().ifPresent(here -> network.onFound(self, here)));
-            this.metricsListener = settings.metricsListen().isEmpty()
-                    ? null
-                    : new MetricsListener(
-                            settings.metricsListen().get().resolveToListen(), loop, metricsText, health.probes());
+            if (metricsListener != null) {
+                monitoring.serveOn(metricsListener, health::isReady);
+            }
         } catch (IOException | IdentityException | RuntimeException | InterruptedException failed) {
             undo.forEach(Runnable::run);
             storage.close();
@@ -406,6 +433,14 @@ public final class NodeProcess implements AutoCloseable {
         return settings.listen().peer().withPort(peers.getPort());
     }
 
+    /** Of the page and the metrics; empty without {@code metrics.listen}. */
+    public Optional<Address> monitoringAddress() {
+        MetricsListener listener = metricsListener;
+        return listener == null
+                ? Optional.empty()
+                : settings.metricsListen().map(address -> address.withPort(listener.port()));
+    }
+
     public Address adminAddress() {
         return settings.listen().admin().withPort(admin.getPort());
     }
@@ -447,7 +482,7 @@ public final class NodeProcess implements AutoCloseable {
         security.close();
         access.close();
         storage.close();
-        metricsText.close();
+        monitoring.metricsText().close();
         runOnLoop(compression::close);
         loop.stop();
     }

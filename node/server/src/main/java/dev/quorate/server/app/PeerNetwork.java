@@ -43,26 +43,20 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
             ServerContext context,
             PeerLimits limits,
             ClusterIdentity identity,
-            PeerGrpcTransport transport,
             LinkGrpcTransport links,
             LinkPort linkPort,
             AddressBook addressBook,
-            NodeCore core) {
+            NodeCore core,
+            PeerGrpcService.Requests requests) {
         this.context = context;
         this.identity = identity;
-        this.transport = transport;
+        this.transport = links.members();
         this.links = links;
         this.linkPort = linkPort;
         this.addressBook = addressBook;
         this.core = core;
         this.service = new PeerGrpcService(
-                context,
-                limits,
-                identity,
-                core.router()::onPeerRequest,
-                this,
-                core.shard()::load,
-                Optional.of(linkPort));
+                context, limits, identity, requests, this, core.shard()::load, Optional.of(linkPort));
     }
 
     PeerGrpcService service() {

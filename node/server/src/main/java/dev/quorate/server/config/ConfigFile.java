@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -154,6 +155,7 @@ public final class ConfigFile {
         NodeSettings.LogLevel level = logging.choice("level", NodeSettings.LogLevel.INFO, NodeSettings.LogLevel.class);
         Optional<Path> auditFile =
                 logging.value("audit", Optional.empty(), name -> Optional.of(directory.resolve(name)));
+        Duration slow = logging.duration("slow", Duration.ofMillis(500), Duration.ZERO, Duration.ofHours(1));
         logging.end();
         root.end();
         return new NodeSettings(
@@ -168,6 +170,7 @@ public final class ConfigFile {
                 limits,
                 metricsListen,
                 level,
+                slow,
                 auditFile,
                 tls,
                 insecure);

@@ -125,6 +125,7 @@ public final class ConfigText {
             # Encrypts all connections, and allows addresses that other machines can reach: see docs/security.md.
             # tls: {ca: ca.pem}
 
+            # The live page, Prometheus metrics and probes, without encryption or users: see docs/monitoring.md.
             # metrics:
             #   listen: 127.0.0.1:7403
 
@@ -162,7 +163,8 @@ public final class ConfigText {
         line("  peerQueue: " + Quantities.writeSize(limits.peerQueueBytes()));
         line("  unaryShortcut: " + limits.unaryShortcut());
         settings.metricsListen().ifPresent(address -> line("metrics: {listen: " + quoted(address) + "}"));
-        line("logging: {level: " + YamlSection.writtenAs(settings.logLevel())
+        line("logging: {level: " + YamlSection.writtenAs(settings.logLevel()) + ", slow: "
+                + Quantities.write(settings.logSlow())
                 + settings.auditFile().map(file -> ", audit: " + quoted(file)).orElse("") + "}");
         settings.tls().ifPresent(this::tls);
         line("insecure: " + settings.insecure());

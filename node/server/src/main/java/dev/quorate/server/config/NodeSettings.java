@@ -10,6 +10,7 @@ import dev.quorate.core.ring.Member;
 import dev.quorate.core.transfer.TransferConfig;
 import dev.quorate.server.lmdb.StorageConfig;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -19,6 +20,7 @@ import java.util.function.UnaryOperator;
  * All settings of a node, checked against each other.
  *
  * @param joinToken the secret by which a node may join; without one, this node admits no others
+ * @param logSlow operations that take this long leave a line in the log
  * @param auditFile empty if audit records go to the log
  * @param insecure allows plaintext with other machines
  */
@@ -34,6 +36,7 @@ public record NodeSettings(
         RequestLimits limits,
         Optional<Address> metricsListen,
         LogLevel logLevel,
+        Duration logSlow,
         Optional<Path> auditFile,
         Optional<TlsSettings> tls,
         boolean insecure) {
@@ -206,6 +209,7 @@ public record NodeSettings(
                 limits,
                 metricsListen,
                 logLevel,
+                logSlow,
                 auditFile,
                 tls,
                 insecure);

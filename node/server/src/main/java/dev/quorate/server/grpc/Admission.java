@@ -41,6 +41,9 @@ public final class Admission implements ServerInterceptor {
     private static final Metadata.Key<String> EARLIER_ATTEMPTS =
             Metadata.Key.of("grpc-previous-rpc-attempts", Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final Metadata.Key<String> TRACEPARENT =
+            Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER);
+
     /** The points in the life of a call at which the node may be too busy for it. */
     enum Stage {
         /** Its headers have arrived. */
@@ -57,9 +60,11 @@ public final class Admission implements ServerInterceptor {
     private final ClientConnections connections;
     private final LoadShedder shedder;
     private final Metrics.Counter refused;
+    private final Metrics.Counter refusedCalls;
     private @Nullable ClientConnection caller;
     private @Nullable Credential credential;
     private boolean repeated;
+    private @Nullable String traceparent;
     private int waitingCalls;
 
     public Admission(Capacity capacity, ClientConnections connections, LoadShedder shedder, Metrics metrics) {
@@ -67,6 +72,8 @@ public final class Admission implements ServerInterceptor {
         this.connections = connections;
         this.shedder = shedder;
         this.refused = metrics.counter("admission_refused_total", "Operations refused: no time or memory");
+        this.refusedCalls =
+                metrics.counter("client_calls_refused_total", "Calls refused before their operations began");
         metrics.gauge("admission_multi_bytes", "Bytes of current MultiGets and MultiWrites", capacity::multiBytes);
         metrics.gauge("admission_waiting_calls", "Calls waiting for earlier ones of their client", () -> waitingCalls);
     }
@@ -84,6 +91,12 @@ public final class Admission implements ServerInterceptor {
     /** Whether gRPC has repeated the call that starts now, so that it may have been served before. */
     boolean isRepeated() {
         return repeated;
+    }
+
+    /** The header of the call that starts now, unchecked. */
+    @Nullable
+    String traceparent() {
+        return traceparent;
     }
 
     /** Whether the call goes on. If not, its client has got the refusal. */
@@ -146,6 +159,7 @@ public final class Admission implements ServerInterceptor {
         if (refusal != null) {
             countRefusal();
             client.refused();
+            refusedCalls.increment();
         }
         return refusal;
     }
@@ -202,10 +216,12 @@ public final class Admission implements ServerInterceptor {
         }
         served.countFor(client, this);
         boolean again = headers.containsKey(EARLIER_ATTEMPTS);
+        String trace = headers.get(TRACEPARENT);
         if (served.isStream()) {
             served.mayBeIdle();
             caller = client;
             credential = served.credential;
+            traceparent = trace;
             repeated = again;
             try {
                 return new ServedCall.Listener<>(served, next.startCall(served, headers));
@@ -214,7 +230,7 @@ public final class Admission implements ServerInterceptor {
             }
         }
         served.admittedOf = admitted == null ? share() : admitted.admittedOf();
-        return new ArrivingCall<>(served, client, again, next.startCall(served, headers));
+        return new ArrivingCall<>(served, client, again, trace, next.startCall(served, headers));
     }
 
     private <Q, A> ServerCall.Listener<Q> statusCall(
@@ -238,13 +254,20 @@ public final class Admission implements ServerInterceptor {
         private final ServedCall<Q, ?> call;
         private final ClientConnection client;
         private final boolean again;
+        private final @Nullable String trace;
         private @Nullable Runnable waiting;
 
-        ArrivingCall(ServedCall<Q, ?> call, ClientConnection client, boolean again, ServerCall.Listener<Q> listener) {
+        ArrivingCall(
+                ServedCall<Q, ?> call,
+                ClientConnection client,
+                boolean again,
+                @Nullable String trace,
+                ServerCall.Listener<Q> listener) {
             super(call, listener);
             this.call = call;
             this.client = client;
             this.again = again;
+            this.trace = trace;
         }
 
         @Override
@@ -289,6 +312,7 @@ public final class Admission implements ServerInterceptor {
             }
             caller = client;
             credential = call.credential;
+            traceparent = trace;
             repeated = again;
             try {
                 super.onHalfClose();

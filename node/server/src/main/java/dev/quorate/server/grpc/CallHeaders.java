@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param timeoutNanos {@link #NO_TIMEOUT} if the client has set none
  */
 record CallHeaders(
-        UnaryMethod method, long timeoutNanos, @Nullable String authorization) {
+        UnaryMethod method,
+        long timeoutNanos,
+        @Nullable String authorization,
+        @Nullable String traceparent) {
     static final long NO_TIMEOUT = -1;
 
     private static final long MALFORMED = -2;
@@ -59,6 +62,7 @@ record CallHeaders(
         boolean typed = false;
         long timeoutNanos = NO_TIMEOUT;
         String authorization = null;
+        String traceparent = null;
         int bytes = 0;
         for (Map.Entry<CharSequence, CharSequence> header : headers) {
             CharSequence value = header.getValue();
@@ -70,6 +74,7 @@ record CallHeaders(
                 }
                 case "grpc-timeout" -> timeoutNanos = timeoutNanos(value);
                 case "authorization" -> authorization = value.toString();
+                case "traceparent" -> traceparent = value.toString();
                 case "quorate-cluster" -> plain &= clusterId.equalsIgnoreCase(value.toString());
                 case "grpc-encoding" -> plain &= IDENTITY.contentEquals(value);
                 case "grpc-previous-rpc-attempts", "connection", "host" -> plain = false;
@@ -77,7 +82,7 @@ record CallHeaders(
             }
         }
         return plain && typed && timeoutNanos != MALFORMED && bytes <= GrpcRefusals.METADATA_BYTES
-                ? new CallHeaders(method, timeoutNanos, authorization)
+                ? new CallHeaders(method, timeoutNanos, authorization, traceparent)
                 : null;
     }
 

@@ -2,6 +2,7 @@ package dev.quorate.server.grpc;
 
 import com.google.rpc.Status;
 import dev.quorate.core.NodeCore;
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientScan;
@@ -13,6 +14,8 @@ import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.server.access.Credential;
 import dev.quorate.server.access.Denial;
+import dev.quorate.server.grpc.monitoring.HotKeys;
+import dev.quorate.server.grpc.monitoring.SlowRequests;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -27,59 +30,90 @@ public final class ClientOperations {
         void failed(Status status);
     }
 
+    /** The operation as the log names it; a scan has no key. */
+    private record Subject(
+            String name,
+            Metrics.Histogram latency,
+            String bucket,
+            @Nullable Bytes key) {}
+
     private final NodeCore core;
+    private final HotKeys hotKeys;
+    private final SlowRequests slowRequests;
     private final ServerContext context;
     private final Admission admission;
     private final @Nullable ClientConnection client;
     private final @Nullable Credential credential;
     private final boolean repeated;
+    private final @Nullable String traceparent;
     private final boolean ofStream;
     private final Metrics.Histogram getNanos;
     private final Metrics.Histogram writeNanos;
     private final Metrics.Histogram scanNanos;
     private final Metrics.Counter failures;
+    private final Metrics.Counter unavailable;
 
-    public ClientOperations(ServerContext context, NodeCore core, Admission admission) {
+    public ClientOperations(
+            ServerContext context, NodeCore core, Admission admission, HotKeys hotKeys, SlowRequests slowRequests) {
         Metrics metrics = context.metrics();
+        this.hotKeys = hotKeys;
+        this.slowRequests = slowRequests;
         this.core = core;
         this.context = context;
         this.admission = admission;
         this.client = null;
         this.credential = null;
         this.repeated = false;
+        this.traceparent = null;
         this.ofStream = false;
         this.getNanos = metrics.histogram("client_get_nanos", "Duration of clients' reads");
         this.writeNanos = metrics.histogram("client_write_nanos", "Duration of clients' writes");
         this.scanNanos = metrics.histogram("client_scan_nanos", "Duration of pages of scans");
         this.failures = metrics.counter("client_failures_total", "Failed client operations");
+        this.unavailable = metrics.counter("client_unavailable_total", "Of these, for lack of replicas or time");
     }
 
     private ClientOperations(
-            ClientOperations all, ClientConnection client, Credential credential, boolean repeated, boolean ofStream) {
+            ClientOperations all,
+            ClientConnection client,
+            Credential credential,
+            boolean repeated,
+            @Nullable String traceparent,
+            boolean ofStream) {
+        this.hotKeys = all.hotKeys;
+        this.slowRequests = all.slowRequests;
         this.core = all.core;
         this.context = all.context;
         this.admission = all.admission;
         this.client = client;
         this.credential = credential;
         this.repeated = repeated;
+        this.traceparent = traceparent;
         this.ofStream = ofStream;
         this.getNanos = all.getNanos;
         this.writeNanos = all.writeNanos;
         this.scanNanos = all.scanNanos;
         this.failures = all.failures;
+        this.unavailable = all.unavailable;
     }
 
     /** For a call that also starts operations later. Call before the service's method returns. */
     ClientOperations ofCaller() {
-        return new ClientOperations(this, admission.caller(), admission.credential(), admission.isRepeated(), true);
+        return new ClientOperations(
+                this,
+                admission.caller(),
+                admission.credential(),
+                admission.isRepeated(),
+                admission.traceparent(),
+                true);
     }
 
     ClientOperations of(ClientConnection from, Credential shown) {
-        return new ClientOperations(this, from, shown, false, true);
+        return new ClientOperations(this, from, shown, false, null, true);
     }
 
-    ClientOperations ofUnaryCall(ClientConnection from, Credential shown) {
-        return new ClientOperations(this, from, shown, false, false);
+    ClientOperations ofUnaryCall(ClientConnection from, Credential shown, @Nullable String trace) {
+        return new ClientOperations(this, from, shown, false, trace, false);
     }
 
     ClientConnection client() {
@@ -96,7 +130,12 @@ public final class ClientOperations {
     void get(Result<ClientGet> request, @Nullable Duration timeout, long size, Recipient<ClientAnswer> caller) {
         request.match(
                 get -> passes(credential().objectionTo(get), caller)
-                        && run("get", getNanos, () -> core.router().get(get, timeout), timeout, size, caller),
+                        && run(
+                                new Subject("get", getNanos, get.bucket(), get.key()),
+                                () -> core.router().get(get, timeout),
+                                timeout,
+                                size,
+                                caller),
                 failure -> refuse(failure, caller));
     }
 
@@ -107,8 +146,11 @@ public final class ClientOperations {
                 .match(
                         write -> passes(credential().objectionTo(write), caller)
                                 && run(
-                                        "write",
-                                        writeNanos,
+                                        new Subject(
+                                                write.value() == null ? "delete" : "put",
+                                                writeNanos,
+                                                write.bucket(),
+                                                write.key()),
                                         () -> core.router().write(write, timeout),
                                         timeout,
                                         size,
@@ -124,7 +166,12 @@ public final class ClientOperations {
             Recipient<ClientScan.ScanAnswer> caller) {
         request.match(
                 scan -> passes(credential().objectionTo(scan), caller)
-                        && run("scan", scanNanos, () -> core.router().scan(scan, timeout), timeout, size, caller),
+                        && run(
+                                new Subject("scan", scanNanos, "", null),
+                                () -> core.router().scan(scan, timeout),
+                                timeout,
+                                size,
+                                caller),
                 failure -> refuse(failure, caller));
     }
 
@@ -163,14 +210,17 @@ public final class ClientOperations {
     }
 
     private boolean refuse(Failure failure, Recipient<?> caller) {
+        switch (failure.kind()) {
+            case QUORUM_NOT_MET, NOT_ENOUGH_REPLICAS_ALIVE, DEADLINE -> unavailable.increment();
+            default -> {}
+        }
         failures.increment();
         caller.failed(StatusMapping.of(failure));
         return false;
     }
 
     private <A> boolean run(
-            String name,
-            Metrics.Histogram latency,
+            Subject subject,
             Supplier<CompletionStage<Result<A>>> operation,
             @Nullable Duration timeout,
             long size,
@@ -178,6 +228,13 @@ public final class ClientOperations {
         if (timeout != null && (timeout.isNegative() || timeout.isZero())) {
             return refuse(Failure.of(Failure.Kind.DEADLINE).with("cause", "the request arrived too late"), caller);
         }
+        String name = subject.name;
+        Metrics.Histogram latency = subject.latency;
+        Bytes key = subject.key;
+        if (key != null) {
+            hotKeys.note(subject.bucket, key, latency == writeNanos);
+        }
+        String trace = client == null ? admission.traceparent() : traceparent;
         ClientConnection from = client();
         Failure refused = admission.objectionTo(from);
         if (refused != null) {
@@ -203,13 +260,16 @@ public final class ClientOperations {
         long read = Math.max(0, context.capacity().heldBytes() - heldBefore);
         from.read(read);
         var unused = stage.whenComplete((result, thrown) -> {
-            ended(latency, startNanos, size, result);
+            long nanos = ended(latency, startNanos, size, result);
             from.read(-read);
             from.ended(ofStream);
             if (result instanceof Result.Answered<A> answered) {
                 from.answered(bytesOf(answered.answer()));
             }
             try {
+                if (key != null && result != null) {
+                    slowRequests.ended(name, subject.bucket, key, nanos, result, trace);
+                }
                 tell(name, result, thrown, shown, caller);
             } catch (RuntimeException defect) {
                 // The stage would hide it, and the client would wait for its deadline.
@@ -237,7 +297,8 @@ public final class ClientOperations {
         }
     }
 
-    private void ended(Metrics.Histogram latency, long startNanos, long size, @Nullable Result<?> result) {
+    /** Returns the duration. */
+    private long ended(Metrics.Histogram latency, long startNanos, long size, @Nullable Result<?> result) {
         long nanos = context.clock().nanos() - startNanos;
         latency.record(nanos);
         if (result instanceof Result.Failed<?> failed && failed.failure().kind() == Failure.Kind.OVERLOADED) {
@@ -246,6 +307,7 @@ public final class ClientOperations {
             context.capacity().punctuality().answeredAfter(nanos);
         }
         context.capacity().hold(-size);
+        return nanos;
     }
 
     private static long bytesOf(Object answer) {

@@ -23,6 +23,11 @@ public final class LinkGrpcTransport implements LinkTransport {
         this.peers = peers;
     }
 
+    /** The transport to the members of this cluster, whose connections it also uses. */
+    public PeerGrpcTransport members() {
+        return peers;
+    }
+
     /** Opens the streams of new and changed links, and ends the others. */
     public void follow(LinkPort port, List<ClusterLink> links) {
         for (ClusterStream stream : List.copyOf(streams.values())) {

@@ -30,6 +30,7 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
     private final Supplier<StorageStats> storage;
     private final Supplier<CompletionStage<String>> metricsText;
     private final String configYaml;
+    private final String monitoringAddress;
 
     /**
      * @param metricsText called on the loop, completes there
@@ -42,7 +43,9 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
             Clock clock,
             Supplier<StorageStats> storage,
             Supplier<CompletionStage<String>> metricsText,
-            String configYaml) {
+            String configYaml,
+            String monitoringAddress) {
+        this.monitoringAddress = monitoringAddress;
         this.node = node;
         this.version = version;
         this.core = core;
@@ -73,6 +76,7 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
                 .setDataFileBytes(stored.dataFileBytes())
                 .setDiskFreeBytes(stored.freeDiskBytes())
                 .setDurability("sync")
+                .setMonitoringAddress(monitoringAddress)
                 .setStorageProblem(stored.shortage())
                 .setPid(ProcessHandle.current().pid());
         if (recovering) {

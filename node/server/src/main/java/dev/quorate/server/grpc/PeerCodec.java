@@ -22,6 +22,7 @@ import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionedObject;
 import dev.quorate.proto.peer.v1.AskHintCredits;
 import dev.quorate.proto.peer.v1.AskLinkBacklog;
+import dev.quorate.proto.peer.v1.AskLoad;
 import dev.quorate.proto.peer.v1.ForwardGet;
 import dev.quorate.proto.peer.v1.ForwardWrite;
 import dev.quorate.proto.peer.v1.Forwarded;
@@ -93,6 +94,8 @@ final class PeerCodec {
                     AskHintCredits.newBuilder().setKeys(asked.keys()).setBytes(asked.bytes()));
         } else if (request instanceof PeerRequest.AskLinkBacklog asked) {
             operation.setAskLinkBacklog(AskLinkBacklog.newBuilder().setCluster(asked.cluster()));
+        } else if (request instanceof PeerRequest.AskLoad) {
+            operation.setAskLoad(AskLoad.getDefaultInstance());
         } else if (request instanceof PeerRequest.Ping) {
             operation.setPing(Ping.getDefaultInstance());
         } else if (request instanceof PeerRequest.ProbeFor probe) {
@@ -164,6 +167,7 @@ final class PeerCodec {
                         operation.getAskHintCredits().getBytes());
             case ASK_LINK_BACKLOG ->
                 new PeerRequest.AskLinkBacklog(operation.getAskLinkBacklog().getCluster());
+            case ASK_LOAD -> PeerRequest.AskLoad.INSTANCE;
             case PING -> PeerRequest.Ping.INSTANCE;
             case PROBE_FOR ->
                 new PeerRequest.ProbeFor(new NodeId(operation.getProbeFor().getTarget()));
@@ -234,6 +238,8 @@ final class PeerCodec {
                     .setRetryAfterMillis((int) credits.retryAfter().toMillis()));
         } else if (reply instanceof PeerReply.Pong) {
             answer.setPong(Pong.getDefaultInstance());
+        } else if (reply instanceof PeerReply.LoadReported reported) {
+            answer.setLoadReported(ProtoValues.wrap(reported.load()));
         } else if (reply instanceof PeerReply.Probed probed) {
             answer.setProbed(Probed.newBuilder().setAnswered(probed.answered()));
         } else if (reply instanceof PeerReply.GossipReply told) {
@@ -289,6 +295,7 @@ final class PeerCodec {
                         Duration.ofMillis(notNegative(credits.getRetryAfterMillis())));
             }
             case PONG -> PeerReply.Pong.INSTANCE;
+            case LOAD_REPORTED -> new PeerReply.LoadReported(ProtoValues.copyOf(answer.getLoadReported()));
             case PROBED -> new PeerReply.Probed(answer.getProbed().getAnswered());
             case GOSSIP_REPLY ->
                 new PeerReply.GossipReply(
@@ -496,6 +503,7 @@ final class PeerCodec {
                 .setCoordinator(report.coordinator().number())
                 .setRequired(report.required())
                 .setPrimaries(report.primaries())
+                .setReplicaTimes(report.replicaTimes())
                 .setAlone(report.contest() == Contest.ALONE)
                 .setContested(report.contest() == Contest.CONTESTED);
         for (NodeId node : report.acknowledged()) {
@@ -538,7 +546,8 @@ final class PeerCodec {
                 message.getRequired(),
                 notNegative(message.getPrimaries()),
                 nodes(message.getHintedList()),
-                contest(message.getAlone(), message.getContested()));
+                contest(message.getAlone(), message.getContested()),
+                message.getReplicaTimes());
     }
 
     private static List<NodeId> nodes(List<Integer> numbers) {

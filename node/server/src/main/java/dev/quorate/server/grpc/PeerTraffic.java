@@ -60,7 +60,9 @@ record PeerTraffic(
         if (request instanceof PeerRequest.OfTopology) {
             return topology;
         }
-        boolean member = request instanceof PeerRequest.OfMembership || request instanceof PeerRequest.Ping;
+        boolean member = request instanceof PeerRequest.OfMembership
+                || request instanceof PeerRequest.Ping
+                || request instanceof PeerRequest.AskLoad;
         return member ? membership : operations;
     }
 

@@ -171,7 +171,8 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
 
     /** The parsers copy what they keep of the bytes. */
     private void begin(HeldCall call, int size, ShortcutCall answer) throws InvalidProtocolBufferException {
-        ClientOperations operations = shortcut.operations.ofUnaryCall(client, call.credential);
+        ClientOperations operations =
+                shortcut.operations.ofUnaryCall(client, call.credential, call.plain.traceparent());
         byte[] bytes = shortcut.scratch;
         Duration timeout = timeLeft(call);
         switch (call.plain.method()) {

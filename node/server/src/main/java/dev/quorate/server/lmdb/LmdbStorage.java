@@ -162,6 +162,8 @@ public final class LmdbStorage implements Storage {
                 () -> room.shortage() == null ? 0 : 1);
         metrics.gauge("storage_reusable_bytes", "Free space within LMDB's file", tables::reusableBytes);
         metrics.gauge("storage_free_disk_bytes", "Free space on the disk", disk::freeBytes);
+        metrics.gauge("storage_disk_bytes", "Size of the disk", disk::totalBytes);
+        metrics.gauge("storage_limit_bytes", "Data at which puts are refused", room::limitBytes);
         metrics.gauge("storage_untaken_read_bytes", "Bytes read but not processed", reads::untakenBytes);
         metrics.gauge("storage_checkpoint_lsn", "Log position stored in LMDB", () -> checkpointLsn);
         metrics.gauge("storage_synced_lsn", "Log position synced to disk", log::syncedLsn);

@@ -27,40 +27,6 @@ public final class LoopMetrics implements Metrics {
         }
     }
 
-    /** Values counted by power of two: bucket i holds those in {@code (2^(i-1), 2^i]}. */
-    static final class LoopHistogram implements Histogram {
-        static final int BUCKETS = 40;
-
-        private final long[] counts = new long[BUCKETS];
-        private double sum;
-
-        @Override
-        public void record(long value) {
-            int bucket = value <= 1 ? 0 : 64 - Long.numberOfLeadingZeros(value - 1);
-            counts[Math.min(bucket, BUCKETS - 1)]++;
-            sum += value;
-        }
-
-        long count(int bucket) {
-            return counts[bucket];
-        }
-
-        double sum() {
-            return sum;
-        }
-
-        private LoopHistogram copy() {
-            LoopHistogram copy = new LoopHistogram();
-            System.arraycopy(counts, 0, copy.counts, 0, BUCKETS);
-            copy.sum = sum;
-            return copy;
-        }
-
-        static double upperBound(int bucket) {
-            return bucket == BUCKETS - 1 ? Double.POSITIVE_INFINITY : (double) (1L << bucket);
-        }
-    }
-
     /** A registered metric of any kind. */
     private record Named<T>(String name, String help, T metric) {}
 
@@ -80,7 +46,7 @@ public final class LoopMetrics implements Metrics {
 
     @Override
     public synchronized Histogram histogram(String name, String help) {
-        Named<?> named = byName.computeIfAbsent(name, n -> new Named<>(n, help, new LoopHistogram()));
+        Named<?> named = byName.computeIfAbsent(name, n -> new Named<>(n, help, new LoopHistogram.Pair()));
         Check.state(named.metric() instanceof Histogram, "metric %s is not a histogram", name);
         return (Histogram) named.metric();
     }
@@ -95,7 +61,7 @@ public final class LoopMetrics implements Metrics {
 
         record Gauged(String name, String help, long value) implements Value {}
 
-        record Distributed(String name, String help, LoopHistogram values) implements Value {}
+        record Distributed(String name, String help, LoopHistogram.Pair values) implements Value {}
     }
 
     /** Everything at this moment. Call on the loop; what it answers changes no more and may go to any thread. */
@@ -106,11 +72,19 @@ public final class LoopMetrics implements Metrics {
                 values.add(new Value.Counted(named.name(), named.help(), counter.value()));
             } else if (named.metric() instanceof LongSupplier gauge) {
                 values.add(new Value.Gauged(named.name(), named.help(), gauge.getAsLong()));
-            } else if (named.metric() instanceof LoopHistogram histogram) {
+            } else if (named.metric() instanceof LoopHistogram.Pair histogram) {
                 values.add(new Value.Distributed(named.name(), named.help(), histogram.copy()));
             }
         }
         return values;
+    }
+
+    /** A copy of a histogram of durations; empty if it is not registered. Call on the loop. */
+    synchronized LoopHistogram durations(String name) {
+        Named<?> named = byName.get(name);
+        return (named != null && named.metric() instanceof LoopHistogram.Pair pair ? pair : new LoopHistogram.Pair())
+                .byDurations()
+                .copy();
     }
 
     /** The value of a counter or gauge, for tests and status. Zero if it is not registered. Call on the loop. */

@@ -29,13 +29,16 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /metrics} over plain HTTP, for scrapers that do not speak gRPC, and the paths of probes. Off unless {@code metrics.listen} is set.
+ * The monitoring port: metrics, the page and probes over plain HTTP. Off unless {@code metrics.listen} is set.
  *
  * <p>The event loop serves it without blocking, so an endless request or an unread answer delays no other scraper. Such
  * a connection is closed after {@link #LIMIT}, or earlier if too many are open. One connection serves one request.
@@ -47,23 +50,22 @@ public final class MetricsListener implements AutoCloseable {
     /** One more closes the oldest. */
     static final int CONNECTIONS = 64;
 
-    private static final String PATH = "/metrics";
-    private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+    /** Answered before the node serves, which may wait for its cluster to be founded. Else a liveness probe would restart it. */
+    private static final String LIVENESS = "/healthz";
+
+    /** Like {@link #LIVENESS} it takes any method: load balancers also send HEAD and OPTIONS. */
+    public static final String READINESS = "/readyz";
 
     private final NettyEventLoop loop;
-    private final PrometheusText text;
-    private final Map<String, BooleanSupplier> probes;
     private final Channel server;
+
+    /** Of the loop; null until the node serves. */
+    private @Nullable Map<String, Supplier<CompletionStage<HttpAnswer>>> paths;
     /** Of the loop, the oldest first. */
     private final Set<Channel> open = new LinkedHashSet<>();
 
-    /** @param probes by path: whether the answer is 200 or 503. They are asked on the loop */
-    public MetricsListener(
-            InetSocketAddress address, NettyEventLoop loop, PrometheusText text, Map<String, BooleanSupplier> probes)
-            throws IOException {
-        this.probes = probes;
+    public MetricsListener(InetSocketAddress address, NettyEventLoop loop) throws IOException {
         this.loop = loop;
-        this.text = text;
         ChannelFuture bound = new ServerBootstrap()
                 .group(loop.group())
                 .channel(loop.serverChannel())
@@ -82,6 +84,11 @@ public final class MetricsListener implements AutoCloseable {
                     bound.cause());
         }
         this.server = bound.channel();
+    }
+
+    /** @param answers by path; they are called on the loop, and complete there */
+    public void serve(Map<String, Supplier<CompletionStage<HttpAnswer>>> answers) {
+        loop.execute(() -> paths = answers);
     }
 
     public int port() {
@@ -128,7 +135,7 @@ public final class MetricsListener implements AutoCloseable {
                 return;
             }
             if (part.decoderResult().isFailure()) {
-                answer(context, HttpResponseStatus.BAD_REQUEST, "this is not an HTTP request\n");
+                answer(context, HttpAnswer.text(400, "this is not an HTTP request\n"));
                 return;
             }
             if (part instanceof HttpRequest begun) {
@@ -141,45 +148,48 @@ public final class MetricsListener implements AutoCloseable {
         }
 
         private void answer(ChannelHandlerContext context, HttpRequest asked) {
+            answered = true;
             String uri = asked.uri();
-            int query = uri.indexOf('?');
-            String path = query < 0 ? uri : uri.substring(0, query);
-            BooleanSupplier probe = probes.get(path);
-            if (probe != null) {
-                boolean good = probe.getAsBoolean();
-                answer(
-                        context,
-                        good ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
-                        good ? "ok\n" : "not ready\n");
-            } else if (!path.equals(PATH)) {
-                answer(context, HttpResponseStatus.NOT_FOUND, "GET " + PATH + "\n");
-            } else if (!asked.method().equals(HttpMethod.GET)) {
-                answer(context, HttpResponseStatus.METHOD_NOT_ALLOWED, "GET " + PATH + "\n");
-            } else {
-                answered = true;
-                var unused = text.page().whenComplete((page, thrown) -> {
-                    if (page != null) {
-                        answer(context, HttpResponseStatus.OK, page);
-                    } else if (thrown instanceof RejectedExecutionException) {
-                        answer(context, HttpResponseStatus.SERVICE_UNAVAILABLE, "the node is shutting down\n");
-                    } else {
-                        answer(
-                                context,
-                                HttpResponseStatus.INTERNAL_SERVER_ERROR,
-                                "the metrics could not be written: the log of the node has the cause\n");
-                    }
-                });
-            }
+            String path = uri.contains("?") ? uri.substring(0, uri.indexOf('?')) : uri;
+            var unused = answerTo(asked.method(), path)
+                    .whenComplete((answer, thrown) -> answer(context, answer != null ? answer : failure(thrown)));
         }
 
-        private void answer(ChannelHandlerContext context, HttpResponseStatus status, String body) {
+        private CompletionStage<HttpAnswer> answerTo(HttpMethod method, String path) {
+            Supplier<CompletionStage<HttpAnswer>> source = paths == null ? null : paths.get(path);
+            HttpAnswer own;
+            if (path.equals(LIVENESS)) {
+                own = HttpAnswer.probe(true);
+            } else if (paths == null) {
+                own = HttpAnswer.text(503, "not ready: the node starts, or waits for its cluster\n");
+            } else if (source == null) {
+                own = HttpAnswer.text(404, "GET one of " + new TreeSet<>(paths.keySet()) + "\n");
+            } else if (method.equals(HttpMethod.GET) || path.equals(READINESS)) {
+                return source.get();
+            } else {
+                own = HttpAnswer.text(405, "GET " + path + "\n");
+            }
+            return CompletableFuture.completedFuture(own);
+        }
+
+        private HttpAnswer failure(Throwable thrown) {
+            return thrown instanceof RejectedExecutionException
+                            || thrown.getCause() instanceof RejectedExecutionException
+                    ? HttpAnswer.text(503, "the node is shutting down\n")
+                    : HttpAnswer.text(500, "the answer could not be written: the log of the node has the cause\n");
+        }
+
+        private void answer(ChannelHandlerContext context, HttpAnswer answer) {
             answered = true;
-            byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
-            FullHttpResponse response =
-                    new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(bytes));
+            byte[] bytes = answer.body().getBytes(StandardCharsets.UTF_8);
+            FullHttpResponse response = new DefaultFullHttpResponse(
+                    HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()), Unpooled.wrappedBuffer(bytes));
             response.headers()
-                    .set(HttpHeaderNames.CONTENT_TYPE, CONTENT_TYPE)
+                    .set(HttpHeaderNames.CONTENT_TYPE, answer.contentType())
                     .set(HttpHeaderNames.CONTENT_LENGTH, bytes.length)
+                    .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, answer.policy())
+                    .set("x-content-type-options", "nosniff")
+                    .set(HttpHeaderNames.CACHE_CONTROL, HttpHeaderValues.NO_STORE)
                     .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
             var unused = context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
         }

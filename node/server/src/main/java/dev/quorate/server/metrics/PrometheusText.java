@@ -10,11 +10,6 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.MultiCollector;
-import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
-import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,10 +29,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class PrometheusText implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PrometheusText.class);
-
-    static final String PREFIX = "quorate_";
-
-    private static final String COUNTER_SUFFIX = "_total";
 
     private static final long IDLE_SECONDS = 60;
 
@@ -129,45 +120,8 @@ public final class PrometheusText implements AutoCloseable {
 
     private MetricSnapshots snapshots() {
         MetricSnapshots.Builder snapshots = MetricSnapshots.builder();
-        values.forEach(value -> snapshots.metricSnapshot(snapshot(value)));
+        values.forEach(value -> PrometheusMetrics.of(value).forEach(snapshots::metricSnapshot));
         return snapshots.build();
-    }
-
-    private static MetricSnapshot snapshot(LoopMetrics.Value value) {
-        String name = PREFIX + value.name();
-        if (value instanceof LoopMetrics.Value.Counted counted) {
-            String stem =
-                    name.endsWith(COUNTER_SUFFIX) ? name.substring(0, name.length() - COUNTER_SUFFIX.length()) : name;
-            return CounterSnapshot.builder()
-                    .name(stem)
-                    .help(value.help())
-                    .dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
-                            .value(counted.value())
-                            .build())
-                    .build();
-        }
-        if (value instanceof LoopMetrics.Value.Gauged gauged) {
-            return GaugeSnapshot.builder()
-                    .name(name)
-                    .help(value.help())
-                    .dataPoint(GaugeSnapshot.GaugeDataPointSnapshot.builder()
-                            .value(gauged.value())
-                            .build())
-                    .build();
-        }
-        LoopMetrics.LoopHistogram histogram = ((LoopMetrics.Value.Distributed) value).values();
-        ClassicHistogramBuckets.Builder buckets = ClassicHistogramBuckets.builder();
-        for (int i = 0; i < LoopMetrics.LoopHistogram.BUCKETS; i++) {
-            buckets.bucket(LoopMetrics.LoopHistogram.upperBound(i), histogram.count(i));
-        }
-        return HistogramSnapshot.builder()
-                .name(name)
-                .help(value.help())
-                .dataPoint(HistogramSnapshot.HistogramDataPointSnapshot.builder()
-                        .classicHistogramBuckets(buckets.build())
-                        .sum(histogram.sum())
-                        .build())
-                .build();
     }
 
     /** Not on the loop. Waits for what is under way. */

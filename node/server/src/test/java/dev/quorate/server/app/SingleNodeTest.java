@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.rpc.BadRequest;
 import com.google.rpc.ErrorInfo;
-import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
-import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
@@ -15,20 +13,13 @@ import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.WriteOptions;
-import dev.quorate.server.GeneratedTable;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
-import java.util.List;
-import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Gets, puts and deletes, as every generated client sees them. */
@@ -268,26 +259,5 @@ class SingleNodeTest extends SingleNodeFixture {
                 .put(put("late", "x").build()));
 
         assertThat(late.getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
-    }
-
-    /** {@code docs/monitoring.md} has all metrics, as a node describes them. */
-    @Test
-    void thePageHasAllMetrics() throws Exception {
-        Map<String, String> units = Map.of("_bytes", "bytes", "_nanos", "ns", "_micros", "µs", "_percent", "%");
-        SortedMap<String, List<String>> rows = new TreeMap<>();
-        String text = NodeServiceGrpc.newBlockingStub(nodes.admin(1))
-                .getNodeMetrics(GetNodeMetricsRequest.getDefaultInstance())
-                .getText();
-        Pattern.compile("# HELP (quorate_\\w+) (.*)\n# TYPE \\w+ (\\w+)")
-                .matcher(text)
-                .results()
-                .forEach(metric -> {
-                    String unit = units.keySet().stream()
-                            .filter(metric.group(1)::contains)
-                            .map(units::get)
-                            .collect(Collectors.joining());
-                    rows.put(metric.group(1), List.of(metric.group(3), unit, metric.group(2)));
-                });
-        GeneratedTable.check("monitoring.md", "|Metric|Type|Unit|Meaning|", rows);
     }
 }

@@ -40,6 +40,8 @@ import dev.quorate.core.transfer.TransferConfig;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.server.access.Access;
+import dev.quorate.server.grpc.monitoring.HotKeys;
+import dev.quorate.server.grpc.monitoring.SlowRequests;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.system.SystemClock;
@@ -205,7 +207,12 @@ class DefectTest {
         ClientConnections connections = new ClientConnections(capacity, loop, metrics);
         Admission admission =
                 new Admission(capacity, connections, new LoadShedder(new SystemClock(), loop, metrics), metrics);
-        return new ClientOperations(context, core, admission)
+        return new ClientOperations(
+                        context,
+                        core,
+                        admission,
+                        new HotKeys(core.shard()),
+                        new SlowRequests(core.shard(), Duration.ofHours(1)))
                 .of(new ClientConnection(capacity, null, 1024), new Access(metrics).adminCertificate());
     }
 

@@ -226,7 +226,9 @@ class PeerCodecLawTest {
             case 2 -> anySmallRequest(random);
             case 4 ->
                 random.nextBoolean()
-                        ? new PeerRequest.AskLinkBacklog(random.nextInt(1000))
+                        ? random.nextBoolean()
+                                ? new PeerRequest.AskLinkBacklog(random.nextInt(1000))
+                                : PeerRequest.AskLoad.INSTANCE
                         : new PeerRequest.AskHintCredits(1 + random.nextInt(1000), random.nextInt(1 << 30));
             case 3 ->
                 new PeerRequest.ForwardGet(
@@ -331,7 +333,10 @@ class PeerCodecLawTest {
                         MoveReport.ReportOutcome.values()[random.nextInt(MoveReport.ReportOutcome.values().length)],
                         anyRing(random).version());
             case 19 -> PeerReply.MoveBegun.INSTANCE;
-            case 8 -> new PeerReply.Probed(random.nextBoolean());
+            case 8 ->
+                random.nextBoolean()
+                        ? new PeerReply.Probed(random.nextBoolean())
+                        : new PeerReply.LoadReported(Bytes.utf8("load " + random.nextInt(1000)));
             case 9 -> new PeerReply.RootsCompared(List.of(random.nextInt(100), 100 + random.nextInt(100)));
             case 10 -> new PeerReply.LeavesCompared(anyLeaves(random));
             case 11 ->

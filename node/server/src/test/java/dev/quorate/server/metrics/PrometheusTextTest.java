@@ -69,6 +69,29 @@ class PrometheusTextTest {
         }
     }
 
+    @Test
+    void metricsComeInBaseUnitsAndKeepTheirFirstNames() throws Exception {
+        Metrics.Histogram histogram = metrics.histogram("get_nanos", "Time");
+        histogram.record(100_000);
+        histogram.record(100_001);
+        histogram.record(20_000_000_000L);
+        metrics.gauge("load_share_served_percent", "Served", () -> 25);
+        metrics.gauge("log_lines_lost", "Lost", () -> 3);
+        try (PrometheusText text = new PrometheusText(metrics, new InlineLoop())) {
+            String page = page(text);
+            assertThat(page)
+                    .contains("quorate_get_seconds_bucket{le=\"1.0E-4\"} 1\n")
+                    .contains("quorate_get_seconds_bucket{le=\"10.0\"} 2\n")
+                    .contains("quorate_get_seconds_sum 20.000200001\n")
+                    .contains("# HELP quorate_get_nanos Deprecated: quorate_get_seconds\n")
+                    .contains("quorate_get_nanos_count 3\n")
+                    .contains("quorate_load_served_ratio 0.25\n", "quorate_load_share_served_percent 25.0\n")
+                    .contains("# TYPE quorate_log_lost_lines_total counter\n", "# TYPE quorate_log_lines_lost gauge\n");
+            assertThat(page.lines().filter(line -> line.startsWith("quorate_get_seconds_bucket")))
+                    .hasSize(14 + 1);
+        }
+    }
+
     /** The first page takes a second to make, and many may ask meanwhile. */
     @Test
     void allConcurrentRequestsGetAPage() throws Exception {
@@ -111,12 +134,14 @@ class PrometheusTextTest {
         metrics.counter("x_total", "X").increment();
         NettyEventLoop loop = new NettyEventLoop("test", thrown -> {});
         try (PrometheusText text = new PrometheusText(metrics, loop);
-                MetricsListener listener = new MetricsListener(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                        loop,
-                        text,
-                        Map.of("/healthz", () -> true, "/readyz", () -> false))) {
+                MetricsListener listener =
+                        new MetricsListener(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), loop)) {
             String root = "http://127.0.0.1:" + listener.port();
+            assertThat(get(root + "/healthz").statusCode())
+                    .as("before the node serves")
+                    .isEqualTo(200);
+            assertThat(get(root + "/readyz").statusCode()).isEqualTo(503);
+            serve(listener, text, loop);
 
             assertThat(get(root + "/metrics").body()).contains("quorate_x_total 1.0");
             assertThat(get(root + "/").statusCode()).isEqualTo(404);
@@ -133,8 +158,9 @@ class PrometheusTextTest {
         NettyEventLoop loop = new NettyEventLoop("test", thrown -> {});
         List<Socket> stuck = new ArrayList<>();
         try (PrometheusText text = new PrometheusText(metrics, loop);
-                MetricsListener listener = new MetricsListener(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), loop, text, Map.of())) {
+                MetricsListener listener =
+                        new MetricsListener(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), loop)) {
+            serve(listener, text, loop);
             for (int i = 0; i <= MetricsListener.CONNECTIONS; i++) {
                 Socket socket = new Socket(InetAddress.getLoopbackAddress(), listener.port());
                 stuck.add(socket);
@@ -152,6 +178,13 @@ class PrometheusTextTest {
             }
             loop.stop();
         }
+    }
+
+    private static void serve(MetricsListener listener, PrometheusText text, NettyEventLoop loop) throws Exception {
+        listener.serve(Map.of(
+                "/metrics", () -> text.page().thenApply(HttpAnswer::metrics),
+                "/readyz", () -> CompletableFuture.completedFuture(HttpAnswer.probe(false))));
+        assertThat(loop.ask(Duration.ofSeconds(20), () -> true)).isTrue();
     }
 
     private static String page(PrometheusText text) throws Exception {

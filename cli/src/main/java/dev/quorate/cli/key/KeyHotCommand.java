@@ -1,0 +1,155 @@
+package dev.quorate.cli.key;
+
+import com.google.gson.JsonObject;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.util.Durations;
+import dev.quorate.cli.connect.AdminConnection;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Json;
+import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.Table;
+import dev.quorate.proto.admin.v1.GetHotKeysRequest;
+import dev.quorate.proto.admin.v1.GetHotKeysResponse;
+import dev.quorate.proto.admin.v1.GetHotKeysResponse.Entry;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Adds up the samples of all nodes. */
+@Command(
+        name = "hot",
+        description = "Show the busiest keys and slots of the last minute.",
+        footer = {
+            "",
+            "The rates are estimates: under load, each node keeps about 2500 of the operations that clients send to it. So a key is"
+                    + " found if it has about 0.3 % of a node's operations. Scans do not count. Exits with 5 if a node does not answer."
+        })
+public final class KeyHotCommand extends KvctlCommand {
+    private static final int MOST = 100;
+
+    @Option(
+            names = "--limit",
+            paramLabel = "NUMBER",
+            description = "Keys to show, and slots. Default: ${DEFAULT-VALUE}.")
+    private int limit = 10;
+
+    /** Per second. */
+    private record Rate(Entry entry, double gets, double writes) {
+        Rate plus(Rate other) {
+            return new Rate(entry, gets + other.gets, writes + other.writes);
+        }
+
+        double all() {
+            return gets + writes;
+        }
+    }
+
+    private record Subject(int slot, String bucket, ByteString key) {}
+
+    @Override
+    protected ExitCode run() {
+        if (limit < 1 || limit > MOST) {
+            throw CommandFailure.usage("--limit must be 1 to " + MOST + ", not " + limit);
+        }
+        List<GetHotKeysResponse> reports = new ArrayList<>();
+        List<AdminConnection.Silent> silent = AdminConnection.once(
+                options(),
+                admin -> admin.askAll(
+                        stubs -> stubs.monitoring().getHotKeys(GetHotKeysRequest.getDefaultInstance()),
+                        (node, report) -> reports.add(report)));
+        double all = reports.stream()
+                .mapToDouble(report -> report.getOperations() / seconds(report))
+                .sum();
+        List<Rate> keys = busiest(reports, GetHotKeysResponse::getKeysList);
+        List<Rate> slots = busiest(reports, GetHotKeysResponse::getSlotsList);
+        if (options().json()) {
+            JsonObject json = new JsonObject();
+            json.addProperty("operationsPerSecond", all);
+            json.add(
+                    "keys",
+                    Json.array(keys, rate -> json(new Key(rate.entry.getKey()).json(rate.entry.getBucket()), rate)));
+            json.add("slots", Json.array(slots, rate -> json(new JsonObject(), rate)));
+            json.add("silent", Json.array(silent, node -> Json.problem(node.node(), node.problem())));
+            printJson(json);
+        } else {
+            printTables(keys, slots, all);
+        }
+        silent.forEach(node -> say(node.node() + " is not counted: " + node.problem()));
+        return silent.isEmpty() ? ExitCode.OK : ExitCode.UNAVAILABLE;
+    }
+
+    private static double seconds(GetHotKeysResponse report) {
+        return Math.max(1, Durations.toSecondsAsDouble(report.getPeriod()));
+    }
+
+    private List<Rate> busiest(List<GetHotKeysResponse> reports, Function<GetHotKeysResponse, List<Entry>> entries) {
+        Map<Subject, Rate> rates = new LinkedHashMap<>();
+        for (GetHotKeysResponse report : reports) {
+            for (Entry entry : entries.apply(report)) {
+                rates.merge(
+                        new Subject(entry.getSlot(), entry.getBucket(), entry.getKey()),
+                        new Rate(entry, entry.getGets() / seconds(report), entry.getWrites() / seconds(report)),
+                        Rate::plus);
+            }
+        }
+        return rates.values().stream()
+                .sorted(Comparator.comparingDouble(Rate::all).reversed())
+                .limit(limit)
+                .toList();
+    }
+
+    private void printTables(List<Rate> keys, List<Rate> slots, double all) {
+        if (keys.isEmpty()) {
+            say(
+                    all == 0
+                            ? "no gets or writes in the last minute"
+                            : "no key stands out among " + number(all) + " operations a second");
+        } else {
+            Table table = new Table("BUCKET", "GETS/S", "WRITES/S", "SHARE", "SLOT", "OWNERS", "KEY");
+            for (Rate rate : keys) {
+                table.row(
+                        rate.entry.getBucket(),
+                        number(rate.gets),
+                        number(rate.writes),
+                        share(rate, all),
+                        rate.entry.getSlot(),
+                        owners(rate),
+                        ValueText.cell(rate.entry.getKey()));
+            }
+            print(table + "\n");
+        }
+        if (!slots.isEmpty()) {
+            Table table = new Table("SLOT", "GETS/S", "WRITES/S", "SHARE", "OWNERS");
+            slots.forEach(rate -> table.row(
+                    rate.entry.getSlot(), number(rate.gets), number(rate.writes), share(rate, all), owners(rate)));
+            print(table);
+        }
+    }
+
+    private static String number(double perSecond) {
+        return String.format(Locale.ROOT, perSecond > 0 && perSecond < 10 ? "%.2f" : "%,.0f", perSecond);
+    }
+
+    private static String share(Rate rate, double all) {
+        return String.format(Locale.ROOT, "%.1f%%", 100 * rate.all() / all);
+    }
+
+    private static String owners(Rate rate) {
+        return String.join(",", rate.entry.getOwnersList());
+    }
+
+    private static JsonObject json(JsonObject subject, Rate rate) {
+        subject.addProperty("slot", rate.entry.getSlot());
+        subject.add("owners", Json.strings(rate.entry.getOwnersList()));
+        subject.addProperty("getsPerSecond", rate.gets);
+        subject.addProperty("writesPerSecond", rate.writes);
+        return subject;
+    }
+}

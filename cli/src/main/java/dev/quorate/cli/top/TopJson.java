@@ -1,0 +1,85 @@
+package dev.quorate.cli.top;
+
+import com.google.gson.JsonObject;
+import com.google.protobuf.util.Durations;
+import dev.quorate.cli.terminal.Json;
+import dev.quorate.proto.admin.v1.GetLoadResponse;
+import dev.quorate.proto.admin.v1.LinkLoad;
+import dev.quorate.proto.admin.v1.NodeLoad;
+import dev.quorate.proto.admin.v1.Problem;
+
+/** The load for programs. */
+final class TopJson {
+    private TopJson() {}
+
+    static JsonObject of(GetLoadResponse load, SortOrder order) {
+        JsonObject json = new JsonObject();
+        json.addProperty("name", load.getName());
+        json.addProperty("answeredBy", load.getNode());
+        json.addProperty("epoch", load.getEpoch());
+        json.addProperty("level", load.getLevel());
+        json.addProperty("slots", load.getSlots());
+        json.addProperty("replicas", load.getReplicas());
+        json.add("nodes", Json.array(order.sorted(load.getNodesList()), TopJson::node));
+        json.add("moves", Json.array(load.getMovesList(), TopJson::flow));
+        json.add("links", Json.array(load.getLinksList(), TopJson::link));
+        json.add("autoscaling", Json.strings(load.getAutoscalingList()));
+        json.add("problems", Json.array(load.getProblemsList(), TopJson::problem));
+        return json;
+    }
+
+    private static JsonObject node(GetLoadResponse.Node node) {
+        JsonObject json = new JsonObject();
+        json.addProperty("id", node.getId());
+        json.addProperty("state", node.getState());
+        json.addProperty("note", node.getNote());
+        json.addProperty("clientAddress", node.getClientAddress());
+        json.addProperty("datacenter", node.getDatacenter());
+        json.addProperty("rack", node.getRack());
+        json.addProperty("slots", node.getSlots());
+        json.addProperty("slotsArriving", node.getSlotsArriving());
+        json.addProperty("slotsLeaving", node.getSlotsLeaving());
+        if (node.hasLoad()) {
+            NodeLoad load = node.getLoad();
+            json.addProperty("getsPerSecond", load.getGetsPerSecond());
+            json.addProperty("writesPerSecond", load.getWritesPerSecond());
+            json.addProperty("errorsPerSecond", load.getErrorsPerSecond());
+            if (load.hasP99()) {
+                json.addProperty("p99Seconds", Durations.toSecondsAsDouble(load.getP99()));
+            }
+            json.addProperty("hints", TopText.hints(load));
+            json.addProperty("dataBytes", load.getDataBytes());
+            json.addProperty("diskUsed", load.getDiskUsed());
+        }
+        return json;
+    }
+
+    private static JsonObject flow(GetLoadResponse.Flow flow) {
+        JsonObject json = new JsonObject();
+        json.addProperty("from", flow.getFrom());
+        json.addProperty("to", flow.getTo());
+        json.addProperty("slots", flow.getSlots());
+        return json;
+    }
+
+    private static JsonObject link(LinkLoad link) {
+        JsonObject json = new JsonObject();
+        json.addProperty("name", link.getName());
+        json.addProperty("state", TopText.state(link));
+        json.addProperty("lagSeconds", Durations.toSecondsAsDouble(link.getLag()));
+        json.addProperty("waitingKeys", link.getWaitingKeys());
+        return json;
+    }
+
+    private static JsonObject problem(Problem problem) {
+        JsonObject json = new JsonObject();
+        json.add("nodes", Json.strings(problem.getNodesList()));
+        json.addProperty("text", problem.getText());
+        json.addProperty("next", problem.getNext());
+        if (problem.hasAgo()) {
+            json.addProperty("count", problem.getCount());
+            json.addProperty("secondsAgo", problem.getAgo().getSeconds());
+        }
+        return json;
+    }
+}

@@ -1,0 +1,122 @@
+package dev.quorate.cli.top;
+
+import com.google.protobuf.Duration;
+import com.google.protobuf.util.Durations;
+import dev.quorate.cli.terminal.Table;
+import dev.quorate.proto.admin.v1.GetLoadResponse;
+import dev.quorate.proto.admin.v1.LinkLoad;
+import dev.quorate.proto.admin.v1.NodeLoad;
+import dev.quorate.proto.admin.v1.Problem;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The load as text for people. */
+final class TopText {
+    /** These would move the cursor, or reverse the text. */
+    private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
+
+    private TopText() {}
+
+    static String of(GetLoadResponse load, SortOrder order) {
+        StringBuilder text = new StringBuilder(format(
+                "%s  %d %s, ring %d, level %d, as %s sees it\n",
+                plain(load.getName()),
+                load.getNodesCount(),
+                load.getNodesCount() == 1 ? "node" : "nodes",
+                load.getEpoch(),
+                load.getLevel(),
+                load.getNode()));
+        text.append(nodes(load, order));
+        if (load.getLinksCount() > 0) {
+            Table links = new Table("LINK", "STATE", "LAG", "WAITING");
+            for (LinkLoad link : load.getLinksList()) {
+                links.row(
+                        plain(link.getName()), state(link), time(link.getLag()), format("%,d", link.getWaitingKeys()));
+            }
+            text.append('\n').append(links);
+        }
+        if (load.getProblemsCount() > 0) {
+            text.append('\n');
+            load.getProblemsList().forEach(problem -> text.append(lines(problem)));
+        }
+        if (load.getAutoscalingCount() > 0) {
+            text.append("\nautoscaling\n");
+            load.getAutoscalingList()
+                    .forEach(paragraph ->
+                            text.append("  ").append(plain(paragraph)).append('\n'));
+        }
+        return text.toString();
+    }
+
+    private static Table nodes(GetLoadResponse cluster, SortOrder order) {
+        Table table = new Table("NODE", "STATE", "GETS/S", "WRITES/S", "P99", "ERRORS/S", "HINTS", "MOVES", "DISK", "");
+        for (GetLoadResponse.Node node : order.sorted(cluster.getNodesList())) {
+            NodeLoad load = node.getLoad();
+            int moves = node.getSlotsArriving() + node.getSlotsLeaving();
+            if (node.hasLoad()) {
+                table.row(
+                        node.getId(),
+                        node.getState(),
+                        rate(load.getGetsPerSecond()),
+                        rate(load.getWritesPerSecond()),
+                        load.hasP99() ? time(load.getP99()) : "-",
+                        rate(load.getErrorsPerSecond()),
+                        format("%,d", hints(load)),
+                        moves,
+                        format("%.0f %%", 100 * load.getDiskUsed()),
+                        plain(node.getNote()));
+            } else {
+                table.row(
+                        node.getId(),
+                        node.getState(),
+                        "-",
+                        "-",
+                        "-",
+                        "-",
+                        "-",
+                        moves == 0 ? "-" : moves,
+                        "-",
+                        plain(node.getNote()));
+            }
+        }
+        return table;
+    }
+
+    private static String lines(Problem problem) {
+        String nodes = problem.getNodesCount() == 0 ? "" : String.join(", ", problem.getNodesList()) + ": ";
+        String when =
+                problem.hasAgo() ? format(" (%,d; the last %s ago)", problem.getCount(), time(problem.getAgo())) : "";
+        return plain(nodes + problem.getText() + when) + "\n  next: " + plain(problem.getNext()) + "\n";
+    }
+
+    static long hints(NodeLoad load) {
+        return load.getHintsMap().values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    static String state(LinkLoad link) {
+        return link.getState().name().replace("LINK_STATE_", "");
+    }
+
+    private static String rate(double perSecond) {
+        return format(perSecond > 0 && perSecond < 1 ? "%.1f" : "%,.0f", perSecond);
+    }
+
+    private static String time(Duration duration) {
+        double seconds = Durations.toSecondsAsDouble(duration);
+        if (seconds == 0 || seconds >= 1) {
+            return seconds < 120 ? format("%.0f s", seconds) : format("%.0f min", seconds / 60);
+        }
+        return format(seconds < 0.01 ? "%.1f ms" : "%.0f ms", 1000 * seconds);
+    }
+
+    static String plain(String text) {
+        return CONTROL.matcher(text)
+                .replaceAll(found ->
+                        Matcher.quoteReplacement(format("\\u%04x", found.group().codePointAt(0))));
+    }
+
+    private static String format(String pattern, Object... values) {
+        return String.format(Locale.ROOT, pattern, values);
+    }
+}

@@ -1,0 +1,103 @@
+package dev.quorate.cli.top;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.util.Durations;
+import dev.quorate.proto.admin.v1.GetLoadResponse;
+import dev.quorate.proto.admin.v1.GetLoadResponse.Node;
+import dev.quorate.proto.admin.v1.LinkLoad;
+import dev.quorate.proto.admin.v1.LinkState;
+import dev.quorate.proto.admin.v1.NodeLoad;
+import dev.quorate.proto.admin.v1.Problem;
+import org.junit.jupiter.api.Test;
+
+class TopTextTest {
+    private static final GetLoadResponse LOAD = GetLoadResponse.newBuilder()
+            .setName("shop")
+            .setNode("n1")
+            .setEpoch(7)
+            .setLevel(5)
+            .addNodes(node(
+                    "n1",
+                    NodeLoad.newBuilder()
+                            .setGetsPerSecond(4120)
+                            .setP99(Durations.fromMillis(2))
+                            .putHints("n3", 1204)))
+            .addNodes(node("n2", NodeLoad.newBuilder().setWritesPerSecond(0.4).setDiskUsed(0.31))
+                    .setSlotsArriving(9))
+            .addNodes(Node.newBuilder().setId("n3").setState("DOWN").setNote("for 40 s"))
+            .addLinks(LinkLoad.newBuilder()
+                    .setName("west")
+                    .setState(LinkState.LINK_STATE_UP)
+                    .setLag(Durations.fromMillis(95)))
+            .addProblems(Problem.newBuilder()
+                    .addNodes("n1")
+                    .setText("Slow")
+                    .setNext("kvctl key hot")
+                    .setCount(3)
+                    .setAgo(Durations.fromMinutes(4)))
+            .addAutoscaling("Needed: 3 nodes.")
+            .build();
+
+    private static Node.Builder node(String id, NodeLoad.Builder load) {
+        return Node.newBuilder().setId(id).setState("NORMAL").setLoad(load);
+    }
+
+    @Test
+    void showsNodesLinksProblemsAndAutoscaling() {
+        assertThat(TopText.of(LOAD, SortOrder.node)).isEqualTo("""
+                shop  3 nodes, ring 7, level 5, as n1 sees it
+                NODE  STATE   GETS/S  WRITES/S  P99     ERRORS/S  HINTS  MOVES  DISK
+                n1    NORMAL  4,120   0         2.0 ms  0         1,204  0      0 %
+                n2    NORMAL  0       0.4       -       0         0      9      31 %
+                n3    DOWN    -       -         -       -         -      -      -     for 40 s
+
+                LINK  STATE  LAG    WAITING
+                west  UP     95 ms  0
+
+                n1: Slow (3; the last 4 min ago)
+                  next: kvctl key hot
+
+                autoscaling
+                  Needed: 3 nodes.
+                """);
+    }
+
+    @Test
+    void eachColumnHasALetterOfItsOwn() {
+        for (SortOrder order : SortOrder.values()) {
+            assertThat(SortOrder.ofKey(order.name().charAt(0))).contains(order);
+        }
+        assertThat(SortOrder.ofKey(Screen.QUIT)).isEmpty();
+        assertThat(SortOrder.disk.sorted(LOAD.getNodesList()))
+                .extracting(Node::getId)
+                .containsExactly("n2", "n1", "n3");
+    }
+
+    @Test
+    void aNameCannotControlTheTerminal() {
+        assertThat(TopText.of(LOAD.toBuilder().setName("a\u001b[2J\n\u202eü$1").build(), SortOrder.node))
+                .startsWith("a\\u001b[2J\\u000a\\u202eü$1  3 nodes");
+    }
+
+    @Test
+    void jsonHasNumbersAndLeavesOutWhatIsUnknown() {
+        assertThat(TopJson.of(LOAD, SortOrder.node).toString())
+                .contains(
+                        "\"p99Seconds\":0.002,\"hints\":1204",
+                        "\"lagSeconds\":0.095",
+                        "\"count\":3,\"secondsAgo\":240");
+        assertThat(TopJson.of(LOAD, SortOrder.node)
+                        .getAsJsonArray("nodes")
+                        .get(2)
+                        .toString())
+                .doesNotContain("getsPerSecond");
+    }
+
+    @Test
+    void aSmallScreenWrapsLinesAndSaysWhatIsLeftOut() {
+        assertThat(Screen.fitted("one two three four\nfive\nsix\n", "quit: q", 5, 14))
+                .isEqualTo("one two three\n    four\nfive\n(1 more lines)\nquit: q");
+        assertThat(Screen.fitted("unbreakable-word", "q", 5, 3)).startsWith("unbreakable-word\n");
+    }
+}

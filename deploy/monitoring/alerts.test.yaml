@@ -1,0 +1,211 @@
+# promtool test rules alerts.test.yaml: each alert is silent at first, and fires later.
+rule_files: [alerts.yaml]
+evaluation_interval: 1m
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="quorate", instance="a"}', values: 1x5 0x9}
+    alert_rule_test:
+      - {alertname: QuorateNodeNotScraped, eval_time: 7m}
+      - alertname: QuorateNodeNotScraped
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: critical}
+            exp_annotations:
+              summary: a does not answer Prometheus.
+              next: kvctl cluster status
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_members_down{job="quorate", instance="a"}', values: 0x5 1x9}
+      - {series: 'quorate_members_local_unreachable{job="quorate", instance="a"}', values: 0x15}
+      - {series: 'quorate_members_shutdown{job="quorate", instance="a"}', values: 0x15}
+    alert_rule_test:
+      - {alertname: QuorateNodeUnreachable, eval_time: 9m}
+      - alertname: QuorateNodeUnreachable
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: critical}
+            exp_annotations:
+              summary: A node is down, or some nodes cannot reach it.
+              next: kvctl cluster status
+  - interval: 30s
+    input_series:
+      - {series: 'quorate_client_unavailable_total{job="quorate", instance="a"}', values: 0 9x9 10+5x20}
+    alert_rule_test:
+      - {alertname: QuorateOperationsFail, eval_time: 9m}
+      - alertname: QuorateOperationsFail
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: critical}
+            exp_annotations:
+              summary: Operations fail because too few replicas answer in time.
+              next: kvctl top
+  - interval: 30s
+    input_series:
+      - {series: 'quorate_admission_refused_total{job="quorate", instance="a"}', values: 0 9x9 10+5x20}
+    alert_rule_test:
+      - {alertname: QuorateRequestsRefused, eval_time: 9m}
+      - alertname: QuorateRequestsRefused
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: a is overloaded and refuses requests.
+              next: kvctl key hot
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_client_get_seconds_bucket{job="quorate", instance="a", le="0.1"}', values: 0+100x20 2100+90x30}
+      - {series: 'quorate_client_get_seconds_bucket{job="quorate", instance="a", le="0.25"}', values: 0+100x51}
+      - {series: 'quorate_client_get_seconds_bucket{job="quorate", instance="a", le="+Inf"}', values: 0+100x51}
+      - {series: 'quorate_client_write_seconds_bucket{job="quorate", instance="a", le="0.1"}', values: 0x51}
+      - {series: 'quorate_client_write_seconds_bucket{job="quorate", instance="a", le="0.25"}', values: 0x51}
+      - {series: 'quorate_client_write_seconds_bucket{job="quorate", instance="a", le="+Inf"}', values: 0x51}
+    alert_rule_test:
+      - {alertname: QuorateSlow, eval_time: 20m}
+      - alertname: QuorateSlow
+        eval_time: 40m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: The p99 of a is above 100 ms.
+              next: kvctl top --sort p99
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_storage_free_disk_bytes{job="quorate", instance="a"}', values: 16x9 14x9}
+      - {series: 'quorate_storage_disk_bytes{job="quorate", instance="a"}', values: 100x19}
+      - {series: 'quorate_storage_data_file_bytes{job="quorate", instance="a"}', values: 1x19}
+      - {series: 'quorate_storage_limit_bytes{job="quorate", instance="a"}', values: 10x19}
+    alert_rule_test:
+      - {alertname: QuorateDiskLow, eval_time: 9m}
+      - alertname: QuorateDiskLow
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: a has less than 15 % of its disk or of storage.map left.
+              next: kvctl top --sort disk
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_storage_refuses_puts{job="quorate", instance="a"}', values: 0 0 1}
+    alert_rule_test:
+      - {alertname: QuorateDiskFull, eval_time: 1m}
+      - alertname: QuorateDiskFull
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: critical}
+            exp_annotations:
+              summary: a refuses puts because its disk is full.
+              next: kvctl cluster status
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_hint_oldest_seconds{job="quorate", instance="a"}', values: 3500+60x5}
+    alert_rule_test:
+      - {alertname: QuorateHintsOld, eval_time: 1m}
+      - alertname: QuorateHintsOld
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: a has kept hints for more than an hour. Start or replace their owner.
+              next: kvctl hints ls
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_recovering_slots{job="quorate", instance="a"}', values: 9x70}
+    alert_rule_test:
+      - {alertname: QuorateRecoveryLong, eval_time: 59m}
+      - alertname: QuorateRecoveryLong
+        eval_time: 61m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: a has been restoring its data for an hour. Stop no other node.
+              next: kvctl repair status
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_records_damaged_total{job="quorate", instance="a"}', values: 0x9}
+      - {series: 'quorate_scrub_records_damaged_total{job="quorate", instance="a"}', values: 0x4 1x4}
+    alert_rule_test:
+      - {alertname: QuorateDamagedRecords, eval_time: 4m}
+      - alertname: QuorateDamagedRecords
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: a has found damaged records. Other owners replace them; check its disk.
+              next: kvctl repair status
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_defects_total{job="quorate", instance="a"}', values: 0 0 0}
+      - {series: 'quorate_dot_conflict_total{job="quorate", instance="a"}', values: 0 0 1}
+    alert_rule_test:
+      - {alertname: QuorateDefect, eval_time: 1m}
+      - alertname: QuorateDefect
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: a has met a defect, or two values with one version. Report it with the node's log.
+              next: kvctl top
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_tls_certificate_expires_seconds{job="quorate", instance="a"}', values: -1 -1 600000}
+    alert_rule_test:
+      - {alertname: QuorateCertificateExpires, eval_time: 1m}
+      - alertname: QuorateCertificateExpires
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: critical}
+            exp_annotations:
+              summary: A certificate of a expires within a week.
+              next: kvctl cluster status
+  - interval: 4m
+    input_series:
+      - {series: 'quorate_ring_levels_behind{job="quorate", instance="a"}', values: 1x2600}
+    alert_rule_test:
+      - {alertname: QuorateUpgradeUnfinished, eval_time: 167h}
+      - alertname: QuorateUpgradeUnfinished
+        eval_time: 169h
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning}
+            exp_annotations:
+              summary: All nodes have run a newer release for a week, and its features are still off.
+              next: kvctl cluster upgrade
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_tombstones_waiting_seconds{job="quorate", instance="a"}', values: 3500+60x5}
+    alert_rule_test:
+      - {alertname: QuorateTombstonesWait, eval_time: 1m}
+      - alertname: QuorateTombstonesWait
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning}
+            exp_annotations:
+              summary: Deleted keys have waited for a node or a link for more than an hour.
+              next: kvctl cluster status
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_link_lag_seconds{job="quorate", instance="a"}', values: 50x9 70x9}
+      - {series: 'quorate_links_down{job="quorate", instance="a"}', values: 0x19}
+      - {series: 'quorate_link_stuck_keys{job="quorate", instance="a"}', values: 0x19}
+    alert_rule_test:
+      - {alertname: QuorateLinkBehind, eval_time: 9m}
+      - alertname: QuorateLinkBehind
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning}
+            exp_annotations:
+              summary: A link to another cluster is down, more than a minute behind, or cannot send some keys.
+              next: kvctl link status
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_scaling_needed_nodes{job="quorate", instance="a"}', values: 3x5 5x20}
+      - {series: 'quorate_scaling_nodes{job="quorate", instance="a"}', values: 3x26}
+    alert_rule_test:
+      - {alertname: QuorateNodesNeeded, eval_time: 20m}
+      - alertname: QuorateNodesNeeded
+        eval_time: 22m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning}
+            exp_annotations:
+              summary: The cluster has had fewer nodes than it needs for 15 minutes.
+              next: kvctl autoscale status

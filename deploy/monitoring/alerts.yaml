@@ -1,0 +1,114 @@
+# Alerting rules for Prometheus. They expect the nodes in a job named quorate. alerts.test.yaml has a case for each.
+groups:
+  - name: quorate
+    rules:
+      - alert: QuorateNodeNotScraped
+        expr: up{job="quorate"} == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer Prometheus."
+          next: kvctl cluster status
+      - alert: QuorateNodeUnreachable
+        expr: max by (job) (quorate_members_down + quorate_members_local_unreachable + quorate_members_shutdown) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: A node is down, or some nodes cannot reach it.
+          next: kvctl cluster status
+      - alert: QuorateOperationsFail
+        expr: sum by (job) (rate(quorate_client_unavailable_total[2m])) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: Operations fail because too few replicas answer in time.
+          next: kvctl top
+      - alert: QuorateRequestsRefused
+        expr: rate(quorate_admission_refused_total[2m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is overloaded and refuses requests."
+          next: kvctl key hot
+      - alert: QuorateSlow
+        expr: >-
+          histogram_quantile(0.99, sum by (job, instance, le)
+          (rate(quorate_client_get_seconds_bucket[5m]) + rate(quorate_client_write_seconds_bucket[5m]))) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The p99 of {{ $labels.instance }} is above 100 ms."
+          next: kvctl top --sort p99
+      - alert: QuorateDiskLow
+        expr: >-
+          quorate_storage_free_disk_bytes / quorate_storage_disk_bytes < 0.15
+          or quorate_storage_data_file_bytes / quorate_storage_limit_bytes > 0.85
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has less than 15 % of its disk or of storage.map left."
+          next: kvctl top --sort disk
+      - alert: QuorateDiskFull
+        expr: quorate_storage_refuses_puts == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses puts because its disk is full."
+          next: kvctl cluster status
+      - alert: QuorateHintsOld
+        expr: quorate_hint_oldest_seconds > 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has kept hints for more than an hour. Start or replace their owner."
+          next: kvctl hints ls
+      - alert: QuorateRecoveryLong
+        expr: quorate_recovering_slots > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has been restoring its data for an hour. Stop no other node."
+          next: kvctl repair status
+      - alert: QuorateDamagedRecords
+        expr: increase(quorate_records_damaged_total[1h]) + increase(quorate_scrub_records_damaged_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has found damaged records. Other owners replace them; check its disk."
+          next: kvctl repair status
+      - alert: QuorateDefect
+        expr: quorate_defects_total + quorate_dot_conflict_total > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has met a defect, or two values with one version. Report it with the node's log."
+          next: kvctl top
+      - alert: QuorateCertificateExpires
+        expr: quorate_tls_certificate_expires_seconds >= 0 < 7 * 86400
+        labels: {severity: critical}
+        annotations:
+          summary: "A certificate of {{ $labels.instance }} expires within a week."
+          next: kvctl cluster status
+      - alert: QuorateUpgradeUnfinished
+        expr: min by (job) (quorate_ring_levels_behind) > 0
+        for: 7d
+        labels: {severity: warning}
+        annotations:
+          summary: All nodes have run a newer release for a week, and its features are still off.
+          next: kvctl cluster upgrade
+      - alert: QuorateTombstonesWait
+        expr: max by (job) (quorate_tombstones_waiting_seconds) > 3600
+        labels: {severity: warning}
+        annotations:
+          summary: Deleted keys have waited for a node or a link for more than an hour.
+          next: kvctl cluster status
+      - alert: QuorateLinkBehind
+        expr: max by (job) (quorate_link_lag_seconds > 60 or quorate_links_down > 0 or quorate_link_stuck_keys > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: A link to another cluster is down, more than a minute behind, or cannot send some keys.
+          next: kvctl link status
+      - alert: QuorateNodesNeeded
+        expr: max by (job) (quorate_scaling_needed_nodes - quorate_scaling_nodes) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: The cluster has had fewer nodes than it needs for 15 minutes.
+          next: kvctl autoscale status

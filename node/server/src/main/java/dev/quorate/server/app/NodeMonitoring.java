@@ -1,0 +1,117 @@
+package dev.quorate.server.app;
+
+import dev.quorate.core.NodeCore;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.server.grpc.ClusterSettings;
+import dev.quorate.server.grpc.MonitoringGrpcService;
+import dev.quorate.server.grpc.PeerGrpcService;
+import dev.quorate.server.grpc.ServerContext;
+import dev.quorate.server.grpc.monitoring.ClusterPoll;
+import dev.quorate.server.grpc.monitoring.HotKeys;
+import dev.quorate.server.grpc.monitoring.NodeReport;
+import dev.quorate.server.metrics.HttpAnswer;
+import dev.quorate.server.metrics.LivePage;
+import dev.quorate.server.metrics.LoadMeter;
+import dev.quorate.server.metrics.LoopMetrics;
+import dev.quorate.server.metrics.MetricsListener;
+import dev.quorate.server.metrics.PrometheusText;
+import dev.quorate.server.system.Daemons;
+import io.grpc.BindableService;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Wires what operators watch: metrics, the page, the load of the cluster and hot keys. Its answers are asked for on the loop. */
+final class NodeMonitoring {
+    private static final long IDLE_SECONDS = 10;
+
+    private final ServerContext context;
+    private final LoadMeter meter;
+    private final HotKeys hotKeys;
+    private final ClusterPoll poll;
+    private final PrometheusText metricsText;
+
+    /** Gets at most one task a second, besides reading the page. */
+    private final Executor writer = Daemons.pool("quorate-page", 1, IDLE_SECONDS, new LinkedBlockingQueue<>());
+
+    private @Nullable CompletionStage<HttpAnswer> page;
+
+    NodeMonitoring(
+            ClusterSettings cluster,
+            ServerContext context,
+            LoopMetrics metrics,
+            NodeCore core,
+            Supplier<List<NodeEntry>> members) {
+        this.context = context;
+        this.meter = new LoadMeter(metrics, context.loop(), context.clock());
+        this.hotKeys = new HotKeys(core.shard());
+        NodeReport report = new NodeReport(cluster.node(), core, metrics, meter);
+        this.poll = new ClusterPoll(cluster.node(), cluster.clusterName(), core, members, report, context.clock());
+        this.metricsText = new PrometheusText(metrics, context.loop());
+    }
+
+    /** Call on the loop. */
+    void start() {
+        meter.start();
+        hotKeys.start();
+    }
+
+    HotKeys hotKeys() {
+        return hotKeys;
+    }
+
+    PrometheusText metricsText() {
+        return metricsText;
+    }
+
+    BindableService service() {
+        return new MonitoringGrpcService(poll, hotKeys, context.defects());
+    }
+
+    /** Answers the polls of other members, and passes all other requests on. */
+    PeerGrpcService.Requests before(PeerGrpcService.Requests core) {
+        return (from, request, timeout, answer) -> {
+            if (request instanceof PeerRequest.AskLoad) {
+                answer.accept(poll.report());
+            } else {
+                core.onPeerRequest(from, request, timeout, answer);
+            }
+        };
+    }
+
+    void serveOn(MetricsListener listener, BooleanSupplier ready) {
+        listener.serve(Map.of(
+                "/",
+                () -> onLoop(page()),
+                "/load.json",
+                () -> onLoop(poll.json(writer).thenApply(HttpAnswer::json)),
+                "/metrics",
+                () -> metricsText.page().thenApply(HttpAnswer::metrics),
+                MetricsListener.READINESS,
+                () -> CompletableFuture.completedFuture(HttpAnswer.probe(ready.getAsBoolean()))));
+    }
+
+    private CompletionStage<HttpAnswer> page() {
+        if (page == null) {
+            page = CompletableFuture.supplyAsync(LivePage::read, writer);
+        }
+        return page;
+    }
+
+    private CompletionStage<HttpAnswer> onLoop(CompletionStage<HttpAnswer> answer) {
+        return answer.whenCompleteAsync(
+                (written, thrown) -> {
+                    if (thrown != null) {
+                        context.defects().note("page", thrown);
+                    }
+                },
+                context.loop());
+    }
+}

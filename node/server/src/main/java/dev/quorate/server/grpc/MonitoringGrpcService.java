@@ -1,0 +1,39 @@
+package dev.quorate.server.grpc;
+
+import dev.quorate.proto.admin.v1.GetHotKeysRequest;
+import dev.quorate.proto.admin.v1.GetHotKeysResponse;
+import dev.quorate.proto.admin.v1.GetLoadRequest;
+import dev.quorate.proto.admin.v1.GetLoadResponse;
+import dev.quorate.proto.admin.v1.MonitoringServiceGrpc;
+import dev.quorate.server.grpc.monitoring.ClusterPoll;
+import dev.quorate.server.grpc.monitoring.HotKeys;
+import io.grpc.stub.StreamObserver;
+
+/** Serves {@code kvctl top} and {@code kvctl key hot}. Runs on the event loop. */
+public final class MonitoringGrpcService extends MonitoringServiceGrpc.MonitoringServiceImplBase {
+    private final ClusterPoll poll;
+    private final HotKeys hotKeys;
+    private final Defects defects;
+
+    public MonitoringGrpcService(ClusterPoll poll, HotKeys hotKeys, Defects defects) {
+        this.poll = poll;
+        this.hotKeys = hotKeys;
+        this.defects = defects;
+    }
+
+    @Override
+    public void getLoad(GetLoadRequest request, StreamObserver<GetLoadResponse> observer) {
+        var unused = poll.load().whenComplete((load, thrown) -> {
+            if (load == null) {
+                Answers.fail(observer, defects.report("load", thrown));
+            } else {
+                Answers.send(observer, load);
+            }
+        });
+    }
+
+    @Override
+    public void getHotKeys(GetHotKeysRequest request, StreamObserver<GetHotKeysResponse> observer) {
+        Answers.send(observer, hotKeys.report());
+    }
+}

@@ -1,0 +1,146 @@
+package dev.quorate.server.grpc.monitoring;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.util.JsonFormat;
+import dev.quorate.core.NodeCore;
+import dev.quorate.core.membership.MemberView;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.runtime.Clock;
+import dev.quorate.proto.admin.v1.GetLoadResponse;
+import dev.quorate.proto.admin.v1.NodeLoad;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Asks all members for their load, only when an operator looks, and at most once a second however many do. Confined to the event loop. */
+public final class ClusterPoll {
+    private static final Duration FRESH = Duration.ofSeconds(1);
+
+    /** Above the silence after which a peer counts as unreachable, so that a paused node shows as down at once. */
+    private static final Duration PATIENCE = Duration.ofMillis(900);
+
+    private final NodeId self;
+    private final String clusterName;
+    private final NodeCore core;
+    private final Supplier<List<NodeEntry>> members;
+    private final NodeReport own;
+    private final Clock clock;
+    private @Nullable CompletableFuture<GetLoadResponse> last;
+    private @Nullable CompletableFuture<String> lastJson;
+    private long begunNanos;
+
+    public ClusterPoll(
+            NodeId self,
+            String clusterName,
+            NodeCore core,
+            Supplier<List<NodeEntry>> members,
+            NodeReport own,
+            Clock clock) {
+        this.self = self;
+        this.clusterName = clusterName;
+        this.core = core;
+        this.members = members;
+        this.own = own;
+        this.clock = clock;
+    }
+
+    /** For the poll of another node. */
+    public PeerReply report() {
+        return new PeerReply.LoadReported(Bytes.owning(own.now().toByteArray()));
+    }
+
+    public CompletionStage<GetLoadResponse> load() {
+        if (last == null || last.isDone() && clock.nanos() - begunNanos >= FRESH.toNanos()) {
+            begunNanos = clock.nanos();
+            lastJson = null;
+            last = poll();
+        }
+        return last;
+    }
+
+    /** @param writer off the loop, where the stage completes too: the first text loads many classes */
+    public CompletionStage<String> json(Executor writer) {
+        CompletionStage<GetLoadResponse> load = load();
+        if (lastJson == null) {
+            lastJson = load.thenApplyAsync(ClusterPoll::json, writer).toCompletableFuture();
+        }
+        return lastJson;
+    }
+
+    private static String json(GetLoadResponse load) {
+        try {
+            return JsonFormat.printer()
+                    .alwaysPrintFieldsWithNoPresence()
+                    .omittingInsignificantWhitespace()
+                    .print(load);
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    private CompletableFuture<GetLoadResponse> poll() {
+        SortedMap<NodeId, NodeLoad> reports = new TreeMap<>();
+        List<CompletableFuture<@Nullable Void>> calls = new ArrayList<>();
+        for (NodeEntry member : core.whole().ring().state().active()) {
+            NodeId id = member.id();
+            if (!id.equals(self) && core.router().peers().answering(id)) {
+                CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+                calls.add(ended);
+                core.router()
+                        .peers()
+                        .call(
+                                id,
+                                PeerRequest.AskLoad.INSTANCE,
+                                PATIENCE,
+                                reply -> {
+                                    NodeLoad load = decoded(reply);
+                                    if (load != null) {
+                                        reports.put(id, load);
+                                    }
+                                    ended.complete(null);
+                                },
+                                failure -> ended.complete(null));
+            }
+        }
+        return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> picture(reports));
+    }
+
+    private static @Nullable NodeLoad decoded(PeerReply reply) {
+        try {
+            return reply instanceof PeerReply.LoadReported reported
+                    ? NodeLoad.parseFrom(reported.load().unsafeArray())
+                    : null;
+        } catch (InvalidProtocolBufferException unreadable) {
+            return null;
+        }
+    }
+
+    private GetLoadResponse picture(SortedMap<NodeId, NodeLoad> reports) {
+        reports.put(self, own.now());
+        RingState ring = core.whole().ring().state();
+        SortedMap<NodeId, MemberView> gossip = new TreeMap<>();
+        core.whole().membership().members().forEach(view -> gossip.put(view.node(), view));
+        List<NodeEntry> active = members.get().stream()
+                .filter(member -> member.status().isActive())
+                .toList();
+        GetLoadResponse.Builder picture =
+                new Overview(self, ring, active, reports, gossip).toMessage().setName(clusterName);
+        if (ring.scaling().isOn()) {
+            picture.addAllAutoscaling(core.whole().autoscaling().decision().explanation());
+        }
+        return picture.build();
+    }
+}

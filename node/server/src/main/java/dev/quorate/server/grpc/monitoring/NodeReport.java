@@ -1,0 +1,107 @@
+package dev.quorate.server.grpc.monitoring;
+
+import com.google.protobuf.util.Durations;
+import dev.quorate.core.NodeCore;
+import dev.quorate.core.NodeState;
+import dev.quorate.core.link.LinkStatus;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.proto.admin.v1.LinkLoad;
+import dev.quorate.proto.admin.v1.LinkState;
+import dev.quorate.proto.admin.v1.NodeLoad;
+import dev.quorate.proto.admin.v1.Problem;
+import dev.quorate.server.metrics.Incidents.Incident;
+import dev.quorate.server.metrics.LoadMeter;
+import dev.quorate.server.metrics.LoopMetrics;
+import java.time.Duration;
+
+/** What this node tells about itself while an operator watches. The limits are those of deploy/monitoring/alerts.yaml. Confined to the event loop. */
+public final class NodeReport {
+    private static final double NEARLY_FULL = 0.85;
+    private static final Duration CERTIFICATE_WARNING = Duration.ofDays(7);
+    private static final Duration COLLECTION_OVERDUE = Duration.ofHours(1);
+
+    private final NodeId self;
+    private final NodeCore core;
+    private final LoopMetrics metrics;
+    private final LoadMeter meter;
+
+    public NodeReport(NodeId self, NodeCore core, LoopMetrics metrics, LoadMeter meter) {
+        this.self = self;
+        this.core = core;
+        this.metrics = metrics;
+        this.meter = meter;
+    }
+
+    public NodeLoad now() {
+        LoadMeter.Rates rates = meter.rates();
+        boolean recovering = core.state() == NodeState.READY && metrics.value("recovering_slots") > 0;
+        NodeLoad.Builder load = NodeLoad.newBuilder()
+                .setState(recovering ? "RECOVERING" : core.state().name())
+                .setGetsPerSecond(rates.gets())
+                .setWritesPerSecond(rates.writes())
+                .setErrorsPerSecond(rates.errors())
+                .setDataBytes(metrics.value("storage_data_file_bytes"))
+                .setDiskUsed(diskUsed());
+        if (rates.p99Nanos() > 0) {
+            load.setP99(Durations.fromNanos(rates.p99Nanos()));
+        }
+        core.shard()
+                .hints()
+                .status()
+                .forEach(hints -> load.putHints(hints.owner().toString(), hints.keys()));
+        for (NodeEntry member : core.whole().ring().state().active()) {
+            if (!member.id().equals(self) && !core.router().peers().reachable(member.id())) {
+                load.addUnreachable(member.id().toString());
+            }
+        }
+        core.shard().links().status().forEach(link -> load.addLinks(link(link)));
+        addConditions(load, recovering);
+        meter.incidents().recent().forEach(incident -> load.addProblems(problem(incident)));
+        return load.build();
+    }
+
+    private double diskUsed() {
+        double disk = (double) metrics.value("storage_disk_bytes");
+        double ofDisk = disk == 0 ? 0 : 1 - metrics.value("storage_free_disk_bytes") / disk;
+        double ofLimit =
+                metrics.value("storage_data_file_bytes") / Math.max(1.0, (double) metrics.value("storage_limit_bytes"));
+        return Math.min(1, Math.max(ofDisk, ofLimit));
+    }
+
+    private static LinkLoad.Builder link(LinkStatus link) {
+        return LinkLoad.newBuilder()
+                .setName(link.link().name())
+                .setState(LinkState.valueOf("LINK_STATE_" + link.condition().name()))
+                .setLag(Durations.fromNanos(link.sending().lag().toNanos()))
+                .setWaitingKeys(link.sending().waitingKeys());
+    }
+
+    private void addConditions(NodeLoad.Builder load, boolean recovering) {
+        if (metrics.value("storage_refuses_puts") > 0) {
+            load.addProblems(Overview.condition("Puts are refused: the disk is full", "kvctl cluster status"));
+        } else if (load.getDiskUsed() > NEARLY_FULL) {
+            load.addProblems(Overview.condition("Less than 15 % of the disk is free", "kvctl cluster status"));
+        }
+        if (recovering) {
+            load.addProblems(Overview.condition(
+                    "Data is being restored from other nodes: stop none of them", "kvctl repair status"));
+        }
+        long expiresSeconds = metrics.value("tls_certificate_expires_seconds");
+        if (expiresSeconds >= 0 && expiresSeconds < CERTIFICATE_WARNING.toSeconds()) {
+            load.addProblems(Overview.condition("A certificate expires within a week", "kvctl cluster status"));
+        }
+        if (metrics.value("tombstones_waiting_seconds") > COLLECTION_OVERDUE.toSeconds()) {
+            load.addProblems(Overview.condition(
+                    "Deleted keys have waited for their removal for over an hour", "kvctl cluster status"));
+        }
+    }
+
+    private static Problem.Builder problem(Incident incident) {
+        return Problem.newBuilder()
+                .setText(incident.kind().text)
+                .setNext(incident.kind().next)
+                .setCount(incident.count())
+                .setAgo(Durations.fromSeconds(incident.ago().toSeconds()));
+    }
+}

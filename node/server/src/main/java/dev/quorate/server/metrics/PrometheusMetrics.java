@@ -1,0 +1,102 @@
+package dev.quorate.server.metrics;
+
+import dev.quorate.server.metrics.LoopMetrics.Value;
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Names and units by the conventions of Prometheus: seconds, bytes and ratios, with the unit last and {@code _total} for counters. The
+ * node counts in whole numbers, such as nanoseconds, so these metrics are converted. Their first names stay, marked as deprecated.
+ */
+final class PrometheusMetrics {
+    private static final String PREFIX = "quorate_";
+    private static final String COUNTER_SUFFIX = "_total";
+    private static final String NANOS = "_nanos";
+    private static final String SECONDS = "_seconds";
+    private static final double NANOS_PER_SECOND = 1e9;
+
+    private record Renamed(String name, double divisor) {}
+
+    private static final Map<String, Renamed> RENAMED = Map.of(
+            "admission_bytes_limit", new Renamed("admission_limit_bytes", 1),
+            "audit_lines_diverted", new Renamed("audit_diverted_lines_total", 1),
+            "compression_bytes_after_total", new Renamed("compression_output_bytes_total", 1),
+            "compression_bytes_before_total", new Renamed("compression_input_bytes_total", 1),
+            "hint_intake_halved", new Renamed("hint_intake_halvings_total", 1),
+            "load_share_served_percent", new Renamed("load_served_ratio", 100),
+            "log_lines_lost", new Renamed("log_lost_lines_total", 1),
+            "loop_lag_micros", new Renamed("loop_lag_average_seconds", 1e6));
+
+    private PrometheusMetrics() {}
+
+    static List<MetricSnapshot> of(Value value) {
+        String name = value.name();
+        if (value instanceof Value.Distributed distributed) {
+            return histograms(name, value.help(), distributed.values());
+        }
+        long number = value instanceof Value.Counted counted ? counted.value() : ((Value.Gauged) value).value();
+        Renamed renamed = RENAMED.get(name);
+        return renamed == null
+                ? List.of(number(name, value.help(), (double) number))
+                : List.of(
+                        number(renamed.name, value.help(), number / renamed.divisor),
+                        number(name, deprecatedFor(renamed.name), (double) number));
+    }
+
+    /** Durations are recorded in nanoseconds, also those whose only name ends in seconds. */
+    private static List<MetricSnapshot> histograms(String name, String help, LoopHistogram.Pair values) {
+        if (name.endsWith(SECONDS)) {
+            return List.of(histogram(name, help, values.byDurations(), NANOS_PER_SECOND));
+        }
+        if (!name.endsWith(NANOS)) {
+            return List.of(histogram(name, help, values.byPowers(), 1));
+        }
+        String inSeconds = name.replace(NANOS, SECONDS);
+        return List.of(
+                histogram(inSeconds, help, values.byDurations(), NANOS_PER_SECOND),
+                histogram(name, deprecatedFor(inSeconds), values.byPowers(), 1));
+    }
+
+    private static String deprecatedFor(String name) {
+        return "Deprecated: " + PREFIX + name;
+    }
+
+    private static MetricSnapshot number(String name, String help, double value) {
+        if (name.endsWith(COUNTER_SUFFIX)) {
+            return CounterSnapshot.builder()
+                    .name(PREFIX + name.substring(0, name.length() - COUNTER_SUFFIX.length()))
+                    .help(help)
+                    .dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
+                            .value(value)
+                            .build())
+                    .build();
+        }
+        return GaugeSnapshot.builder()
+                .name(PREFIX + name)
+                .help(help)
+                .dataPoint(GaugeSnapshot.GaugeDataPointSnapshot.builder()
+                        .value(value)
+                        .build())
+                .build();
+    }
+
+    private static MetricSnapshot histogram(String name, String help, LoopHistogram values, double divisor) {
+        ClassicHistogramBuckets.Builder buckets = ClassicHistogramBuckets.builder();
+        for (int i = 0; i < values.buckets(); i++) {
+            buckets.bucket(values.upperBound(i) / divisor, values.count(i));
+        }
+        return HistogramSnapshot.builder()
+                .name(PREFIX + name)
+                .help(help)
+                .dataPoint(HistogramSnapshot.HistogramDataPointSnapshot.builder()
+                        .classicHistogramBuckets(buckets.build())
+                        .sum(values.sum() / divisor)
+                        .build())
+                .build();
+    }
+}

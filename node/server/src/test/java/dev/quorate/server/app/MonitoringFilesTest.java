@@ -1,0 +1,133 @@
+package dev.quorate.server.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
+import dev.quorate.proto.admin.v1.NodeServiceGrpc;
+import dev.quorate.server.GeneratedTable;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The list of metrics, the alerts and the dashboard fit what a node publishes. */
+class MonitoringFilesTest extends SingleNodeFixture {
+    private static final Path ALERTS = Path.of("../../deploy/monitoring/alerts.yaml");
+    private static final Path CASES = ALERTS.resolveSibling("alerts.test.yaml");
+    private static final Path DASHBOARD = ALERTS.resolveSibling("dashboard.json");
+
+    private String scrape() {
+        return NodeServiceGrpc.newBlockingStub(nodes.admin(1))
+                .getNodeMetrics(GetNodeMetricsRequest.getDefaultInstance())
+                .getText();
+    }
+
+    private static List<String> found(String pattern, String text) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+    }
+
+    @Test
+    void thePageHasAllMetrics() throws Exception {
+        Map<String, String> units =
+                Map.of("_bytes", "bytes", "_nanos", "ns", "_micros", "µs", "_percent", "%", "_seconds", "s");
+        SortedMap<String, List<String>> rows = new TreeMap<>();
+        Pattern.compile("# HELP (quorate_\\w+) (.*)\n# TYPE \\w+ (\\w+)")
+                .matcher(scrape())
+                .results()
+                .forEach(metric -> {
+                    String unit = units.keySet().stream()
+                            .filter(metric.group(1)::contains)
+                            .map(units::get)
+                            .collect(Collectors.joining());
+                    rows.put(metric.group(1), List.of(metric.group(3), unit, metric.group(2)));
+                });
+        GeneratedTable.check("metrics.md", "|Metric|Type|Unit|Meaning|", rows);
+    }
+
+    @Test
+    void everyMetricInOtherUnitsIsDeprecated() {
+        assertThat(found("# HELP quorate_\\w+_(?:nanos|micros|millis|percent)(?:_total)? (.*)", scrape()))
+                .isNotEmpty()
+                .allMatch(help -> help.startsWith("Deprecated: quorate_"));
+    }
+
+    @Test
+    void theDashboardFollowsItsTable() throws IOException {
+        if (Boolean.getBoolean("docs.write")) {
+            Files.writeString(DASHBOARD, Dashboard.json());
+        }
+        assertThat(DASHBOARD).as("run this test with -Ddocs.write=true").hasContent(Dashboard.json());
+    }
+
+    @Test
+    void alertsAndDashboardUseOnlyMetricsThatANodePublishes() throws IOException {
+        String scrape = scrape();
+        List<String> used = found("(quorate_\\w+)", Files.readString(ALERTS) + Dashboard.json());
+        assertThat(used).hasSizeGreaterThan(40).isSubsetOf(found("(?m)^(quorate_\\w+)", scrape));
+        assertThat(used).doesNotContainAnyElementsOf(found("# HELP (\\w+) Deprecated", scrape));
+    }
+
+    @Test
+    void everyAlertHasANextStepAndACase() throws IOException {
+        List<String> alerts = found("- alert: (\\w+)", Files.readString(ALERTS));
+        assertThat(found("next: (kvctl .*)", Files.readString(ALERTS))).hasSameSizeAs(alerts);
+        assertThat(found("alertname: (\\w+)", Files.readString(CASES))).hasSameElementsAs(alerts);
+    }
+
+    @Test
+    void promtoolAcceptsAlertsAndQueries(@TempDir Path folder) throws Exception {
+        assertThat(promtool(ALERTS, "check", "rules", ALERTS.toString()))
+                .contains("SUCCESS")
+                .doesNotContain("FAILED");
+        assertThat(promtool(ALERTS, "test", "rules", CASES.toString()))
+                .contains("SUCCESS")
+                .doesNotContain("FAILED");
+        StringBuilder rules = new StringBuilder("groups:\n- name: dashboard\n  rules:\n");
+        for (String query : found("\"expr\": (\".*\")", Dashboard.json())) {
+            rules.append("  - {record: query" + rules.length() + ", expr: " + query.replace("$__rate_interval", "1m")
+                    + "}\n");
+        }
+        Path queries = Files.writeString(folder.resolve("queries.yaml"), rules);
+        assertThat(promtool(queries, "check", "rules", queries.toString()))
+                .contains("SUCCESS")
+                .doesNotContain("FAILED");
+    }
+
+    /** It objects to two names of Micrometer's, which stay. */
+    @Test
+    void promtoolAcceptsTheNamesOfMetrics(@TempDir Path folder) throws Exception {
+        assertThat(promtool(Files.writeString(folder.resolve("scrape"), scrape()), "check", "metrics")
+                        .lines())
+                .allMatch(line -> line.matches("(process|system|jvm)_.*"));
+    }
+
+    private static String promtool(Path input, String... arguments) throws InterruptedException {
+        List<String> command = new ArrayList<>(List.of("promtool"));
+        command.addAll(List.of(arguments));
+        try {
+            Process process = new ProcessBuilder(command)
+                    .redirectInput(input.toFile())
+                    .redirectErrorStream(true)
+                    .start();
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            process.waitFor();
+            return output;
+        } catch (IOException missing) {
+            return abort("promtool is not installed");
+        }
+    }
+}

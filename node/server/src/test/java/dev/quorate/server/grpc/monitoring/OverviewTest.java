@@ -1,0 +1,126 @@
+package dev.quorate.server.grpc.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import com.google.protobuf.util.Durations;
+import dev.quorate.core.membership.MemberView;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Member;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.SlotTable;
+import dev.quorate.proto.admin.v1.GetLoadResponse;
+import dev.quorate.proto.admin.v1.LinkLoad;
+import dev.quorate.proto.admin.v1.LinkState;
+import dev.quorate.proto.admin.v1.NodeLoad;
+import dev.quorate.proto.admin.v1.Problem;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class OverviewTest {
+    private static final List<NodeId> IDS = Stream.of(1, 2, 3).map(NodeId::new).toList();
+    private static final RingState RING = RingState.of(
+            SlotTable.of(
+                    1,
+                    1,
+                    IDS.stream()
+                            .map(id -> new Member(id, 1, "dc1", "rack1", "host-" + id))
+                            .toList(),
+                    List.of(IDS, IDS)),
+            List.of(),
+            Feature.LATEST_LEVEL);
+
+    private final SortedMap<NodeId, NodeLoad> reports = new TreeMap<>();
+    private final SortedMap<NodeId, MemberView> gossip = new TreeMap<>();
+
+    private static NodeLoad.Builder ready() {
+        return NodeLoad.newBuilder().setState("READY");
+    }
+
+    private void report(int node, NodeLoad.Builder load) {
+        reports.put(new NodeId(node), load.build());
+    }
+
+    private GetLoadResponse picture() {
+        return new Overview(IDS.get(0), RING, List.copyOf(RING.active()), reports, gossip)
+                .toMessage()
+                .build();
+    }
+
+    private String stateOfThird() {
+        return picture().getNodes(2).getState();
+    }
+
+    @Test
+    void aHealthyClusterHasNoProblems() {
+        IDS.forEach(id -> report(id.number(), ready()));
+        assertThat(picture().getNodesList())
+                .extracting(GetLoadResponse.Node::getState)
+                .containsOnly("NORMAL");
+        assertThat(picture().getProblemsList()).isEmpty();
+    }
+
+    @Test
+    void aNodeThatNoneReachesIsDownBeforeGossipSaysSo() {
+        report(1, ready().addUnreachable("n3").putHints("n3", 1200));
+        report(2, ready().addUnreachable("n3").putHints("n3", 4));
+        gossip.put(
+                IDS.get(2),
+                new MemberView(IDS.get(2), MemberView.Verdict.ALIVE, 0, Duration.ofSeconds(2), List.of(), 0, null));
+        assertThat(stateOfThird()).isEqualTo("DOWN");
+        assertThat(picture().getNodes(2).getNote()).isEqualTo("for 2 s; others hold 1,204 hints for it");
+        assertThat(picture().getProblemsList())
+                .extracting(Problem::getNodesList, Problem::getNext)
+                .containsExactly(tuple(List.of("n3"), "kvctl cluster status"));
+    }
+
+    @Test
+    void aNodeThatOthersReachIsNotDown() {
+        report(1, ready().addUnreachable("n3"));
+        report(2, ready());
+        assertThat(stateOfThird()).isEqualTo("UNREACHABLE");
+        report(1, ready());
+        assertThat(stateOfThird()).as("an earlier release").isEqualTo("UNKNOWN");
+    }
+
+    @Test
+    void theLossOfAQuorumComesFirst() {
+        report(1, ready().addUnreachable("n2").addUnreachable("n3"));
+        assertThat(picture().getProblems(0).getText()).startsWith("2 of 2 slots have no majority");
+        assertThat(picture().getProblems(1).getNodesList()).containsExactly("n2", "n3");
+    }
+
+    @Test
+    void eventsOfSeveralNodesAreOneLineAfterTheConditions() {
+        Problem.Builder slow = Overview.condition("slow", "kvctl key hot");
+        report(1, ready().addProblems(slow.setCount(2).setAgo(Durations.fromSeconds(40))));
+        report(2, ready().addProblems(slow.setCount(5).setAgo(Durations.fromSeconds(3))));
+        report(3, ready().addProblems(Overview.condition("full", "kvctl cluster status")));
+        assertThat(picture().getProblemsList())
+                .extracting(
+                        Problem::getText,
+                        Problem::getNodesList,
+                        Problem::getCount,
+                        problem -> problem.getAgo().getSeconds())
+                .containsExactly(tuple("full", List.of("n3"), 0L, 0L), tuple("slow", List.of("n1", "n2"), 7L, 3L));
+    }
+
+    @Test
+    void aLinkIsAsBadAsOnItsWorstNode() {
+        LinkLoad.Builder west = LinkLoad.newBuilder().setName("west").setWaitingKeys(5);
+        report(1, ready().addLinks(west.setState(LinkState.LINK_STATE_UP).setLag(Durations.fromSeconds(9))));
+        report(
+                2,
+                ready().addLinks(west.setState(LinkState.LINK_STATE_CONNECTING).setLag(Durations.fromSeconds(1))));
+        report(3, ready());
+        assertThat(picture().getLinksList())
+                .containsExactly(
+                        west.setLag(Durations.fromSeconds(9)).setWaitingKeys(10).build());
+        assertThat(picture().getProblemsList()).extracting(Problem::getNext).containsExactly("kvctl link status");
+    }
+}
