@@ -1,0 +1,9 @@
+# With three replicas, a quorum survives the loss of one node only.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: quorate
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app.kubernetes.io/name: quorate}

@@ -1,0 +1,22 @@
+# Gives each pod its name, also before it is ready: it needs its peers to become so.
+apiVersion: v1
+kind: Service
+metadata:
+  name: quorate-nodes
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  ports:
+    - {name: client, port: 7400}
+    - {name: peer, port: 7401}
+    - {name: admin, port: 7402}
+    - {name: monitoring, port: 7403}
+---
+# The seed for programs: any ready node. SDKs then connect to the pods by their names.
+apiVersion: v1
+kind: Service
+metadata:
+  name: quorate
+spec:
+  ports:
+    - {name: client, port: 7400}
