@@ -28,6 +28,9 @@ public final class WorkHistory {
     /** In less work, any slot may stand out by chance. */
     private static final long LEAST_UNITS_FOR_BUSIEST = 200;
 
+    /** In a minute. Of fewer, the first ones after a start would be a large part, and they are always slow. */
+    private static final long LEAST_OPERATIONS_FOR_LATE = 500;
+
     private record Timed(WorkSample sample, long tookNanos) {}
 
     private final Clock clock;
@@ -94,10 +97,15 @@ public final class WorkHistory {
                 steady ? 0 : steadySinceSeconds,
                 leastUsedMiB.within(settings.joinAfter(), nowNanos),
                 largestDiskMiB.within(settings.joinAfter(), nowNanos),
-                percent(sum(timed -> timed.sample.late()), sum(timed -> timed.sample.operations())),
+                latePercent(),
                 busiestPercent == 0 ? 0 : last.work().busiestSlot(),
                 busiestPercent,
                 last.hintsWait());
+    }
+
+    private int latePercent() {
+        long operations = sum(timed -> timed.sample.operations());
+        return operations < LEAST_OPERATIONS_FOR_LATE ? 0 : percent(sum(timed -> timed.sample.late()), operations);
     }
 
     private long sum(ToLongFunction<Timed> figure) {

@@ -33,6 +33,12 @@ final class WorkHistoryTest implements Clock {
     }
 
     @Test
+    void fewOperationsSayNothingAboutLateness() {
+        assertThat(after(4, 512, 1024).latePercent()).isZero();
+        assertThat(after(1, 512, 1024).latePercent()).isEqualTo(7);
+    }
+
+    @Test
     void lowAndPeakNeedTheirWholeTimes() {
         assertThat(after(11, 512, 1024))
                 .extracting(Work::demand, Work::low, Work::latePercent)
