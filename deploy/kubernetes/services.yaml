@@ -12,11 +12,14 @@ spec:
     - {name: admin, port: 7402}
     - {name: monitoring, port: 7403}
 ---
-# The seed for programs: any ready node. SDKs then connect to the pods by their names.
+# The seed for programs: gRPC tries its addresses in turn, and SDKs then connect to the pods by name. It has unready pods too,
+# since a node that restores data is not ready, and serves. After a replacement that is true of all nodes.
 apiVersion: v1
 kind: Service
 metadata:
   name: quorate
 spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
   ports:
     - {name: client, port: 7400}

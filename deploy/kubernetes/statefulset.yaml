@@ -4,8 +4,7 @@ metadata:
   name: quorate
 spec:
   serviceName: quorate-nodes
-  # Never lower it before the nodes have left: kvctl cluster leave.
-  replicas: 3
+  # No replicas here: each apply would set them back, and stop the pods that were added since. Use kubectl scale.
   # No pod is ready before the cluster is founded, and founding needs all three.
   podManagementPolicy: Parallel
   # Lets a restarted node receive its hints before the next one stops.
@@ -80,6 +79,8 @@ spec:
             failureThreshold: 6
           readinessProbe:
             httpGet: {path: /readyz, port: monitoring}
+            # Many releases of Kubernetes ignore minReadySeconds when they roll Parallel pods.
+            initialDelaySeconds: 30
             periodSeconds: 2
             timeoutSeconds: 2
           # Memory beyond 1.2 GiB caches data. A limit for the processor would pause the event loop.

@@ -39,7 +39,9 @@ final class KubernetesIT {
 
     @BeforeEach
     void kustomize() throws Exception {
-        assumeTrue(shell("command -v kubectl").exitCode() == 0, "kubectl is not installed");
+        assumeTrue(
+                shell("kubectl version --client | grep 'Kustomize Version'").exitCode() == 0,
+                "kubectl is missing, or older than 1.24");
         succeeds("kubectl kustomize \"$REPOSITORY/deploy/kubernetes\" > all.yaml");
     }
 
@@ -68,7 +70,9 @@ final class KubernetesIT {
                         == 0,
                 "this needs root, namespaces, iproute2, curl and a Java in /usr/bin");
         Manifests manifests = new Manifests(Files.readString(folder.resolve("all.yaml")));
-        assertThat(manifests.statefulSet("replicas").getAsInt()).isEqualTo(FIRST.size());
+        assertThat(manifests.statefulSet("replicas"))
+                .as("an apply must not scale down")
+                .isNull();
         prepareVolumes(manifests);
         try (Pods pods = new Pods(manifests, folder)) {
             for (String pod : FIRST) {
