@@ -30,7 +30,9 @@ tests:
               next: kvctl cluster status
   - interval: 30s
     input_series:
-      - {series: 'quorate_client_unavailable_total{job="quorate", instance="a"}', values: 0 9x9 10+5x20}
+      - {series: 'quorate_client_unavailable_total{job="quorate", instance="a"}', values: 0+1x10 20+10x20}
+      - {series: 'quorate_client_get_seconds_count{job="quorate", instance="a"}', values: 0+1000x31}
+      - {series: 'quorate_client_write_seconds_count{job="quorate", instance="a"}', values: 0+1000x31}
     alert_rule_test:
       - {alertname: QuorateOperationsFail, eval_time: 9m}
       - alertname: QuorateOperationsFail
@@ -38,11 +40,11 @@ tests:
         exp_alerts:
           - exp_labels: {job: quorate, severity: critical}
             exp_annotations:
-              summary: Operations fail because too few replicas answer in time.
+              summary: More than 0.1 % of the operations fail because too few replicas answer in time.
               next: kvctl top
   - interval: 30s
     input_series:
-      - {series: 'quorate_admission_refused_total{job="quorate", instance="a"}', values: 0 9x9 10+5x20}
+      - {series: 'quorate_client_overloaded_total{job="quorate", instance="a"}', values: 0 9x9 10+5x20}
     alert_rule_test:
       - {alertname: QuorateRequestsRefused, eval_time: 9m}
       - alertname: QuorateRequestsRefused
@@ -148,15 +150,15 @@ tests:
               next: kvctl top
   - interval: 1m
     input_series:
-      - {series: 'quorate_tls_certificate_expires_seconds{job="quorate", instance="a"}', values: -1 -1 600000}
+      - {series: 'quorate_tls_certificate_warnings{job="quorate", instance="a"}', values: 0 0 1x9}
     alert_rule_test:
-      - {alertname: QuorateCertificateExpires, eval_time: 1m}
+      - {alertname: QuorateCertificateExpires, eval_time: 6m}
       - alertname: QuorateCertificateExpires
-        eval_time: 2m
+        eval_time: 8m
         exp_alerts:
-          - exp_labels: {job: quorate, instance: a, severity: critical}
+          - exp_labels: {job: quorate, instance: a, severity: warning}
             exp_annotations:
-              summary: A certificate of a expires within a week.
+              summary: A certificate of a expires soon, or its new files cannot be used.
               next: kvctl cluster status
   - interval: 4m
     input_series:

@@ -17,14 +17,16 @@ groups:
           summary: A node is down, or some nodes cannot reach it.
           next: kvctl cluster status
       - alert: QuorateOperationsFail
-        expr: sum by (job) (rate(quorate_client_unavailable_total[2m])) > 0
+        expr: >-
+          sum by (job) (rate(quorate_client_unavailable_total[2m]))
+          / sum by (job) (rate(quorate_client_get_seconds_count[2m]) + rate(quorate_client_write_seconds_count[2m])) > 0.001
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: Operations fail because too few replicas answer in time.
+          summary: More than 0.1 % of the operations fail because too few replicas answer in time.
           next: kvctl top
       - alert: QuorateRequestsRefused
-        expr: rate(quorate_admission_refused_total[2m]) > 0
+        expr: rate(quorate_client_overloaded_total[2m]) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -80,10 +82,11 @@ groups:
           summary: "{{ $labels.instance }} has met a defect, or two values with one version. Report it with the node's log."
           next: kvctl top
       - alert: QuorateCertificateExpires
-        expr: quorate_tls_certificate_expires_seconds >= 0 < 7 * 86400
-        labels: {severity: critical}
+        expr: quorate_tls_certificate_warnings > 0
+        for: 5m
+        labels: {severity: warning}
         annotations:
-          summary: "A certificate of {{ $labels.instance }} expires within a week."
+          summary: "A certificate of {{ $labels.instance }} expires soon, or its new files cannot be used."
           next: kvctl cluster status
       - alert: QuorateUpgradeUnfinished
         expr: min by (job) (quorate_ring_levels_behind) > 0

@@ -98,8 +98,11 @@ final class LivePageIT {
         assertThat(browser.evaluate("document.querySelector('h1').textContent + document.images.length"))
                 .isEqualTo(NAME + 0);
 
-        succeeds("put", "<b>\u001b[2J", "value");
-        assertThat(succeeds("key", "hot", "--limit", "100", "-o", "json")).contains("\"key\":\"kvctl-dev-up-0\"");
+        succeeds("put", "\u001b[2J", "value");
+        for (int i = 0; i < 3; i++) {
+            succeeds("get", "\u001b[2J");
+        }
+        assertThat(succeeds("key", "hot", "--limit", "100", "-o", "json")).contains("\"key\":\"\\u001b[2J\"");
         assertThat(succeeds("key", "hot", "--limit", "100"))
                 .startsWith("BUCKET")
                 .doesNotContain("\u001b");

@@ -209,7 +209,7 @@ public final class LocalCluster implements ProxiedNetwork {
             try {
                 readiness.awaitServing(started);
             } catch (CommandFailure failure) {
-                if (attempt == MOST_ATTEMPTS || !lostPorts(started)) {
+                if (attempt == MOST_ATTEMPTS || !lostPorts(folder, started)) {
                     throw failure;
                 }
                 progress.accept("another program has taken a port: starting again with other ports");
@@ -259,10 +259,26 @@ public final class LocalCluster implements ProxiedNetwork {
     }
 
     /** Whether a node ended because another process listens at one of its ports. */
-    static boolean lostPorts(List<ClusterFile.Node> started) {
-        return started.stream()
-                .anyMatch(node ->
-                        !node.alive() && Relocation.ports(node).stream().anyMatch(port -> !FreePorts.free(port)));
+    static boolean lostPorts(ClusterFolder folder, List<ClusterFile.Node> started) throws IOException {
+        for (ClusterFile.Node node : started) {
+            if (!node.alive()
+                    && (Relocation.ports(node).stream().anyMatch(port -> !FreePorts.free(port))
+                            || lostPagePort(folder, node))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** If it was taken before the start, the node got another one, and has ended for another reason. */
+    private static boolean lostPagePort(ClusterFolder folder, ClusterFile.Node node) throws IOException {
+        return !FreePorts.free(pagePort(node))
+                && Files.exists(folder.log(node))
+                && NodeLogs.tail(folder.log(node), 0).contains(":" + pagePort(node) + " (metrics.listen)");
+    }
+
+    private static int pagePort(ClusterFile.Node node) {
+        return node.adminPort() + 1;
     }
 
     private void stopProxy() throws IOException, InterruptedException {
@@ -325,7 +341,7 @@ public final class LocalCluster implements ProxiedNetwork {
         Map<String, String> withHeap = new TreeMap<>(variables);
         withHeap.put("KVNODE_HEAP", node.heap());
         if (!PAGE_SETTING.matcher(folder.readConfiguration(node)).find()) {
-            int usual = node.adminPort() + 1;
+            int usual = pagePort(node);
             withHeap.putIfAbsent(PAGE_VARIABLE, "127.0.0.1:" + (FreePorts.free(usual) ? usual : 0));
         }
         List<String> command = List.of(

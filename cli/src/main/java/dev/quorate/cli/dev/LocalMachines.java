@@ -164,7 +164,7 @@ public final class LocalMachines implements Machines {
 
     /** A port cannot be handed to a JVM, so another program may take it between the choice and the start. */
     private boolean hasLostPort(ClusterFile.Node node) throws IOException {
-        return machine(node).ended() && isYoung(node) && LocalCluster.lostPorts(List.of(node));
+        return machine(node).ended() && isYoung(node) && LocalCluster.lostPorts(folder, List.of(node));
     }
 
     private void add(LocalCluster cluster, String rack) throws IOException, InterruptedException {

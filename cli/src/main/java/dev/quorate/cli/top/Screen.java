@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class Screen implements AutoCloseable {
     static final int QUIT = 'q';
     private static final int END_OF_INPUT = 4;
+    private static final int ESCAPE = 27;
     private static final int WAITING_KEYS = 16;
     private static final Pattern SIZE = Pattern.compile("([1-9][0-9]{0,4}) ([1-9][0-9]{0,4})");
     private static final int USUAL_ROWS = 24;
@@ -59,7 +60,12 @@ final class Screen implements AutoCloseable {
             for (int key = terminal.in().read();
                     key >= 0 && key != END_OF_INPUT;
                     key = terminal.in().read()) {
-                keys.put(key);
+                if (key == ESCAPE) {
+                    // Arrows and function keys send letters after it, all at once.
+                    var unused = terminal.in().readNBytes(terminal.in().available());
+                } else {
+                    keys.put(Character.toLowerCase(key));
+                }
             }
             keys.put(QUIT);
         } catch (IOException | InterruptedException gone) {

@@ -102,7 +102,7 @@ public final class TopCommand extends KvctlCommand {
                 return;
             }
             if (key != null) {
-                order = SortOrder.ofKey(Character.toLowerCase(key)).orElse(order);
+                order = SortOrder.ofKey(key).orElse(order);
                 continue;
             }
             try {

@@ -394,8 +394,7 @@ final class ReadCoordinator {
                     && local.lifetimes().shown(all).size() > 1) {
                 conflicting.increment();
             }
-            Report report = new Report(node.self(), acknowledged, required, quorum.primaries(), List.of())
-                    .withTimes(times.ifSlow(asked()));
+            Report report = new Report(node.self(), acknowledged, required, quorum.primaries(), List.of());
             GetAnswer answer = new GetAnswer(all, report);
             if (all != null && mustRepairFirst(all)) {
                 waited.increment();
@@ -529,16 +528,21 @@ final class ReadCoordinator {
             for (ReadQuorum.Answer answer : quorum.answers()) {
                 answered.add(answer.replica());
             }
-            Failure failure = Failure.of(Failure.Kind.QUORUM_NOT_MET)
+            return Failure.of(Failure.Kind.QUORUM_NOT_MET)
                     .with("required", required)
                     .with("acknowledged", answered.size())
                     .with("nodes", answered)
                     .with("replicas", owners);
-            return times.addedTo(failure, asked());
         }
 
-        private List<NodeId> asked() {
-            return spare.subList(0, nextSpare);
+        private Result<GetAnswer> withTimes(Result<GetAnswer> result) {
+            String slow = times.ifSlow(spare.subList(0, nextSpare));
+            return slow.isEmpty()
+                    ? result
+                    : result.match(
+                            answer -> Result.of(new GetAnswer(
+                                    answer.object(), answer.report().withTimes(slow), answer.partial())),
+                            failure -> Result.failed(failure.with(Failure.REPLICA_TIMES, slow)));
         }
 
         private void finish(Result<GetAnswer> result) {
@@ -549,7 +553,7 @@ final class ReadCoordinator {
             timer.cancel();
             hedge.cancel();
             try {
-                done.accept(result);
+                done.accept(withTimes(result));
             } finally {
                 release();
             }

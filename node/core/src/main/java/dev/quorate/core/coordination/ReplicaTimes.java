@@ -1,7 +1,6 @@
 package dev.quorate.core.coordination;
 
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.operation.Failure;
 import dev.quorate.core.replica.LocalReplica;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,10 +50,5 @@ final class ReplicaTimes {
         }
         silent.forEach(replica -> text.add(replica + " no answer"));
         return text.toString();
-    }
-
-    Failure addedTo(Failure failure, List<NodeId> awaited) {
-        String times = ifSlow(awaited);
-        return times.isEmpty() ? failure : failure.with(Failure.REPLICA_TIMES, times);
     }
 }

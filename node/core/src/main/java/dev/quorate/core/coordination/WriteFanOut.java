@@ -278,7 +278,8 @@ final class WriteFanOut {
     }
 
     Failure withTimes(Failure failure) {
-        return times.addedTo(failure, owners);
+        String slow = times.ifSlow(owners);
+        return slow.isEmpty() ? failure : failure.with(Failure.REPLICA_TIMES, slow);
     }
 
     /** Owners have not answered for so long that fallbacks are asked as well. */

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * @param details the numbers and names needed to act on it, keyed as the API publishes them
  */
 public record Failure(Kind kind, SortedMap<String, String> details) {
-    /** The detail of a slow operation that is {@link Report#replicaTimes} for one that succeeds. */
+    /** A detail that is only for the log: {@link Report#replicaTimes} of an operation that failed. */
     public static final String REPLICA_TIMES = "replica_times";
 
     /** The published reasons. {@link #nothingWritten} says whether a write can safely be retried at another node. */
@@ -69,6 +69,15 @@ public record Failure(Kind kind, SortedMap<String, String> details) {
         SortedMap<String, String> more = new TreeMap<>(details);
         more.put(name, String.valueOf(value));
         return new Failure(kind, more);
+    }
+
+    public Failure without(String name) {
+        if (!details.containsKey(name)) {
+            return this;
+        }
+        SortedMap<String, String> fewer = new TreeMap<>(details);
+        fewer.remove(name);
+        return new Failure(kind, fewer);
     }
 
     /** Adds a list, joined by commas as the API publishes lists. */

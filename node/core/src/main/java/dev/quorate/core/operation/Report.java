@@ -36,9 +36,7 @@ public record Report(
     }
 
     public Report withTimes(String times) {
-        return times.isEmpty()
-                ? this
-                : new Report(coordinator, acknowledged, required, primaries, hinted, contest, times);
+        return new Report(coordinator, acknowledged, required, primaries, hinted, contest, times);
     }
 
     /** How many fallbacks took part in place of owners. */

@@ -209,7 +209,7 @@ public sealed interface PeerRequest {
     /** Remove each record that still is this object. The keys are as in {@link Vouch}. */
     record Collect(List<KeyDigest> keys) implements OfCollection {}
 
-    /** Report the load, for an operator. The server answers it, not core; earlier releases refuse it as MALFORMED. */
+    /** Report the load, for an operator. The server answers it, not core. Only for releases of level 5 or above. */
     record AskLoad() implements PeerRequest {
         public static final AskLoad INSTANCE = new AskLoad();
     }

@@ -61,6 +61,7 @@ public final class Admission implements ServerInterceptor {
     private final LoadShedder shedder;
     private final Metrics.Counter refused;
     private final Metrics.Counter refusedCalls;
+    private final Metrics.Counter overloaded;
     private @Nullable ClientConnection caller;
     private @Nullable Credential credential;
     private boolean repeated;
@@ -74,8 +75,14 @@ public final class Admission implements ServerInterceptor {
         this.refused = metrics.counter("admission_refused_total", "Operations refused: no time or memory");
         this.refusedCalls =
                 metrics.counter("client_calls_refused_total", "Calls refused before their operations began");
+        this.overloaded = overloaded(metrics);
         metrics.gauge("admission_multi_bytes", "Bytes of current MultiGets and MultiWrites", capacity::multiBytes);
         metrics.gauge("admission_waiting_calls", "Calls waiting for earlier ones of their client", () -> waitingCalls);
+    }
+
+    /** Of this class and of core together. */
+    static Metrics.Counter overloaded(Metrics metrics) {
+        return metrics.counter("client_overloaded_total", "Calls and operations answered with OVERLOADED");
     }
 
     /** The client whose call starts now. Only a method of the service may ask, before it returns. */
@@ -160,6 +167,7 @@ public final class Admission implements ServerInterceptor {
             countRefusal();
             client.refused();
             refusedCalls.increment();
+            overloaded.increment();
         }
         return refusal;
     }

@@ -52,6 +52,7 @@ public final class ClientOperations {
     private final Metrics.Histogram scanNanos;
     private final Metrics.Counter failures;
     private final Metrics.Counter unavailable;
+    private final Metrics.Counter overloaded;
 
     public ClientOperations(
             ServerContext context, NodeCore core, Admission admission, HotKeys hotKeys, SlowRequests slowRequests) {
@@ -70,7 +71,9 @@ public final class ClientOperations {
         this.writeNanos = metrics.histogram("client_write_nanos", "Duration of clients' writes");
         this.scanNanos = metrics.histogram("client_scan_nanos", "Duration of pages of scans");
         this.failures = metrics.counter("client_failures_total", "Failed client operations");
-        this.unavailable = metrics.counter("client_unavailable_total", "Of these, for lack of replicas or time");
+        this.unavailable =
+                metrics.counter("client_unavailable_total", "Operations failed: too few replicas answered in time");
+        this.overloaded = Admission.overloaded(metrics);
     }
 
     private ClientOperations(
@@ -95,6 +98,7 @@ public final class ClientOperations {
         this.scanNanos = all.scanNanos;
         this.failures = all.failures;
         this.unavailable = all.unavailable;
+        this.overloaded = all.overloaded;
     }
 
     /** For a call that also starts operations later. Call before the service's method returns. */
@@ -180,6 +184,7 @@ public final class ClientOperations {
     Failure hold(long size) {
         Failure refused = admission.hold(size);
         if (refused != null) {
+            overloaded.increment();
             failures.increment();
         }
         return refused;
@@ -210,9 +215,8 @@ public final class ClientOperations {
     }
 
     private boolean refuse(Failure failure, Recipient<?> caller) {
-        switch (failure.kind()) {
-            case QUORUM_NOT_MET, NOT_ENOUGH_REPLICAS_ALIVE, DEADLINE -> unavailable.increment();
-            default -> {}
+        if (failure.kind() == Failure.Kind.OVERLOADED) {
+            overloaded.increment();
         }
         failures.increment();
         caller.failed(StatusMapping.of(failure));
@@ -289,7 +293,11 @@ public final class ClientOperations {
         if (result instanceof Result.Answered<A> answered) {
             caller.answered(answered.answer());
         } else if (result instanceof Result.Failed<A> failed) {
-            refuse(Permissions.shownTo(shown.user(), failed.failure()), caller);
+            switch (failed.failure().kind()) {
+                case QUORUM_NOT_MET, NOT_ENOUGH_REPLICAS_ALIVE, DEADLINE -> unavailable.increment();
+                default -> {}
+            }
+            refuse(Permissions.shownTo(shown.user(), failed.failure().without(Failure.REPLICA_TIMES)), caller);
         } else {
             failures.increment();
             caller.failed(

@@ -20,9 +20,7 @@ public final class Incidents {
                 "Operations failed: too few replicas answered in time",
                 "kvctl cluster status"),
         OVERLOADED(
-                "admission_refused_total",
-                "Operations were refused: the node was overloaded",
-                "kvctl autoscale status"),
+                "client_overloaded_total", "Operations were refused: a node or a key was overloaded", "kvctl key hot"),
         SLOW("client_slow_total", "Operations were slow; the log names the slow replicas", "kvctl key hot"),
         SIBLINGS("siblings_refused_total", "Writes were refused: a key has too many siblings", "kvctl key resolve KEY"),
         DISCONNECTED(

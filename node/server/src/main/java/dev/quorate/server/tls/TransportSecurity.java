@@ -65,6 +65,10 @@ public final class TransportSecurity implements AutoCloseable {
                 "tls_certificate_expires_seconds",
                 "Until a certificate must be replaced; -1 without TLS",
                 () -> tls == null ? -1 : tls.secondsLeft());
+        metrics.gauge(
+                "tls_certificate_warnings",
+                "Above 0 if a certificate expires soon, or cannot be reloaded",
+                () -> warnings().size());
     }
 
     /** @throws IOException if the files of {@code tls} cannot be used */

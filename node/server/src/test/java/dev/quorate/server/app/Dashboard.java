@@ -48,7 +48,7 @@ final class Dashboard {
                     "too few replicas",
                     "sum(rate(quorate_client_unavailable_total{}[]))",
                     "overloaded",
-                    "sum(rate(quorate_admission_refused_total{}[]))"),
+                    "sum(rate(quorate_client_overloaded_total{}[]))"),
             new Panel(
                     "Operations by node",
                     "ops",

@@ -88,7 +88,7 @@ class PrometheusTextTest {
                     .contains("quorate_load_served_ratio 0.25\n", "quorate_load_share_served_percent 25.0\n")
                     .contains("# TYPE quorate_log_lost_lines_total counter\n", "# TYPE quorate_log_lines_lost gauge\n");
             assertThat(page.lines().filter(line -> line.startsWith("quorate_get_seconds_bucket")))
-                    .hasSize(14 + 1);
+                    .hasSize(16 + 1);
         }
     }
 

@@ -6,6 +6,7 @@ import dev.quorate.core.NodeCore;
 import dev.quorate.core.membership.MemberView;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.NodeEntry;
@@ -30,6 +31,9 @@ public final class ClusterPoll {
 
     /** Above the silence after which a peer counts as unreachable, so that a paused node shows as down at once. */
     private static final Duration PATIENCE = Duration.ofMillis(900);
+
+    /** Of a member's release, not of the ring. Earlier ones would log each request as malformed (rules.md U1). */
+    private static final int REPORTING_LEVEL = 5;
 
     private final NodeId self;
     private final String clusterName;
@@ -95,23 +99,22 @@ public final class ClusterPoll {
         List<CompletableFuture<@Nullable Void>> calls = new ArrayList<>();
         for (NodeEntry member : core.whole().ring().state().active()) {
             NodeId id = member.id();
-            if (!id.equals(self) && core.router().peers().answering(id)) {
+            PeerCalls peers = core.router().peers();
+            if (!id.equals(self) && peers.answering(id) && peers.levelOf(id) >= REPORTING_LEVEL) {
                 CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
                 calls.add(ended);
-                core.router()
-                        .peers()
-                        .call(
-                                id,
-                                PeerRequest.AskLoad.INSTANCE,
-                                PATIENCE,
-                                reply -> {
-                                    NodeLoad load = decoded(reply);
-                                    if (load != null) {
-                                        reports.put(id, load);
-                                    }
-                                    ended.complete(null);
-                                },
-                                failure -> ended.complete(null));
+                peers.call(
+                        id,
+                        PeerRequest.AskLoad.INSTANCE,
+                        PATIENCE,
+                        reply -> {
+                            NodeLoad load = decoded(reply);
+                            if (load != null) {
+                                reports.put(id, load);
+                            }
+                            ended.complete(null);
+                        },
+                        failure -> ended.complete(null));
             }
         }
         return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))

@@ -18,7 +18,7 @@ import java.time.Duration;
 /** What this node tells about itself while an operator watches. The limits are those of deploy/monitoring/alerts.yaml. Confined to the event loop. */
 public final class NodeReport {
     private static final double NEARLY_FULL = 0.85;
-    private static final Duration CERTIFICATE_WARNING = Duration.ofDays(7);
+
     private static final Duration COLLECTION_OVERDUE = Duration.ofHours(1);
 
     private final NodeId self;
@@ -78,6 +78,10 @@ public final class NodeReport {
     }
 
     private void addConditions(NodeLoad.Builder load, boolean recovering) {
+        if (core.state() == NodeState.DRAINING || core.state() == NodeState.OLD_COPY) {
+            load.addProblems(Overview.condition(
+                    "Does not serve; it shuts down, or its log has the cause", "kvctl cluster status"));
+        }
         if (metrics.value("storage_refuses_puts") > 0) {
             load.addProblems(Overview.condition("Puts are refused: the disk is full", "kvctl cluster status"));
         } else if (load.getDiskUsed() > NEARLY_FULL) {
@@ -87,9 +91,9 @@ public final class NodeReport {
             load.addProblems(Overview.condition(
                     "Data is being restored from other nodes: stop none of them", "kvctl repair status"));
         }
-        long expiresSeconds = metrics.value("tls_certificate_expires_seconds");
-        if (expiresSeconds >= 0 && expiresSeconds < CERTIFICATE_WARNING.toSeconds()) {
-            load.addProblems(Overview.condition("A certificate expires within a week", "kvctl cluster status"));
+        if (metrics.value("tls_certificate_warnings") > 0) {
+            load.addProblems(Overview.condition(
+                    "A certificate expires soon, or new files cannot be used", "kvctl cluster status"));
         }
         if (metrics.value("tombstones_waiting_seconds") > COLLECTION_OVERDUE.toSeconds()) {
             load.addProblems(Overview.condition(
