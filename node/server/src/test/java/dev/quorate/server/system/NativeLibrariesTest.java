@@ -6,6 +6,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.server.lmdb.LmdbStorage;
 import dev.quorate.server.zstd.ZstdDictionary;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,11 +17,25 @@ import org.junit.jupiter.api.condition.OS;
 
 @EnabledOnOs(OS.LINUX)
 class NativeLibrariesTest {
+    /** In a process of its own: other tests call zstd directly, which then unpacks itself. */
     @Test
-    void everyLibraryIsLoadedFromOnePlaceThatStays() throws IOException {
+    void everyLibraryIsLoadedFromOnePlaceThatStays() throws Exception {
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "--add-opens=java.base/java.nio=ALL-UNNAMED",
+                        "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        NativeLibrariesTest.class.getName())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+    }
+
+    public static void main(String[] arguments) throws IOException {
         LmdbStorage.loadLibrary();
         assertThat(ZstdDictionary.id(Bytes.utf8("no dictionary"))).isZero();
-
         Path folder = Path.of(System.getProperty("jffi.boot.library.path"));
         List<String> mapped;
         try (Stream<String> lines = Files.lines(Path.of("/proc/self/maps"))) {
