@@ -51,7 +51,7 @@ class ReplicaTimesTest {
         var get = cluster.get(FIRST, "k", 3);
         cluster.pass(Duration.ofMillis(700));
         cluster.releaseAll();
-        assertThat(times(get)).isEqualTo("n1 0 ms, n2 0 ms, n3 700 ms");
+        assertThat(times(get)).isEqualTo("n1 <1 ms, n2 <1 ms, n3 700 ms");
     }
 
     @Test
@@ -60,7 +60,7 @@ class ReplicaTimesTest {
         cluster.hold(message -> !message.to().equals(FIRST));
         var put = put(FIRST);
         cluster.pass(Duration.ofSeconds(10));
-        assertThat(times(put)).matches("n1 0 ms(, n[23] (no answer|failed after [0-9]{4} ms)){2}");
+        assertThat(times(put)).matches("n1 <1 ms(, n[23] (no answer|failed after [0-9]{4} ms)){2}");
     }
 
     @Test
@@ -75,6 +75,6 @@ class ReplicaTimesTest {
         var put = put(other);
         cluster.pass(Duration.ofMillis(60));
         cluster.releaseAll();
-        assertThat(times(put)).matches("n. 0 ms, n. 60 ms, n. no answer");
+        assertThat(times(put)).matches("n. <1 ms, n. 60 ms, n. no answer");
     }
 }

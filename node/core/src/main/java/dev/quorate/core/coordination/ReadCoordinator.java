@@ -99,7 +99,8 @@ final class ReadCoordinator {
         private final long asOf = node.asOf();
         private final boolean again;
         private final ReadQuorum quorum;
-        private final ReplicaTimes times;
+        private final long begunNanos;
+        private @Nullable ReplicaTimes times;
         private final int required;
         private DeadlineWheel.Handle timer;
         private DeadlineWheel.Handle hedge = DeadlineWheel.Handle.NONE;
@@ -112,6 +113,7 @@ final class ReadCoordinator {
         private int reachableOwners;
         private final List<NodeId> corrupt = new ArrayList<>(0);
         private int nextSpare;
+        private boolean waitedForRepair;
         /** Further answers of replicas are ignored. */
         private boolean abandoned;
 
@@ -131,8 +133,8 @@ final class ReadCoordinator {
             this.command = command;
             this.key = command.key();
             this.hash = hash;
-            this.deadlineNanos = node.clock().nanos() + timeout.toNanos();
-            this.times = new ReplicaTimes(local, deadlineNanos - timeout.toNanos());
+            this.begunNanos = node.clock().nanos();
+            this.deadlineNanos = begunNanos + timeout.toNanos();
             this.again = again;
             this.done = done;
             List<NodeId> row = local.ownership().owners(key, hash);
@@ -290,7 +292,7 @@ final class ReadCoordinator {
                             .with("node", node.self())
                             .with("cause", capacity.account())));
                 } else {
-                    times.answered(replica);
+                    times = ReplicaTimes.plus(times, local, begunNanos, replica, true);
                     boolean asOwner = local.rules().countsAsOwner(replica.equals(owners.get(position)));
                     decide(quorum.answered(position, replica, read.object(), asOwner));
                 }
@@ -304,7 +306,7 @@ final class ReadCoordinator {
             if (refusal == PeerReply.Refusal.OVERLOADED && !answering && !finished) {
                 // The owner is up. A fallback would find nothing, and only add to the load.
                 overloaded++;
-                times.failed(replica);
+                times = ReplicaTimes.plus(times, local, begunNanos, replica, false);
                 decide(quorum.failed(replica.equals(owners.get(position))));
                 return;
             }
@@ -342,7 +344,7 @@ final class ReadCoordinator {
             if (abandoned) {
                 return;
             }
-            times.failed(replica);
+            times = ReplicaTimes.plus(times, local, begunNanos, replica, false);
             if (sloppy && !answering && !quorum.isAnswered(position)) {
                 addFallback(position);
             }
@@ -398,6 +400,7 @@ final class ReadCoordinator {
             GetAnswer answer = new GetAnswer(all, report);
             if (all != null && mustRepairFirst(all)) {
                 waited.increment();
+                waitedForRepair = true;
                 repairFirst(all, answer);
                 return;
             }
@@ -536,7 +539,9 @@ final class ReadCoordinator {
         }
 
         private Result<GetAnswer> withTimes(Result<GetAnswer> result) {
-            String slow = times.ifSlow(spare.subList(0, nextSpare));
+            List<NodeId> answered =
+                    quorum.answers().stream().map(ReadQuorum.Answer::replica).toList();
+            String slow = ReplicaTimes.ifSlow(times, local, begunNanos, answered, spare.subList(0, nextSpare));
             return slow.isEmpty()
                     ? result
                     : result.match(
@@ -553,7 +558,8 @@ final class ReadCoordinator {
             timer.cancel();
             hedge.cancel();
             try {
-                done.accept(withTimes(result));
+                boolean quick = times == null && !waitedForRepair && result instanceof Result.Answered;
+                done.accept(quick ? result : withTimes(result));
             } finally {
                 release();
             }

@@ -7,47 +7,54 @@ import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/** When each replica answered one operation, so that the log can name the cause of a slow one. Confined to the event loop. */
-final class ReplicaTimes {
-    private record Outcome(
-            NodeId replica,
-            boolean answered,
-            long atNanos,
-            @Nullable Outcome before) {}
+/**
+ * When the replicas of one operation answered, latest first, so that the log can name the cause of a slow one. Quick answers are left out:
+ * most operations have no such list, and pay one comparison for each answer.
+ */
+record ReplicaTimes(
+        NodeId replica,
+        boolean answered,
+        long afterNanos,
+        @Nullable ReplicaTimes earlier) {
+    /** An answer is quick within this part of the time from which an operation is slow. */
+    private static final int QUICK_PART = 50;
 
-    private final LocalReplica local;
-    private final long begunNanos;
-    private @Nullable Outcome last;
-
-    ReplicaTimes(LocalReplica local, long begunNanos) {
-        this.local = local;
-        this.begunNanos = begunNanos;
+    /** Call when the outcome arrives. */
+    static @Nullable ReplicaTimes plus(
+            @Nullable ReplicaTimes earlier, LocalReplica local, long begunNanos, NodeId replica, boolean answered) {
+        boolean fromPeer = answered && !replica.equals(local.node().self());
+        long afterNanos = (fromPeer
+                        ? local.node().peers().lastAnswerNanos()
+                        : local.node().clock().nanos())
+                - begunNanos;
+        return answered && afterNanos < local.slowNanos() / QUICK_PART
+                ? earlier
+                : new ReplicaTimes(replica, answered, afterNanos, earlier);
     }
 
-    void answered(NodeId replica) {
-        last = new Outcome(replica, true, local.node().clock().nanos(), last);
-    }
-
-    void failed(NodeId replica) {
-        last = new Outcome(replica, false, local.node().clock().nanos(), last);
-    }
-
-    /** For example {@code n1 2 ms, n2 612 ms, n3 no answer}; empty unless the operation is slow. */
-    String ifSlow(List<NodeId> awaited) {
+    /** For example {@code n1 <10 ms, n2 612 ms, n3 no answer}; empty unless the operation is slow. */
+    static String ifSlow(
+            @Nullable ReplicaTimes times,
+            LocalReplica local,
+            long begunNanos,
+            List<NodeId> answered,
+            List<NodeId> asked) {
         if (local.node().clock().nanos() - begunNanos < local.slowNanos()) {
             return "";
         }
-        List<Outcome> inOrder = new ArrayList<>();
-        for (Outcome each = last; each != null; each = each.before) {
-            inOrder.add(0, each);
-        }
-        List<NodeId> silent = new ArrayList<>(awaited);
-        StringJoiner text = new StringJoiner(", ");
-        for (Outcome each : inOrder) {
+        List<NodeId> quick = new ArrayList<>(answered);
+        List<NodeId> silent = new ArrayList<>(asked);
+        silent.removeAll(answered);
+        List<String> late = new ArrayList<>();
+        for (ReplicaTimes each = times; each != null; each = each.earlier) {
+            quick.remove(each.replica);
             silent.remove(each.replica);
-            long millis = (each.atNanos - begunNanos) / 1_000_000;
-            text.add(each.replica + (each.answered ? " " : " failed after ") + millis + " ms");
+            late.add(0, each.replica + (each.answered ? " " : " failed after ") + each.afterNanos / 1_000_000 + " ms");
         }
+        StringJoiner text = new StringJoiner(", ");
+        long quickMillis = Math.max(1, local.slowNanos() / QUICK_PART / 1_000_000);
+        quick.forEach(replica -> text.add(replica + " <" + quickMillis + " ms"));
+        late.forEach(text::add);
         silent.forEach(replica -> text.add(replica + " no answer"));
         return text.toString();
     }

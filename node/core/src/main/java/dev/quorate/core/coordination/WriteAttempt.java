@@ -51,7 +51,9 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
     private final RingState ring;
     private final List<NodeId> owners;
     private final WriteFanOut fanOut;
+    private final long begunNanos;
     private final long deadlineNanos;
+    private @Nullable ReplicaTimes times;
     private DeadlineWheel.Handle timer;
     // Null unless the write has a condition, and the ring lets owners judge it.
     private final @Nullable ContestTally tally;
@@ -78,7 +80,8 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         this.done = done;
         this.ring = node.ring().state();
         this.owners = local.ownership().owners(key, hash);
-        this.deadlineNanos = node.clock().nanos() + timeout.toNanos();
+        this.begunNanos = node.clock().nanos();
+        this.deadlineNanos = begunNanos + timeout.toNanos();
         this.tally = command.isConditional() && local.rules().allows(ring, Feature.CONDITIONS)
                 ? new ContestTally(owners.size(), local.rules().lifecycle().ownersForAlone(owners.size()))
                 : null;
@@ -424,6 +427,17 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         }
     }
 
+    @Override
+    public void replicaEnded(NodeId replica, boolean stored) {
+        if (!finished) {
+            times = ReplicaTimes.plus(times, local, begunNanos, replica, stored);
+        }
+    }
+
+    private String timesIfSlow() {
+        return ReplicaTimes.ifSlow(times, local, begunNanos, fanOut.quorum().acknowledged(), owners);
+    }
+
     /** A conditional write waits a moment longer for owners that could make it alone. */
     private void met() {
         quorumMet = true;
@@ -441,7 +455,8 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         CausalContext context = answerContext;
         if (context != null) {
             Report report = fanOut.report(command.w(), tally == null ? Contest.UNKNOWN : tally.outcome());
-            finish(Result.of(new WriteAnswer(context, answerObject, report)));
+            finish(Result.of(
+                    new WriteAnswer(context, answerObject, times == null ? report : report.withTimes(timesIfSlow()))));
         }
     }
 
@@ -483,11 +498,13 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
 
     private Failure quorumNotMet() {
         WriteQuorum quorum = fanOut.quorum();
-        return fanOut.withTimes(Failure.of(Failure.Kind.QUORUM_NOT_MET)
+        Failure failure = Failure.of(Failure.Kind.QUORUM_NOT_MET)
                 .with("required", command.w())
                 .with("acknowledged", quorum.acknowledged().size())
                 .with("nodes", quorum.acknowledged())
-                .with("replicas", countingOwners()));
+                .with("replicas", countingOwners());
+        String slow = timesIfSlow();
+        return slow.isEmpty() ? failure : failure.with(Failure.REPLICA_TIMES, slow);
     }
 
     private void finish(Result<WriteAnswer> result) {

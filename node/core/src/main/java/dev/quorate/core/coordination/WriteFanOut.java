@@ -7,7 +7,6 @@ import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.Contest;
-import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
@@ -35,6 +34,9 @@ final class WriteFanOut {
 
         /** The owner of a position has answered, or will not. Called before the decision that follows from it. */
         default void heard(int position, Contest contest) {}
+
+        /** An owner or a fallback has stored the write, or an owner has failed. Also called before the decision. */
+        default void replicaEnded(NodeId replica, boolean stored) {}
     }
 
     /** Whose answer a position waits for. */
@@ -97,7 +99,7 @@ final class WriteFanOut {
     private final long deadlineNanos;
     private final QuorumListener listener;
     private final WriteQuorum quorum;
-    private final ReplicaTimes times;
+
     private final int ownPosition;
     private PeerRequest.@Nullable Replicate sent;
     private @Nullable List<NodeId> asked;
@@ -124,7 +126,7 @@ final class WriteFanOut {
         this.rowEpoch = ownership.rowEpoch(hash);
         this.sloppy = local.rules().usesFallbacks(mode);
         this.deadlineNanos = deadlineNanos;
-        this.times = new ReplicaTimes(local, node.clock().nanos());
+
         this.quorum = quorum;
         this.listener = listener;
         int own = owners.indexOf(node.self());
@@ -242,7 +244,7 @@ final class WriteFanOut {
                 position.hint = HintState.STORED;
             }
         }
-        times.answered(node.self());
+        listener.replicaEnded(node.self(), true);
         tell(quorum.acknowledged(ownPosition, node.self(), local.rules().countsAsOwner(owns())));
     }
 
@@ -268,18 +270,7 @@ final class WriteFanOut {
             }
         }
         return new Report(
-                node.self(),
-                List.copyOf(quorum.acknowledged()),
-                required,
-                quorum.primaries(),
-                keptFor,
-                contest,
-                times.ifSlow(owners));
-    }
-
-    Failure withTimes(Failure failure) {
-        String slow = times.ifSlow(owners);
-        return slow.isEmpty() ? failure : failure.with(Failure.REPLICA_TIMES, slow);
+                node.self(), List.copyOf(quorum.acknowledged()), required, quorum.primaries(), keptFor, contest);
     }
 
     /** Owners have not answered for so long that fallbacks are asked as well. */
@@ -398,7 +389,7 @@ final class WriteFanOut {
         public void answered(PeerReply reply) {
             awaited = awaited.without(Awaited.OWNER);
             if (reply instanceof PeerReply.Replicated stored) {
-                times.answered(owner());
+                listener.replicaEnded(owner(), true);
                 listener.heard(index, stored.contest());
                 tell(quorum.acknowledged(index, owner(), true));
             } else if (!askUnderNewRow(owner(), reply)) {
@@ -413,7 +404,7 @@ final class WriteFanOut {
         }
 
         private void ownerFailed(boolean mayHaveItLater) {
-            times.failed(owner());
+            listener.replicaEnded(owner(), false);
             listener.heard(index, Contest.UNKNOWN);
             tell(quorum.ownerFailed(index));
             if (!quorum.isHeld(index) && !awaited.includes(Awaited.FALLBACK) && !askNextFallback()) {
@@ -442,7 +433,7 @@ final class WriteFanOut {
         private void answered(NodeId fallback, PeerReply reply) {
             awaited = awaited.without(Awaited.FALLBACK);
             if (reply instanceof PeerReply.Replicated) {
-                times.answered(fallback);
+                listener.replicaEnded(fallback, true);
                 hint = HintState.STORED;
                 tell(quorum.acknowledged(index, fallback, local.rules().countsAsOwner(false)));
             } else if (!askUnderNewRow(fallback, reply)) {

@@ -98,6 +98,7 @@ public final class PeerCalls {
     private final Metrics.Counter timeouts;
     private Verdicts verdicts = NO_OBJECTION;
     private long nextOperationId;
+    private long lastAnswerNanos;
 
     public PeerCalls(PeerTransport transport, DeadlineWheel wheel, Clock clock, Metrics metrics) {
         this.transport = transport;
@@ -216,6 +217,11 @@ public final class PeerCalls {
         });
     }
 
+    /** For a waiter that gets an answer: when it arrived, without another look at the clock. */
+    public long lastAnswerNanos() {
+        return lastAnswerNanos;
+    }
+
     /** The transport received an answer. */
     public void onReply(NodeId peer, long connection, long operationId, PeerReply reply) {
         Pending call = pending.get(operationId);
@@ -227,6 +233,7 @@ public final class PeerCalls {
         pending.remove(operationId);
         call.timeout.cancel();
         health.answered(call.health);
+        lastAnswerNanos = call.health.heardAtNanos();
         call.waiter.answered(reply);
     }
 

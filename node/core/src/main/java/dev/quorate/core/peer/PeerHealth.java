@@ -50,6 +50,10 @@ final class PeerHealth {
         private boolean silent;
         private boolean listed;
 
+        long heardAtNanos() {
+            return heardAtNanos;
+        }
+
         private Health(NodeId id) {
             this.id = id;
         }

@@ -30,13 +30,6 @@ public final class ClientOperations {
         void failed(Status status);
     }
 
-    /** The operation as the log names it; a scan has no key. */
-    private record Subject(
-            String name,
-            Metrics.Histogram latency,
-            String bucket,
-            @Nullable Bytes key) {}
-
     private final NodeCore core;
     private final HotKeys hotKeys;
     private final SlowRequests slowRequests;
@@ -135,7 +128,10 @@ public final class ClientOperations {
         request.match(
                 get -> passes(credential().objectionTo(get), caller)
                         && run(
-                                new Subject("get", getNanos, get.bucket(), get.key()),
+                                "get",
+                                get.bucket(),
+                                get.key(),
+                                getNanos,
                                 () -> core.router().get(get, timeout),
                                 timeout,
                                 size,
@@ -150,11 +146,10 @@ public final class ClientOperations {
                 .match(
                         write -> passes(credential().objectionTo(write), caller)
                                 && run(
-                                        new Subject(
-                                                write.value() == null ? "delete" : "put",
-                                                writeNanos,
-                                                write.bucket(),
-                                                write.key()),
+                                        write.value() == null ? "delete" : "put",
+                                        write.bucket(),
+                                        write.key(),
+                                        writeNanos,
                                         () -> core.router().write(write, timeout),
                                         timeout,
                                         size,
@@ -171,7 +166,10 @@ public final class ClientOperations {
         request.match(
                 scan -> passes(credential().objectionTo(scan), caller)
                         && run(
-                                new Subject("scan", scanNanos, "", null),
+                                "scan",
+                                "",
+                                null,
+                                scanNanos,
                                 () -> core.router().scan(scan, timeout),
                                 timeout,
                                 size,
@@ -223,8 +221,12 @@ public final class ClientOperations {
         return false;
     }
 
+    /** @param key null for a scan */
     private <A> boolean run(
-            Subject subject,
+            String name,
+            String bucket,
+            @Nullable Bytes key,
+            Metrics.Histogram latency,
             Supplier<CompletionStage<Result<A>>> operation,
             @Nullable Duration timeout,
             long size,
@@ -232,11 +234,9 @@ public final class ClientOperations {
         if (timeout != null && (timeout.isNegative() || timeout.isZero())) {
             return refuse(Failure.of(Failure.Kind.DEADLINE).with("cause", "the request arrived too late"), caller);
         }
-        String name = subject.name;
-        Metrics.Histogram latency = subject.latency;
-        Bytes key = subject.key;
+
         if (key != null) {
-            hotKeys.note(subject.bucket, key, latency == writeNanos);
+            hotKeys.note(bucket, key, latency == writeNanos);
         }
         String trace = client == null ? admission.traceparent() : traceparent;
         ClientConnection from = client();
@@ -271,8 +271,8 @@ public final class ClientOperations {
                 from.answered(bytesOf(answered.answer()));
             }
             try {
-                if (key != null && result != null) {
-                    slowRequests.ended(name, subject.bucket, key, nanos, result, trace);
+                if (slowRequests.isSlow(nanos) && key != null && result != null) {
+                    slowRequests.log(name, bucket, key, nanos, result, trace);
                 }
                 tell(name, result, thrown, shown, caller);
             } catch (RuntimeException defect) {

@@ -42,12 +42,14 @@ public final class SlowRequests {
         shard.replica().slowFrom(limit);
     }
 
+    public boolean isSlow(long nanos) {
+        return nanos >= limitNanos;
+    }
+
     /** @param traceparent as the client has sent it */
-    public void ended(
+    public void log(
             String operation, String bucket, Bytes key, long nanos, Result<?> result, @Nullable String traceparent) {
-        if (nanos < limitNanos) {
-            return;
-        }
+
         slow.increment();
         if (clock.nanos() - secondBegunNanos >= SECOND_NANOS) {
             secondBegunNanos = clock.nanos();
