@@ -541,7 +541,7 @@ final class ReadCoordinator {
         private Result<GetAnswer> withTimes(Result<GetAnswer> result) {
             List<NodeId> answered =
                     quorum.answers().stream().map(ReadQuorum.Answer::replica).toList();
-            String slow = ReplicaTimes.ifSlow(times, local, begunNanos, answered, spare.subList(0, nextSpare));
+            String slow = ReplicaTimes.text(times, local, answered, spare.subList(0, nextSpare));
             return slow.isEmpty()
                     ? result
                     : result.match(
@@ -559,7 +559,7 @@ final class ReadCoordinator {
             hedge.cancel();
             try {
                 boolean quick = times == null && !waitedForRepair && result instanceof Result.Answered;
-                done.accept(quick ? result : withTimes(result));
+                done.accept(quick || !ReplicaTimes.isSlow(local, begunNanos) ? result : withTimes(result));
             } finally {
                 release();
             }

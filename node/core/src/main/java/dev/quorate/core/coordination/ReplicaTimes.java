@@ -32,16 +32,12 @@ record ReplicaTimes(
                 : new ReplicaTimes(replica, answered, afterNanos, earlier);
     }
 
-    /** For example {@code n1 <10 ms, n2 612 ms, n3 no answer}; empty unless the operation is slow. */
-    static String ifSlow(
-            @Nullable ReplicaTimes times,
-            LocalReplica local,
-            long begunNanos,
-            List<NodeId> answered,
-            List<NodeId> asked) {
-        if (local.node().clock().nanos() - begunNanos < local.slowNanos()) {
-            return "";
-        }
+    static boolean isSlow(LocalReplica local, long begunNanos) {
+        return local.node().clock().nanos() - begunNanos >= local.slowNanos();
+    }
+
+    /** For example {@code n1 <10 ms, n2 612 ms, n3 no answer}. */
+    static String text(@Nullable ReplicaTimes times, LocalReplica local, List<NodeId> answered, List<NodeId> asked) {
         List<NodeId> quick = new ArrayList<>(answered);
         List<NodeId> silent = new ArrayList<>(asked);
         silent.removeAll(answered);

@@ -435,7 +435,9 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
     }
 
     private String timesIfSlow() {
-        return ReplicaTimes.ifSlow(times, local, begunNanos, fanOut.quorum().acknowledged(), owners);
+        return ReplicaTimes.isSlow(local, begunNanos)
+                ? ReplicaTimes.text(times, local, fanOut.quorum().acknowledged(), owners)
+                : "";
     }
 
     /** A conditional write waits a moment longer for owners that could make it alone. */

@@ -99,7 +99,6 @@ final class WriteFanOut {
     private final long deadlineNanos;
     private final QuorumListener listener;
     private final WriteQuorum quorum;
-
     private final int ownPosition;
     private PeerRequest.@Nullable Replicate sent;
     private @Nullable List<NodeId> asked;
@@ -126,7 +125,6 @@ final class WriteFanOut {
         this.rowEpoch = ownership.rowEpoch(hash);
         this.sloppy = local.rules().usesFallbacks(mode);
         this.deadlineNanos = deadlineNanos;
-
         this.quorum = quorum;
         this.listener = listener;
         int own = owners.indexOf(node.self());

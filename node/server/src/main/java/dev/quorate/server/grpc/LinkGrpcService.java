@@ -16,11 +16,11 @@ import dev.quorate.proto.admin.v1.AddLinkRequest;
 import dev.quorate.proto.admin.v1.AddLinkResponse;
 import dev.quorate.proto.admin.v1.Link;
 import dev.quorate.proto.admin.v1.LinkServiceGrpc;
-import dev.quorate.proto.admin.v1.LinkState;
 import dev.quorate.proto.admin.v1.ListLinksRequest;
 import dev.quorate.proto.admin.v1.ListLinksResponse;
 import dev.quorate.proto.admin.v1.RemoveLinkRequest;
 import dev.quorate.proto.admin.v1.RemoveLinkResponse;
+import dev.quorate.server.grpc.monitoring.NodeReport;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -129,7 +129,7 @@ public final class LinkGrpcService extends LinkServiceGrpc.LinkServiceImplBase {
                 .setClusterId(status.link().clusterId())
                 .setClusterNumber(status.link().number())
                 .addAllAddresses(status.link().addresses())
-                .setState(state(status.condition()))
+                .setState(NodeReport.stateOf(status))
                 .setReason(status.reason())
                 .setLag(ProtoValues.duration(sending.lag().toNanos()))
                 .setWaitingKeys(sending.waitingKeys())
@@ -153,14 +153,5 @@ public final class LinkGrpcService extends LinkServiceGrpc.LinkServiceImplBase {
                     .setReason(key.reason()));
         }
         return message;
-    }
-
-    private static LinkState state(LinkStatus.Condition condition) {
-        return switch (condition) {
-            case UP -> LinkState.LINK_STATE_UP;
-            case COPYING -> LinkState.LINK_STATE_COPYING;
-            case CONNECTING -> LinkState.LINK_STATE_CONNECTING;
-            case REFUSED -> LinkState.LINK_STATE_REFUSED;
-        };
     }
 }

@@ -72,9 +72,18 @@ public final class NodeReport {
     private static LinkLoad.Builder link(LinkStatus link) {
         return LinkLoad.newBuilder()
                 .setName(link.link().name())
-                .setState(LinkState.valueOf("LINK_STATE_" + link.condition().name()))
+                .setState(stateOf(link))
                 .setLag(Durations.fromNanos(link.sending().lag().toNanos()))
                 .setWaitingKeys(link.sending().waitingKeys());
+    }
+
+    public static LinkState stateOf(LinkStatus link) {
+        return switch (link.condition()) {
+            case UP -> LinkState.LINK_STATE_UP;
+            case COPYING -> LinkState.LINK_STATE_COPYING;
+            case CONNECTING -> LinkState.LINK_STATE_CONNECTING;
+            case REFUSED -> LinkState.LINK_STATE_REFUSED;
+        };
     }
 
     private void addConditions(NodeLoad.Builder load, boolean recovering) {
