@@ -258,8 +258,8 @@ final class FakeNode {
     }
 
     private GetResponse get(GetRequest request) {
-        FakeStore.ObjectKey key = key(request.getBucket(), request.getKey());
-        List<Sibling> siblings = store.siblings(key).stream()
+        FakeStore.Read read = store.read(key(request.getBucket(), request.getKey()));
+        List<Sibling> siblings = read.siblings().stream()
                 .map(sibling -> expireTime == null
                         ? sibling
                         : sibling.toBuilder().setExpireTime(expireTime).build())
@@ -273,7 +273,7 @@ final class FakeNode {
                     .setPartial(true)
                     .build();
         }
-        ByteString context = store.context(key);
+        ByteString context = read.context();
         boolean olderAnswer = context.equals(FakeStore.HAS_SEEN_NOTHING) && !cluster.contextsOfAbsentKeys;
         return GetResponse.newBuilder()
                 .addAllSiblings(siblings)
@@ -394,8 +394,8 @@ final class FakeNode {
                                 judge(key(put.getBucket(), put.getKey()), response.getReportBuilder());
                             }
                             if (put.getOptions().getReturnSiblings()) {
-                                FakeStore.ObjectKey key = key(put.getBucket(), put.getKey());
-                                response.addAllSiblings(store.siblings(key)).setContext(store.context(key));
+                                FakeStore.Read read = store.read(key(put.getBucket(), put.getKey()));
+                                response.addAllSiblings(read.siblings()).setContext(read.context());
                             }
                             outcome.setPut(response);
                         },
@@ -437,7 +437,8 @@ final class FakeNode {
             if (inRange && key.key().startsWith(request.getPrefix())) {
                 ScanResponse.Entry.Builder entry = page.addEntriesBuilder().setKey(key.key());
                 if (!request.getKeysOnly()) {
-                    entry.addAllSiblings(store.siblings(key)).setContext(store.context(key));
+                    FakeStore.Read read = store.read(key);
+                    entry.addAllSiblings(read.siblings()).setContext(read.context());
                 }
             }
             if (--left == 0) {

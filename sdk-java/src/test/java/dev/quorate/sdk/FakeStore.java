@@ -20,6 +20,9 @@ final class FakeStore {
     /** @param context of the answer: what the write superseded and itself, never the whole object's (rule A1) */
     record Written(ByteString context, String dot) {}
 
+    /** Of one moment: a context that is newer than the siblings would replace a value that its reader never saw. */
+    record Read(List<Sibling> siblings, ByteString context) {}
+
     private static final class Stored {
         final TreeMap<String, ByteString> values = new TreeMap<>();
         final TreeSet<String> deletions = new TreeSet<>();
@@ -67,6 +70,11 @@ final class FakeStore {
                 .toList();
     }
 
+    synchronized Read read(ObjectKey key) {
+        Stored stored = objects.get(key);
+        return new Read(siblings(key), stored == null ? HAS_SEEN_NOTHING : encode(stored.seen));
+    }
+
     synchronized List<Sibling> siblings(ObjectKey key) {
         Stored stored = objects.get(key);
         List<Sibling> siblings = new ArrayList<>();
@@ -82,11 +90,6 @@ final class FakeStore {
                 .map(sibling -> sibling.getValue().toStringUtf8())
                 .sorted()
                 .toList();
-    }
-
-    synchronized ByteString context(ObjectKey key) {
-        Stored stored = objects.get(key);
-        return stored == null ? HAS_SEEN_NOTHING : encode(stored.seen);
     }
 
     void mergeAll(FakeStore other) {
