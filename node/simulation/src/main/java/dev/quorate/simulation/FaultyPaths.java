@@ -1,5 +1,6 @@
 package dev.quorate.simulation;
 
+import dev.quorate.core.ring.RingState;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerTransport;
 import dev.quorate.core.ring.NodeAddresses;
@@ -222,18 +223,24 @@ final class FaultyPaths implements SimNetwork.Paths {
             if (voter == null || !network.reaches(voter, caller.name()) || !network.reaches(voter, callee.name())) {
                 continue;
             }
-            List<NodeId> voters = voter.core().whole().ring().state().voters();
-            long reached = voters.stream()
-                    .filter(other -> other.equals(voter.name()) || network.reaches(voter, other))
-                    // A connection over a cut path stays open until its keepalive fails, but carries no vote.
-                    .filter(other -> !isCut(voter.machine(), other.number()))
-                    .filter(this::votes)
-                    .count();
-            if (voters.contains(voter.name()) && 2 * reached > voters.size()) {
+            RingState ring = voter.core().whole().ring().state();
+            if (ring.voters().contains(voter.name())
+                    && hasMajority(voter, ring.voters())
+                    && (ring.newVoters().isEmpty() || hasMajority(voter, ring.newVoters()))) {
                 return true;
             }
         }
         return false;
+    }
+
+    private boolean hasMajority(SimProcess proposer, List<NodeId> voters) {
+        long reached = voters.stream()
+                .filter(other -> other.equals(proposer.name()) || network.reaches(proposer, other))
+                // A connection over a cut path stays open until its keepalive fails, but carries no vote.
+                .filter(other -> !isCut(proposer.machine(), other.number()))
+                .filter(this::votes)
+                .count();
+        return 2 * reached > voters.size();
     }
 
     /** In a new cluster voters abstain until all of them have met. */

@@ -240,6 +240,14 @@ class RegressionSimulationTest {
         assertThat(run(1_500_041).violations()).isEmpty();
     }
 
+    /** The voters were changing; one of the new three was lost and one abstained. The checker asked only the former ones. */
+    @Test
+    void membersThatMovedNeedAnOperatorWhileMostNewVotersAreMissing() {
+        assertThat(Simulation.run(PlanGenerator.plan(5_100_008, 4), new Subject())
+                        .violations())
+                .isEmpty();
+    }
+
     /** The checker expected the latest write from a sloppy read whose only owner was replaced and cut off. No fallback tells it so. */
     @Test
     void aSloppyReadOfAReplacedNodeMayBeStale() {
