@@ -56,6 +56,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <asm.version>9.9</asm.version>
+    <cassandra-driver.version>3.12.1</cassandra-driver.version>
     <jmh.version>1.37</jmh.version>
     <micrometer.version>1.17.2</micrometer.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -141,6 +142,10 @@
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><version>${asm.version}</version></dependency>
+      <dependency>
+        <groupId>org.apache.cassandra</groupId><artifactId>cassandra-driver-core</artifactId><version>${cassandra-driver.version}</version><classifier>shaded</classifier>
+        <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+      </dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
     </dependencies>
   </dependencyManagement>

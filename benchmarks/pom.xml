@@ -17,6 +17,8 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId></dependency>
     <!-- For kvctl sim: the launcher runs kvctl with the class path of this module. -->
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-simulation</artifactId><scope>runtime</scope></dependency>
+    <!-- For kvctl bench cassandra, which gets it with Cassandra itself: see cassandra/compare. -->
+    <dependency><groupId>org.apache.cassandra</groupId><artifactId>cassandra-driver-core</artifactId><classifier>shaded</classifier><scope>provided</scope></dependency>
     <!-- For the microbenchmarks only. -->
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-server</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><scope>provided</scope></dependency>

@@ -314,7 +314,7 @@ modest_compilers() {
     [ ! -d /proc/self ] || flags="$flags -XX:ThreadPriorityPolicy=1 -XX:CompilerThreadPriority=5 -XX:-PrintWarnings"
 }
 
-# Sets flags: those of the options file for the newest Java that is not newer than this one.
+# Sets flags: those of the options file for the newest Java that is not newer than this one. $@ are the node's arguments.
 kvnode_flags() {
     options=
     best=0
@@ -343,6 +343,64 @@ kvnode_flags() {
     *'[madvise]'* | *'[always]'*) flags="$flags -XX:+UseTransparentHugePages" ;;
     esac
     heap_flags
+    loop_flags "$@"
+}
+
+# Adds memory for each event loop beyond the first. $@ are the node's arguments. Call after heap_flags. With auto, the node takes no more loops
+# than its heap has room for. An operator's own options for heap or collector are left alone.
+loop_flags() {
+    case " ${KVNODE_OPTS-} " in
+    *' -Xm'[xsn]* | *' -XX:+Use'*'GC '*) return 0 ;;
+    esac
+    loops=${QUORATE_LOOPS-}
+    previous=
+    for argument in "$@"; do
+        case $previous=$argument in
+        --config=* | *=--config=*)
+            # A pipe can be read only once.
+            [ -n "$loops" ] || [ ! -f "${argument#--config=}" ] ||
+                loops=$(sed -n "s/^loops:[ \"']*\([0-9]*\).*/\1/p" "${argument#--config=}" 2>/dev/null) || true ;;
+        esac
+        previous=$argument
+    done
+    case $loops in
+    [1-9] | 1[0-5]) ;;
+    *)
+        loops=$(($(cores) - 1))
+        [ "$loops" -le 15 ] || loops=15
+        if [ "$loops" -gt 1 ] && [ -z "${KVNODE_HEAP-}" ]; then
+            # Half of the memory stays with the page cache.
+            room=$((($(memory_mebibytes) / 2 - 768) / 288))
+            [ "$loops" -le "$room" ] || loops=$room
+        fi
+        ;;
+    esac
+    if [ -n "${KVNODE_HEAP-}" ] && [ "$loops" -gt $(((mebibytes - 512) / 256)) ]; then
+        loops=$(((mebibytes - 512) / 256))
+    fi
+    [ "$loops" -gt 1 ] || return 0
+    [ -n "${KVNODE_HEAP-}" ] || flags="$flags -Xmx$((512 + 256 * loops))m"
+    flags="$flags -Xms$((192 + 64 * loops))m -Xmn$((64 * loops))m -XX:MaxDirectMemorySize=$((224 + 32 * loops))m -XX:-UseSerialGC -XX:+UseParallelGC"
+}
+
+# Those that this process may use. The quota of a container counts too, as it does for the JVM.
+cores() {
+    count=$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
+    if read -r quota period 2>/dev/null </sys/fs/cgroup/cpu.max && [ "$quota" != max ]; then
+        [ "$count" -le $(((quota + period - 1) / period)) ] || count=$(((quota + period - 1) / period))
+    fi
+    echo "$count"
+}
+
+# Of the machine, or the limit of a container; 0 if unknown.
+memory_mebibytes() {
+    bytes=$(sysctl -n hw.memsize 2>/dev/null || echo $(($(getconf _PHYS_PAGES 2>/dev/null || echo 0) * $(getconf PAGE_SIZE 2>/dev/null || echo 0))))
+    for file in /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes; do
+        if read -r limit 2>/dev/null <"$file" && [ "$limit" != max ] && [ "$limit" -lt "$bytes" ]; then
+            bytes=$limit
+        fi
+    done
+    echo $((bytes / 1048576))
 }
 
 # Adds the heap of KVNODE_HEAP, which is written as for the JVM or as in the configuration: 200m, 200M, 200MiB, 1g, 204800k, 209715200.

@@ -37,6 +37,8 @@ import picocli.CommandLine.Option;
             BenchCommand.Echo.class,
             BenchSuiteCommand.class,
             BenchVersusCommand.class,
+            BenchLoopsCommand.class,
+            BenchCassandraCommand.class,
             BenchOutageCommand.class,
             BenchJoinCommand.class,
             BenchOverloadCommand.class,

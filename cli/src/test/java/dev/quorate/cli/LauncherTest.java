@@ -12,6 +12,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +92,46 @@ class LauncherTest {
         Result result = launcher(ROOT, Map.of("KVNODE_HEAP", heap), "flags=; heap_flags");
         assertThat(result.exitCode()).isEqualTo(2);
         assertThat(result.output()).contains("KVNODE_HEAP is '" + heap + "'", "next: ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2, 64000, , , ''",
+        "8, 64000, , , -Xmx2304m -Xms640m -Xmn448m -XX:MaxDirectMemorySize=448m",
+        "64, 64000, , , -Xmx4352m -Xms1152m -Xmn960m -XX:MaxDirectMemorySize=704m",
+        "8, 2048, , , ''",
+        "8, 64000, 1g, , -Xmx1024m -Xms320m -Xmn128m -XX:MaxDirectMemorySize=288m",
+        "8, 64000, , 'loops: 1', ''",
+        "2, 64000, , 'loops: \"3\" # three', -Xmx1280m -Xms384m -Xmn192m -XX:MaxDirectMemorySize=320m"
+    })
+    void eachFurtherLoopGetsMemory(
+            int cores, int memory, String heap, String setting, String flags, @TempDir Path files) throws Exception {
+        Path file =
+                Files.writeString(files.resolve("kvnode.yaml"), "node: n1\n" + Objects.toString(setting, "") + "\r\n");
+        String machine = "cores() { echo %d; }; memory_mebibytes() { echo %d; }; ".formatted(cores, memory);
+
+        Result result = launcher(
+                ROOT,
+                Map.of("KVNODE_HEAP", Objects.toString(heap, ""), "QUORATE_LOOPS", ""),
+                machine + "flags=; heap_flags; loop_flags run --config '" + file + "'; echo $flags");
+
+        assertThat(result)
+                .isEqualTo(
+                        new Result(0, flags + (flags.isEmpty() ? "" : " -XX:-UseSerialGC -XX:+UseParallelGC") + "\n"));
+    }
+
+    @Test
+    void ownOptionsAndAPipedConfigurationAreLeftAlone() throws Exception {
+        Map<String, String> own = Map.of("QUORATE_LOOPS", "4", "KVNODE_OPTS", "-XX:-UseSerialGC -XX:+UseG1GC");
+        assertThat(launcher(ROOT, own, "flags=; loop_flags run; echo $flags")).isEqualTo(new Result(0, "\n"));
+
+        String piped = "echo 'loops: 2' | { flags=; loop_flags run --config /dev/stdin; cat; }";
+        assertThat(launcher(ROOT, Map.of("QUORATE_LOOPS", ""), piped)).isEqualTo(new Result(0, "loops: 2\n"));
+    }
+
+    @Test
+    void theMachineHasCoresAndMemory() throws Exception {
+        assertThat(launcher(ROOT, Map.of(), "cores; memory_mebibytes").output()).matches("[1-9]\\d*\n[1-9]\\d{2,}\n");
     }
 
     private void jar(Path file) throws IOException {

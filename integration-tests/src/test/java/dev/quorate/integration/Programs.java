@@ -90,6 +90,11 @@ final class Programs {
         return command;
     }
 
+    /** {@code QUORATE_LOOPS=4} runs all tests with so many loops. */
+    static boolean isOfTheShell(String variable) {
+        return variable.startsWith("KVCTL_") || variable.startsWith("QUORATE_") && !variable.equals("QUORATE_LOOPS");
+    }
+
     static Ended run(List<String> command, Map<String, String> environment) throws IOException, InterruptedException {
         return run(command, environment, Path.of(".").toAbsolutePath(), PATIENCE);
     }
@@ -106,7 +111,7 @@ final class Programs {
                     .redirectOutput(out)
                     .redirectError(err);
             // Variables of the developer's shell must not change the test.
-            builder.environment().keySet().removeIf(name -> name.startsWith("QUORATE_") || name.startsWith("KVCTL_"));
+            builder.environment().keySet().removeIf(Programs::isOfTheShell);
             // Nor may the developer's kvctl find the clusters of tests.
             builder.environment()
                     .put(

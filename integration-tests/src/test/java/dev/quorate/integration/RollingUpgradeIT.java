@@ -38,6 +38,9 @@ final class RollingUpgradeIT {
         String former = FormerRelease.classPath();
         Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(3, Trial.SEED));
         cluster.nodes().forEach(node -> node.install(former));
+        // The former release ignores it. So nodes with several loops meet that release, and n3 goes back to it.
+        cluster.node(1).launchedBy("env", "QUORATE_LOOPS=4");
+        cluster.node(3).launchedBy("env", "QUORATE_LOOPS=3");
         try (Trial trial = Trial.start("upgrade", cluster, 4);
                 QuorateClient client = cluster.client()) {
             Bucket<byte[]> bucket = client.bucket("default");

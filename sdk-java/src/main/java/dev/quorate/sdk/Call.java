@@ -202,7 +202,8 @@ abstract class Call<A> extends Exchange implements Runnable {
         return placement != null;
     }
 
-    final long position() {
+    @Override
+    protected final long position() {
         return position;
     }
 

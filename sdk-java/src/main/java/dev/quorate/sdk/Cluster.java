@@ -147,7 +147,7 @@ final class Cluster implements NodeConnection.Watcher {
         boolean anyDown = false;
         for (Node member : members) {
             NodeConnection connection = member.connection;
-            connection.forgetOldLatency(nowNanos);
+            connection.upkeep(nowNanos);
             anyReady |= connection.state() == NodeConnection.State.READY;
             anyDown |= member.isLost();
             if (connection.state() == NodeConnection.State.DOWN) {

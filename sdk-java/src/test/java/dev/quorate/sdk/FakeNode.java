@@ -24,7 +24,13 @@ import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import dev.quorate.sdk.routing.KeySlots;
+import io.grpc.Contexts;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.StreamObserver;
@@ -37,9 +43,11 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +58,8 @@ import org.awaitility.Awaitility;
 
 /** One node: a real server on the loopback that can be told to misbehave. */
 final class FakeNode {
+    private static final io.grpc.Context.Key<Integer> SOURCE_PORT = io.grpc.Context.key("source port");
+
     /** What a node makes of a request. */
     sealed interface Reaction {
         /** As it should. */
@@ -108,6 +118,18 @@ final class FakeNode {
     volatile Duration topologyDelay = Duration.ZERO;
     private volatile Reaction lastReaction = new Reaction.Serve();
     volatile boolean starting;
+
+    /** 0 for a release that does not tell. */
+    volatile int loops;
+
+    /** As behind a proxy. */
+    volatile boolean ignoresSourcePorts;
+
+    /** By loop, the keys that were read over its streams. */
+    final Map<Integer, Collection<String>> readAtLoop = new ConcurrentHashMap<>();
+
+    private final Map<StreamObserver<PipelineResponse>, Integer> loopOfStream = new ConcurrentHashMap<>();
+    private final AtomicInteger streamsOpened = new AtomicInteger();
     volatile String greetsAsCluster;
 
     private final AtomicLong sequence = new AtomicLong();
@@ -137,6 +159,16 @@ final class FakeNode {
                 .directExecutor()
                 .permitKeepAliveTime(5, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
+                .intercept(new ServerInterceptor() {
+                    @Override
+                    public <Q, A> ServerCall.Listener<Q> interceptCall(
+                            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                        var from = (InetSocketAddress)
+                                Objects.requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+                        return Contexts.interceptCall(
+                                io.grpc.Context.current().withValue(SOURCE_PORT, from.getPort()), call, headers, next);
+                    }
+                })
                 .addService(new Kv())
                 .addService(new FakeTopologyService())
                 .build();
@@ -203,6 +235,20 @@ final class FakeNode {
     void tellEpoch() {
         streams.forEach(stream -> send(
                 stream, PipelineResponse.newBuilder().setEpoch(cluster.epoch).build()));
+    }
+
+    int streamsOpened() {
+        return streamsOpened.get();
+    }
+
+    /** Ends the streams of one loop as a node that stops, which has taken none of their unanswered operations. */
+    void stopLoop(int loop) {
+        for (StreamObserver<PipelineResponse> stream : streams) {
+            if (loopOfStream.getOrDefault(stream, -1) == loop && streams.remove(stream)) {
+                stream.onError(StatusProto.toStatusException(
+                        status(Code.UNAVAILABLE, "NODE_DRAINING", "The node is shutting down.", Map.of())));
+            }
+        }
     }
 
     int openStreams() {
@@ -464,6 +510,9 @@ final class FakeNode {
             if (!readsRequests) {
                 ((io.grpc.stub.ServerCallStreamObserver<PipelineResponse>) responses).disableAutoRequest();
             }
+            int loop = loops == 0 || ignoresSourcePorts ? 0 : SOURCE_PORT.get() / 2 % loops;
+            loopOfStream.put(responses, loop);
+            streamsOpened.incrementAndGet();
             streams.add(responses);
             if (starting) {
                 responses.onError(StatusProto.toStatusException(STARTING));
@@ -474,6 +523,8 @@ final class FakeNode {
                                 .setGreeting(PipelineResponse.Greeting.newBuilder()
                                         .setNode(id)
                                         .setBoot(boot)
+                                        .setLoops(loops)
+                                        .setLoop(loop)
                                         .setClusterId(greetsAsCluster)
                                         .setEpoch(cluster.epoch))
                                 .build());
@@ -487,6 +538,11 @@ final class FakeNode {
                             PipelineResponse.newBuilder().setEpoch(cluster.epoch);
                     CompletableFuture<?> due = CompletableFuture.completedFuture(null);
                     for (PipelineRequest.Operation operation : batch.getOperationsList()) {
+                        if (loops > 0 && operation.hasGet()) {
+                            readAtLoop
+                                    .computeIfAbsent(loop, first -> new ConcurrentLinkedQueue<>())
+                                    .add(operation.getGet().getKey().toStringUtf8());
+                        }
                         Reaction before = lastReaction;
                         perform(operation).ifPresent(answer::addOutcomes);
                         if (lastReaction != before && lastReaction instanceof Reaction.Delay late) {

@@ -5,6 +5,7 @@ import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.server.log.CommitLog;
 import dev.quorate.server.log.DiskLogFiles;
+import dev.quorate.server.log.LogAppender;
 import dev.quorate.server.system.NettyEventLoop;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,6 +57,7 @@ public class CommitLogBenchmark {
     private Path directory;
     private NettyEventLoop loop;
     private ExecutorService upkeep;
+    private LogAppender appender;
     private volatile @Nullable CommitLog log;
     private volatile @Nullable Throwable failure;
     private volatile boolean stopping;
@@ -98,7 +100,9 @@ public class CommitLogBenchmark {
                 false,
                 () -> upkeep.execute(this::prepareSegments),
                 (lsn, batch) -> {});
-        log = recovery.start(1, loop, new GroupCounter(), (what, cause) -> fail(cause));
+        CommitLog started = recovery.start(1, (what, cause) -> fail(cause));
+        log = started;
+        appender = started.appender(loop, new GroupCounter());
         upkeep.submit(this::prepareSegments).get();
         loop.execute(() -> {
             for (int i = 0; i < inFlight; i++) {
@@ -144,7 +148,7 @@ public class CommitLogBenchmark {
             return;
         }
         WriteBatch batch = batches[turn++ & BATCHES - 1];
-        Watched.whenComplete(open.append(batch), loop, (lsn, failed) -> {
+        Watched.whenComplete(appender.append(batch), loop, (lsn, failed) -> {
             if (failed != null) {
                 fail(failed);
                 return;

@@ -41,7 +41,7 @@ public class MemoryTableBenchmark {
     @Setup
     public void setUp() {
         Samples samples = new Samples();
-        table = new MemoryTable(1);
+        table = new MemoryTable();
         batches = new ArrayList<>();
         while (table.bytes() < TABLE_BYTES) {
             WriteBatch batch = samples.batch(valueBytes);
@@ -52,7 +52,7 @@ public class MemoryTableBenchmark {
         // and keys are used in the order they were made in, or the benchmark would wait for its own inputs.
         List<WriteBatch> disorder = new ArrayList<>(batches);
         Collections.shuffle(disorder, new Random(SHUFFLE_SEED));
-        table.beginAgain(table.generation() + 1);
+        table.beginAgain();
         disorder.forEach(batch -> table.apply(++lsn, batch));
         held = batches.stream()
                 .map(batch -> Bytes.copyOf(batch.changes().get(0).key().unsafeArray()))
@@ -67,7 +67,7 @@ public class MemoryTableBenchmark {
     public long putNew() {
         int next = nextTurn();
         if (next == 0) {
-            table.beginAgain(table.generation() + 1);
+            table.beginAgain();
         }
         table.apply(++lsn, batches.get(next));
         return table.writtenBytes();

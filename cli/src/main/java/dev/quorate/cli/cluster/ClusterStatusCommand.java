@@ -1,5 +1,6 @@
 package dev.quorate.cli.cluster;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.Stubs;
@@ -14,6 +15,7 @@ import dev.quorate.proto.admin.v1.GetNodeStatusResponse.Recovery;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberVerdict;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +29,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "OWNS and LEADS are shares of all slots: those that the node holds, and those of which it is"
-                    + " the first owner. If deleted data has waited for an hour or more, a line names the node or link"
+                    + " the first owner. BUSY is the busiest of a node's event loops. If deleted data has waited for an hour or more, a line names the node or link"
                     + " that holds its collection up. With TLS, lines name the clients that lack it or credentials, and certificates near their end. Exits with 5 if a node cannot be reached."
         })
 public final class ClusterStatusCommand extends KvctlCommand {
@@ -113,7 +115,8 @@ public final class ClusterStatusCommand extends KvctlCommand {
             json.add("security", security.json());
             printJson(json);
         } else {
-            Table table = new Table("NODE", "STATE", "CLIENTS", "HOST", "OWNS", "LEADS", "UPTIME", "DISK", "PROBLEM");
+            Table table =
+                    new Table("NODE", "STATE", "CLIENTS", "HOST", "OWNS", "LEADS", "UPTIME", "DISK", "BUSY", "PROBLEM");
             for (MemberReport entry : members) {
                 Member member = entry.member();
                 GetNodeStatusResponse status = entry.status();
@@ -130,6 +133,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
                         share(member.getLedSlots(), cluster.getSlots()),
                         status == null ? "-" : uptime(status),
                         status == null ? "-" : bytes(status.getDataFileBytes()),
+                        status == null ? "-" : busy(status.getLoopBusyPercentList()),
                         !entry.problem().isEmpty()
                                 ? entry.problem()
                                 : !entry.storageProblem().isEmpty()
@@ -289,6 +293,9 @@ public final class ClusterStatusCommand extends KvctlCommand {
             json.addProperty("memoryTableBytes", status.getMemoryTableBytes());
             json.addProperty("dataFileBytes", status.getDataFileBytes());
             json.addProperty("diskFreeBytes", status.getDiskFreeBytes());
+            JsonArray busy = new JsonArray();
+            status.getLoopBusyPercentList().forEach(busy::add);
+            json.add("loopBusyPercent", busy);
             json.addProperty("durability", status.getDurability());
             if (!status.getStorageProblem().isEmpty()) {
                 json.addProperty("storageProblem", status.getStorageProblem());
@@ -301,6 +308,11 @@ public final class ClusterStatusCommand extends KvctlCommand {
             json.add("sees", Json.array(entry.views(), ClusterStatusCommand::view));
         }
         return json;
+    }
+
+    /** Earlier releases report none. */
+    private static String busy(List<Integer> percents) {
+        return percents.isEmpty() ? "-" : Collections.max(percents) + "% of " + percents.size();
     }
 
     private static String share(int slots, int all) {

@@ -83,8 +83,9 @@ final class DetachedProcess {
         words.addAll(command);
         ProcessBuilder builder = new ProcessBuilder(words);
         builder.directory(directory.toFile());
-        // The files hold all settings. Variables of the user would override them on every node.
-        builder.environment().keySet().removeIf(name -> name.startsWith("QUORATE_"));
+        // The files hold all settings. Variables of the user would override them on every node. The number of loops is
+        // in none.
+        builder.environment().keySet().removeIf(name -> name.startsWith("QUORATE_") && !name.equals("QUORATE_LOOPS"));
         builder.environment().putAll(variables);
         builder.redirectErrorStream(true);
         builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));

@@ -75,6 +75,9 @@ final class AwaitedComparisons {
 
     /** An exchange that was under way does not count: it may have passed a difference. A restart resets the counter. */
     private static boolean isComplete(Peer then, Peer now) {
+        if (now.hasRepairPending()) {
+            return !now.getRepairPending() && now.getCompletedExchanges() > 0;
+        }
         long since = now.getCompletedExchanges() - then.getCompletedExchanges();
         return since < 0
                 ? now.getCompletedExchanges() > 0

@@ -1,13 +1,18 @@
 package dev.quorate.core;
 
-import dev.quorate.core.model.Check;
 import dev.quorate.core.node.Loops;
 import dev.quorate.core.replica.SafetyRules;
+import dev.quorate.core.ring.ShardRange;
+import dev.quorate.core.storage.ShardEntries;
+import dev.quorate.core.storage.Storage;
+import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.topology.RegisterRules;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
@@ -77,6 +82,12 @@ public final class NodeCore {
         whole().drain();
     }
 
+    /** What turns the entries of the shards in table META into those of one loop. Call when the node has recalled its state, and writes no more. */
+    public WriteBatch forOneLoop(List<Storage.Entry> entries) {
+        return ShardEntries.changes(
+                entries, List.of(ShardRange.ALL), whole().ring().state(), Shard::divide);
+    }
+
     public NodeState state() {
         return whole().state();
     }
@@ -90,10 +101,23 @@ public final class NodeCore {
         return parts.shards();
     }
 
-    /** The shard of a node with one loop. */
+    /** The shard of the first loop. */
     public Shard shard() {
-        Check.state(parts.shards().size() == 1, "this node has several shards");
-        return parts.shards().get(0);
+        return parts.shards().get(Loops.FIRST);
+    }
+
+    /** Asks each shard on its loop; {@code then} receives the answers in the order of the loops. */
+    public <T> void ask(Function<Shard, T> question, Consumer<List<T>> then) {
+        whole().shards().ask(question, then);
+    }
+
+    public void tell(Consumer<Shard> message) {
+        whole().shards().tell(message);
+    }
+
+    /** As {@link #ask}, for work that takes time. */
+    public <T> CompletionStage<List<T>> call(Function<Shard, CompletionStage<T>> work) {
+        return whole().shards().call(work);
     }
 
     public Router router(int loop) {

@@ -65,13 +65,9 @@ public final class Router {
         this.loops = loops;
         this.gateway = new LinkGateway(own.replica(), own.links(), this::onPeerRequest);
         this.members = new MemberPoll(own.replica(), this::onPeerRequest);
-        Metrics.Counter none = amount -> {};
-        this.passed = range.isAll()
-                ? none
-                : node.metrics().counter("operations_passed_total", "Requests passed to another loop");
-        this.notPassed = range.isAll()
-                ? none
-                : node.metrics().counter("operations_not_passed_total", "Requests refused: too many wait for a loop");
+        this.passed = node.metrics().counter("operations_passed_total", "Requests passed to another event loop");
+        this.notPassed =
+                node.metrics().counter("operations_not_passed_total", "Requests refused: too many wait for a loop");
     }
 
     /** The calls of this loop to peers. The transport gives it their answers. */

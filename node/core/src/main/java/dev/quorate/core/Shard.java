@@ -147,6 +147,10 @@ public final class Shard {
         mint.use(boot);
     }
 
+    public NodeState state() {
+        return state;
+    }
+
     /** The boot number with which this shard mints dots now. */
     public long boot() {
         return mint.boot();

@@ -4,8 +4,6 @@ import dev.quorate.core.node.Loops;
 import dev.quorate.core.ring.ShardRange;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -34,25 +32,18 @@ final class Shards {
 
     /** {@code then} receives the answers in the order of the loops. */
     <T> void ask(Function<Shard, T> question, Consumer<List<T>> then) {
-        SortedMap<Integer, T> answers = new TreeMap<>();
-        for (Shard shard : all) {
-            int loop = shard.replica().range().loop();
-            Consumer<T> answer = loops.answerFrom(loop, value -> {
-                answers.put(loop, value);
-                if (answers.size() == all.size()) {
-                    then.accept(List.copyOf(answers.values()));
-                }
-            });
-            loops.send(loop, () -> answer.accept(question.apply(shard)));
-        }
+        loops.ask(loop -> question.apply(all.get(loop)), then);
     }
 
-    /** Completes when all have done the work. */
-    CompletionStage<Void> call(Function<Shard, CompletionStage<Void>> work) {
-        CompletionStage<Void> done = CompletableFuture.completedFuture(null);
+    /** Completes when all have done the work, with their results in the order of the loops. */
+    <T> CompletionStage<List<T>> call(Function<Shard, CompletionStage<T>> work) {
+        CompletionStage<List<T>> done = CompletableFuture.completedFuture(new ArrayList<>());
         for (int loop = 0; loop < all.size(); loop++) {
             Shard shard = all.get(loop);
-            done = loops.call(loop, () -> work.apply(shard)).runAfterBoth(done, () -> {});
+            done = loops.call(loop, () -> work.apply(shard)).thenCombine(done, (result, results) -> {
+                results.add(result);
+                return results;
+            });
         }
         return done;
     }

@@ -133,6 +133,10 @@ public final class WholeNode implements NodeServices {
         return node.ring();
     }
 
+    Shards shards() {
+        return shards;
+    }
+
     NodeState state() {
         return state;
     }
@@ -212,11 +216,12 @@ public final class WholeNode implements NodeServices {
     private CompletionStage<Void> publishBoot(long boot) {
         remotes.forEach((loop, remote) -> loops.send(loop, () -> remote.useBoot(boot)));
         return shards.call(shard -> {
-            if (rules.takesNewBoot(shard.replica().range().loop())) {
-                shard.useBoot(boot);
-            }
-            return CompletableFuture.completedFuture(null);
-        });
+                    if (rules.takesNewBoot(shard.replica().range().loop())) {
+                        shard.useBoot(boot);
+                    }
+                    return CompletableFuture.completedFuture(null);
+                })
+                .thenRun(() -> {});
     }
 
     private void keepPublishingFacts() {

@@ -1,5 +1,6 @@
 package dev.quorate.server;
 
+import java.util.stream.Stream;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
@@ -11,6 +12,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.quorate.core.runtime.LoadShedder;
 import java.util.Set;
@@ -73,6 +76,32 @@ class ArchitectureTest {
     @Test
     void packagesHaveNoCycles() {
         slices().matching("dev.quorate.server.(*)..").should().beFreeOfCycles().check(CLASSES);
+    }
+
+    /** All other state belongs to one thread. A class that joins this list needs a review of each of its fields. */
+    @Test
+    void onlyKnownClassesHaveFieldsForSeveralThreads() {
+        assertThat(CLASSES.stream()
+                        .flatMap(type -> type.getFields().stream())
+                        .filter(ArchitectureTest::isForSeveralThreads)
+                        .map(field -> field.getOwner().getName().replaceAll(".*\\.|\\$.*", ""))
+                        .distinct())
+                .containsExactlyInAnyOrderElementsOf(Stream.of(
+                                "CommitLog DiskLogFiles",
+                                "Checkpoints DiskSpace DiskWatcher Flusher Headroom LmdbStorage LmdbTables NativeCalls Reads SharedStorage",
+                                "ClientConnections ConnectionLiveness PeerConnector SharedPort",
+                                "AcceptedConnection CurrentTls TransportSecurity AuditFile AuditLog",
+                                "IdentityFile LogSetup LogWriter NativeLibraries NodeProcess")
+                        .flatMap(names -> Stream.of(names.split(" ")))
+                        .toList());
+    }
+
+    private static boolean isForSeveralThreads(JavaField field) {
+        String type = field.getRawType().getName();
+        return field.getModifiers().contains(JavaModifier.VOLATILE)
+                || type.startsWith("java.util.concurrent.atomic.")
+                || field.getModifiers().contains(JavaModifier.STATIC)
+                        && !field.getModifiers().contains(JavaModifier.FINAL);
     }
 
     @Test

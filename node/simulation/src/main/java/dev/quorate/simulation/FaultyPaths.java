@@ -1,10 +1,10 @@
 package dev.quorate.simulation;
 
-import dev.quorate.core.ring.RingState;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerTransport;
 import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.core.ring.RingState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

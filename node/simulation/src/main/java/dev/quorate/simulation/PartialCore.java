@@ -67,7 +67,7 @@ public final class PartialCore implements Receiver {
                 node,
                 MembershipConfig.DEFAULTS,
                 ports.boots(),
-                SafetyRules.production(ports.metrics())::declaresDown,
+                SafetyRules.production(ports.metrics(), Runnable::run)::declaresDown,
                 idle,
                 ports.members());
         peers().consult(membership);

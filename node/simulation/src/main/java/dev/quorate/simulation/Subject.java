@@ -11,7 +11,7 @@ import dev.quorate.core.topology.RegisterRules;
 public class Subject {
     /** The rules of every node. */
     public SafetyRules rules(Metrics metrics) {
-        return SafetyRules.production(metrics);
+        return SafetyRules.production(metrics, Runnable::run);
     }
 
     /** The rules by which nodes agree on the ring. */

@@ -67,7 +67,10 @@ public abstract class CoreNode extends TestNode {
     @Override
     protected final Receiver run(NodeEnvironment ports) {
         SafetyRules rules =
-                new SafetyRules(SafetyRules.production(ports.metrics()).versions(), new HintRules(), transferRules) {
+                new SafetyRules(
+                        SafetyRules.production(ports.metrics(), Runnable::run).versions(),
+                        new HintRules(),
+                        transferRules) {
                     @Override
                     public LifecycleRules lifecycle() {
                         return lifecycleRules();

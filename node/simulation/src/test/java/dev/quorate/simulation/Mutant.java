@@ -178,7 +178,8 @@ enum Mutant {
         @Override
         public SafetyRules rules(Metrics metrics) {
             boolean backwards = ++started % 2 == 0;
-            return new SafetyRules(SafetyRules.production(metrics).versions()) {
+            return new SafetyRules(
+                    SafetyRules.production(metrics, Runnable::run).versions()) {
                 @Override
                 public ObjectDigest objectDigest(Bytes hashSeed) {
                     return new ObjectDigest(hashSeed) {
@@ -469,7 +470,8 @@ enum Mutant {
         return new Subject() {
             @Override
             public SafetyRules rules(Metrics metrics) {
-                return mutation.of(SafetyRules.production(metrics).versions());
+                return mutation.of(
+                        SafetyRules.production(metrics, Runnable::run).versions());
             }
         };
     }

@@ -12,7 +12,6 @@ import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.topology.RegisterRules;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -69,24 +68,24 @@ class SeveralLoopsSimulationTest {
                 };
             }
         }),
-        /** All loops are replayed from the lowest checkpoint. */
-        C5_LOWEST(
+        /** A loop flushes all that it has when it learns of a checkpoint. */
+        C5_LATE(
                 "I7",
                 "leaf",
                 () -> loops(new LoopRules() {
                     @Override
-                    public long replaysAfter(List<Long> checkpoints, int loop) {
-                        return Collections.min(checkpoints);
+                    public long flushesUpTo(long cut, long checkpointBefore, long lastAppended) {
+                        return lastAppended;
                     }
                 })),
-        /** All loops are replayed from the highest checkpoint. */
-        C5_HIGHEST(
+        /** One loop's checkpoint does not wait for the tables of the others. */
+        C5_EARLY(
                 "I10",
                 "restart",
                 () -> loops(new LoopRules() {
                     @Override
-                    public long replaysAfter(List<Long> checkpoints, int loop) {
-                        return Collections.max(checkpoints);
+                    public long flushesUpTo(long cut, long checkpointBefore, long lastAppended) {
+                        return checkpointBefore;
                     }
                 })),
         /** Only the first loop takes a new boot number. */
@@ -202,7 +201,8 @@ class SeveralLoopsSimulationTest {
         return new Subject() {
             @Override
             public SafetyRules rules(Metrics metrics) {
-                return new SafetyRules(SafetyRules.production(metrics).versions()) {
+                return new SafetyRules(
+                        SafetyRules.production(metrics, Runnable::run).versions()) {
                     @Override
                     public LoopRules loops() {
                         return mistaken;

@@ -1,7 +1,6 @@
 package dev.quorate.sdk.transport;
 
 import io.grpc.LoadBalancerRegistry;
-import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
@@ -31,7 +30,7 @@ public final class Channels {
     }
 
     @SuppressWarnings("deprecation") // the other way is a registry for the whole JVM, which is not ours
-    static ManagedChannel open(
+    static NettyChannelBuilder builder(
             ClientLoop loop, Executor nameLookups, ConnectionSettings settings, NodeNameResolver.Provider names) {
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(NodeNameResolver.Provider.TARGET);
         SslContext tls = settings.credentials().tls();
@@ -51,7 +50,6 @@ public final class Channels {
                 .flowControlWindow(FLOW_CONTROL_WINDOW)
                 .disableRetry() // retries are decided in one place, which knows about boots and request ids
                 .disableServiceConfigLookUp()
-                .userAgent(settings.userAgent())
-                .build();
+                .userAgent(settings.userAgent());
     }
 }

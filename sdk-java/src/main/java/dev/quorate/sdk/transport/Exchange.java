@@ -25,6 +25,10 @@ public abstract class Exchange {
     /** Zero while it has not been sent on a stream. */
     long id;
 
+    /** That it was sent on; null if there is none. */
+    @Nullable
+    PipelineStream stream;
+
     long sentAtNanos;
     long sentAtBoot;
     /** Where it waits to be sent; null if it does not. */
@@ -41,6 +45,9 @@ public abstract class Exchange {
 
     /** Called when the connection is about to send it: a GetRequest, PutRequest, DeleteRequest or ScanRequest as {@link #kind} says. */
     protected abstract MessageLite request();
+
+    /** Of its key on the ring; 0 if unknown. */
+    protected abstract long position();
 
     /** Of the whole operation, on the loop's clock. */
     protected abstract long deadlineNanos();
@@ -68,6 +75,7 @@ public abstract class Exchange {
 
     final void clearMarks() {
         id = 0;
+        stream = null;
         sentAtNanos = 0;
         sentAtBoot = 0;
         line = null;

@@ -71,6 +71,7 @@ public final class NodeConnection {
     private final NodeNameResolver.AnsweringAddress answeringAddress = new NodeNameResolver.AnsweringAddress();
     private final ManagedChannel channel;
     private final TopologyCalls topologyCalls;
+    private final LoopStreams loopStreams;
 
     private State state = State.IDLE;
     private PipelineResponse.@Nullable Greeting greeting;
@@ -100,8 +101,13 @@ public final class NodeConnection {
         this.address = address;
         this.watcher = watcher;
         mayCarryToken = settings.credentials().protects(address);
-        channel = Channels.open(
-                loop, nameLookups, settings, new NodeNameResolver.Provider(address, settings, answeringAddress));
+        var names = new NodeNameResolver.Provider(address, settings, answeringAddress);
+        channel = Channels.builder(loop, nameLookups, settings, names).build();
+        loopStreams = new LoopStreams(
+                this,
+                (wanted, loops) -> Channels.builder(loop, nameLookups, settings, names)
+                        .localSocketPicker(new SourcePort(wanted, loops))
+                        .build());
         topologyCalls = new TopologyCalls(this, channel);
     }
 
@@ -148,8 +154,9 @@ public final class NodeConnection {
         return latency.nanos(inFlight()) * (1 + inFlight()) * (1 + load / 50.0);
     }
 
-    /** A node that was slow long ago must get another chance: called about once a second. */
-    public void forgetOldLatency(long nowNanos) {
+    /** Called about once a second. A node that was slow long ago must get another chance. */
+    public void upkeep(long nowNanos) {
+        loopStreams.retireIfIdle(nowNanos);
         if (nowNanos - lastReceivedNanos > TimeUnit.SECONDS.toNanos(1)) {
             latency.fade();
         }
@@ -217,6 +224,8 @@ public final class NodeConnection {
         successor = null;
         stream = greeted;
         predecessor = old;
+        greeting = message;
+        loopStreams.retire();
         old.finish();
         scheduleFlush();
     }
@@ -281,12 +290,13 @@ public final class NodeConnection {
         state = State.CLOSED;
         outbox.takeAll();
         outstanding.clear();
+        loopStreams.close();
         channel.shutdownNow();
     }
 
     /** Whether {@link #close} has come to its end: gRPC needs the loop until then. */
     public boolean isTerminated() {
-        return channel.isTerminated();
+        return channel.isTerminated() && loopStreams.isTerminated();
     }
 
     /** Whether gRPC reports a failed connection to every call until it has reconnected. */
@@ -315,17 +325,46 @@ public final class NodeConnection {
         if (stream.token != token() && refusedToken != token()) {
             presentToken();
         }
-        if (successor != null || stream == null) {
+        if (successor != null || stream == null || greeting == null) {
             return;
         }
         long nowNanos = System.nanoTime();
         if (settings.pipelined()) {
-            stream.sendBatches(outbox, outstanding, nowNanos, nowNanos + latency.safeNanos());
+            sendBatches(loopStreams.toUse(stream, greeting, nowNanos), nowNanos);
             backedUp = !outbox.isEmpty();
         } else {
             for (Exchange next : outbox.takeAll()) {
                 sendAsCall(next, nowNanos);
             }
+        }
+    }
+
+    /** Sends what gRPC takes now. A stream that takes no more holds the others up too, so the node's pace reaches the caller. */
+    private void sendBatches(PipelineStream[] byLoop, long nowNanos) {
+        long answeredByNanos = nowNanos + latency.safeNanos();
+        boolean ready = true;
+        for (PipelineStream each : byLoop) {
+            ready &= each.isReady();
+        }
+        while (ready) {
+            Exchange exchange = outbox.next(answeredByNanos);
+            if (exchange == null) {
+                break;
+            }
+            if (exchange.kind() == Exchange.RequestKind.SCAN) {
+                sendAsCall(exchange, nowNanos);
+                continue;
+            }
+            exchange.markSent(nowNanos, boot());
+            outstanding.occupySlot(exchange);
+            PipelineStream to = byLoop[LoopStreams.loopOf(exchange.position(), byLoop.length)];
+            if (to.add(exchange, nowNanos)) {
+                to.sendBatch();
+                ready = to.isReady();
+            }
+        }
+        for (PipelineStream each : byLoop) {
+            each.sendBatch();
         }
     }
 
@@ -358,6 +397,11 @@ public final class NodeConnection {
     }
 
     private void down(Failure failure) {
+        down(failure, null);
+    }
+
+    /** @param ended the stream that the failure is about: only for its operations can the node have said that they were not taken */
+    private void down(Failure failure, @Nullable PipelineStream ended) {
         state = State.DOWN;
         lastFailure = failure;
         List<@Nullable PipelineStream> open = Arrays.asList(stream, successor, predecessor);
@@ -370,18 +414,11 @@ public final class NodeConnection {
             }
         }
         List<Exchange> unsent = outbox.takeAll();
-        List<Exchange> sent = outstanding.takeStreamed();
+        List<Exchange> sent = outstanding.takeOf(open::contains);
+        loopStreams.retire();
         watcher.lost(this, failure);
         boolean wrongCluster = failure.kind() == Failure.Kind.WRONG_CLUSTER;
-        for (Exchange exchange : sent) {
-            long boot = exchange.sentAtBoot;
-            exchange.clearMarks();
-            exchange.failed(
-                    this,
-                    failure.kind() == Failure.Kind.ANSWERED
-                            ? failure
-                            : Failure.local(Failure.Kind.LOST, node(), address, boot, failure.text(), failure.cause()));
-        }
+        fail(sent, failure, ended);
         Failure notSent = wrongCluster
                 ? failure
                 : new Failure(
@@ -395,6 +432,19 @@ public final class NodeConnection {
         for (Exchange exchange : unsent) {
             exchange.clearMarks();
             exchange.failed(this, notSent);
+        }
+    }
+
+    private void fail(List<Exchange> sent, Failure failure, @Nullable PipelineStream ended) {
+        for (Exchange exchange : sent) {
+            long boot = exchange.sentAtBoot;
+            boolean notTaken = failure.kind() == Failure.Kind.ANSWERED && exchange.stream == ended;
+            exchange.clearMarks();
+            exchange.failed(
+                    this,
+                    notTaken
+                            ? failure
+                            : Failure.local(Failure.Kind.LOST, node(), address, boot, failure.text(), failure.cause()));
         }
     }
 
@@ -417,7 +467,7 @@ public final class NodeConnection {
     // Callbacks of a stream from before the present one come late, and are ignored.
 
     void streamReady(PipelineStream from) {
-        if (stream == from && state == State.READY && !outbox.isEmpty()) {
+        if ((stream == from || loopStreams.has(from)) && state == State.READY && !outbox.isEmpty()) {
             scheduleFlush();
         }
     }
@@ -429,10 +479,16 @@ public final class NodeConnection {
         if (!isInUse(from)) {
             return;
         }
+        boolean ofLoop = loopStreams.has(from);
+        if (message.hasGreeting() && ofLoop) {
+            // It may be from another process, whose ring and load do not count.
+            loopStreams.greeted(from, message.getGreeting(), System.nanoTime());
+            return;
+        }
         if (message.hasGreeting() && state == State.CONNECTING) {
             greeted(message.getGreeting());
         }
-        if (state != State.READY) {
+        if (state != State.READY && !ofLoop) {
             return;
         }
         long nowNanos = System.nanoTime();
@@ -452,7 +508,7 @@ public final class NodeConnection {
     }
 
     private boolean isInUse(PipelineStream one) {
-        return one == stream || one == predecessor;
+        return one == stream || one == predecessor || loopStreams.has(one);
     }
 
     private void settle(Exchange exchange, PipelineResponse.Outcome outcome) {
@@ -474,7 +530,11 @@ public final class NodeConnection {
         if (state == State.CLOSED || (from != successor && !isInUse(from))) {
             return;
         }
-        if (from == successor) {
+        if (loopStreams.has(from)) {
+            loopStreams.ended(from, System.nanoTime());
+            fail(outstanding.takeOf(from::equals), Failures.ofStream(status, trailers, node(), address, boot()), from);
+            scheduleFlush();
+        } else if (from == successor) {
             successorEnded(from, notConnected(status, trailers));
         } else if (from == predecessor && status.isOk()) {
             predecessor = null;
@@ -493,7 +553,7 @@ public final class NodeConnection {
                                     null)
                             : notConnected(status, trailers));
         } else {
-            down(Failures.ofStream(status, trailers, node(), address, boot()));
+            down(Failures.ofStream(status, trailers, node(), address, boot()), from);
         }
     }
 

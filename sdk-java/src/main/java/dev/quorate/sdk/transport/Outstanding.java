@@ -3,6 +3,7 @@ package dev.quorate.sdk.transport;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,17 +69,15 @@ final class Outstanding {
         count--;
     }
 
-    /** The stream is lost: returns and releases all that went over it. Calls in flight stay, and end by themselves. */
-    List<Exchange> takeStreamed() {
+    /** Streams have ended: returns and releases all that went over them. Calls in flight stay, and end by themselves. */
+    List<Exchange> takeOf(Predicate<PipelineStream> ended) {
         List<Exchange> streamed = new ArrayList<>();
         for (Exchange exchange : slots) {
-            if (exchange != null) {
+            if (exchange != null && exchange.stream != null && ended.test(exchange.stream)) {
                 streamed.add(exchange);
+                release(exchange);
             }
         }
-        int calls = count - streamed.size();
-        reset(slots.length);
-        count = calls;
         return streamed;
     }
 

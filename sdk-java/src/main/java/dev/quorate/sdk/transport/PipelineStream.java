@@ -25,6 +25,8 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     /** The token that the stream was opened with, which holds for all its operations. */
     final @Nullable Token token;
 
+    private PipelineRequest.@Nullable Builder batch;
+    private int batchBytes;
     private long durationMillis = -1;
     private Duration duration = Duration.getDefaultInstance();
 
@@ -55,39 +57,37 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
         call.cancel(reason, null);
     }
 
-    /** Sends what gRPC takes now; {@link NodeConnection#streamReady} says when it takes more. */
-    void sendBatches(Outbox outbox, Outstanding outstanding, long nowNanos, long answeredByNanos) {
-        while (!outbox.isEmpty() && call.isReady()) {
-            PipelineRequest.Builder batch = PipelineRequest.newBuilder();
-            long boot = connection.boot();
-            int bytes = 0;
-            while (bytes < BATCH_BYTES && batch.getOperationsCount() < BATCH_OPERATIONS) {
-                Exchange exchange = outbox.next(answeredByNanos);
-                if (exchange == null) {
-                    break;
-                }
-                if (exchange.kind() == Exchange.RequestKind.SCAN) {
-                    connection.sendAsCall(exchange, nowNanos);
-                    continue;
-                }
-                exchange.markSent(nowNanos, boot);
-                outstanding.occupySlot(exchange);
-                PipelineRequest.Operation.Builder operation = PipelineRequest.Operation.newBuilder()
-                        .setId(exchange.id)
-                        .setTimeout(timeLeft(exchange, nowNanos));
-                MessageLite request = exchange.request();
-                bytes += request.getSerializedSize();
-                switch (exchange.kind()) {
-                    case GET -> operation.setGet((GetRequest) request);
-                    case PUT -> operation.setPut((PutRequest) request);
-                    case DELETE -> operation.setDelete((DeleteRequest) request);
-                    case SCAN -> throw new IllegalStateException("a scan is no operation of a pipeline");
-                }
-                batch.addOperations(operation);
-            }
-            if (batch.getOperationsCount() > 0) {
-                call.sendMessage(batch.build());
-            }
+    /** Whether gRPC takes a message now; {@link NodeConnection#streamReady} says when it does again. */
+    boolean isReady() {
+        return call.isReady();
+    }
+
+    /** Adds an exchange that has its id to the next message, and returns whether that is full. */
+    boolean add(Exchange exchange, long nowNanos) {
+        PipelineRequest.Builder next = batch == null ? PipelineRequest.newBuilder() : batch;
+        batch = next;
+        exchange.stream = this;
+        PipelineRequest.Operation.Builder operation =
+                PipelineRequest.Operation.newBuilder().setId(exchange.id).setTimeout(timeLeft(exchange, nowNanos));
+        MessageLite request = exchange.request();
+        batchBytes += request.getSerializedSize();
+        switch (exchange.kind()) {
+            case GET -> operation.setGet((GetRequest) request);
+            case PUT -> operation.setPut((PutRequest) request);
+            case DELETE -> operation.setDelete((DeleteRequest) request);
+            case SCAN -> throw new IllegalStateException("a scan is no operation of a pipeline");
+        }
+        next.addOperations(operation);
+        return batchBytes >= BATCH_BYTES || next.getOperationsCount() >= BATCH_OPERATIONS;
+    }
+
+    /** Sends what was added, if anything. */
+    void sendBatch() {
+        PipelineRequest.Builder full = batch;
+        batch = null;
+        batchBytes = 0;
+        if (full != null) {
+            call.sendMessage(full.build());
         }
     }
 

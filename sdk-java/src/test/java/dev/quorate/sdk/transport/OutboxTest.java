@@ -77,6 +77,11 @@ class OutboxTest {
             }
 
             @Override
+            protected long position() {
+                return 0;
+            }
+
+            @Override
             protected long deadlineNanos() {
                 return deadlineNanos;
             }

@@ -163,6 +163,7 @@ public final class AntiEntropy {
         int begun = 0;
         for (Partner peer : peers.values()) {
             if (only == null || only.equals(peer.id)) {
+                peer.repairAsked = true;
                 peer.soon();
                 peer.mayWaitUntilNanos = peer.nextAtNanos;
                 begun++;
@@ -185,9 +186,10 @@ public final class AntiEntropy {
         return copy;
     }
 
-    /** Sets the limits of all copies together; exchanges have limits of their own. */
-    public void paceCopies(int keysPerSecond, long bytesPerSecond) {
-        copyPace.set(keysPerSecond, bytesPerSecond);
+    /** Sets the limits of all copies together; exchanges have limits of their own. The node makes {@code atOnce} copies at most. */
+    public void paceCopies(int keysPerSecond, long bytesPerSecond, int atOnce) {
+        copyPace.set(
+                keysPerSecond, bytesPerSecond, Math.min(atOnce, local.range().loops()));
     }
 
     /**
@@ -255,6 +257,9 @@ public final class AntiEntropy {
         private @Nullable Exchange exchange;
         private boolean reachable;
         private boolean onceMore;
+        // An operator's repair waits for the next exchange to begin, or for the present one to complete.
+        private boolean repairAsked;
+        private boolean repairUnderWay;
         private long nextAtNanos;
         // Consecutive exchanges in which one side did not accept everything.
         private int refusals;
@@ -321,6 +326,8 @@ public final class AntiEntropy {
                     : new Exchange(side, recoveringPace, id, pending, orderOfRecovering(), this::ended);
             Check.state(exchange == null, "a second exchange with %s", id);
             exchange = begun;
+            repairUnderWay |= repairAsked;
+            repairAsked = false;
             underWay++;
             begun.begin();
         }
@@ -351,6 +358,7 @@ public final class AntiEntropy {
             if (complete) {
                 completed.increment();
                 exchanges++;
+                repairUnderWay = false;
                 completeAtNanos = nowNanos;
             } else {
                 notCompleted.increment();
@@ -406,6 +414,7 @@ public final class AntiEntropy {
                     pulledKeys + (now == null ? 0 : now.progress().pulled()),
                     pushedKeys + (now == null ? 0 : now.progress().pushed()),
                     exchanges,
+                    repairAsked || repairUnderWay,
                     problem);
         }
     }

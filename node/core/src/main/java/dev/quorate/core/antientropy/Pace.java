@@ -16,28 +16,26 @@ final class Pace {
     static final int HURRY = 4;
 
     private final Clock clock;
-    private final ShardRange range;
     private int keysPerSecond;
     private long bytesPerSecond;
     private long freeAtNanos;
 
     Pace(Clock clock, ShardRange range, AntiEntropyConfig config) {
         this.clock = clock;
-        this.range = range;
-        set(config.keysPerSecond(), config.bytesPerSecond());
+        set(config.keysPerSecond(), config.bytesPerSecond(), range.loops());
         this.freeAtNanos = clock.nanos();
     }
 
     static Pace inAHurry(Clock clock, ShardRange range, AntiEntropyConfig config) {
         Pace pace = new Pace(clock, range, config);
-        pace.set(HURRY * config.keysPerSecond(), HURRY * config.bytesPerSecond());
+        pace.set(HURRY * config.keysPerSecond(), HURRY * config.bytesPerSecond(), range.loops());
         return pace;
     }
 
-    /** Sets new limits of the node, of which this shard has its part. */
-    void set(int newKeysPerSecond, long newBytesPerSecond) {
-        keysPerSecond = range.share(newKeysPerSecond);
-        bytesPerSecond = range.share(newBytesPerSecond);
+    /** Sets new limits of the node, which so many shards may use at a time. */
+    void set(int newKeysPerSecond, long newBytesPerSecond, int shards) {
+        keysPerSecond = -Math.floorDiv(-newKeysPerSecond, shards);
+        bytesPerSecond = -Math.floorDiv(-newBytesPerSecond, shards);
     }
 
     /** The pause that a task has to make after this much work. */

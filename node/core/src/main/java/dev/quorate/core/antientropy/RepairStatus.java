@@ -2,6 +2,8 @@ package dev.quorate.core.antientropy;
 
 import dev.quorate.core.model.NodeId;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The state of anti-entropy on this node, for operators.
@@ -13,6 +15,18 @@ import java.util.List;
  */
 public record RepairStatus(
         int recoveringSlots, int suspectLeaves, int scrubbedLeaves, long damagedRecords, List<PeerStatus> peers) {
+    /** That of a node, from those of its shards. */
+    public static RepairStatus sum(List<RepairStatus> shards) {
+        SortedMap<NodeId, PeerStatus> peers = new TreeMap<>();
+        shards.forEach(shard -> shard.peers.forEach(peer -> peers.merge(peer.node, peer, PeerStatus::plus)));
+        return new RepairStatus(
+                shards.stream().mapToInt(RepairStatus::recoveringSlots).sum(),
+                shards.stream().mapToInt(RepairStatus::suspectLeaves).sum(),
+                shards.get(0).scrubbedLeaves,
+                shards.stream().mapToLong(RepairStatus::damagedRecords).sum(),
+                List.copyOf(peers.values()));
+    }
+
     /**
      * One peer with which this node shares slots.
      *
@@ -22,6 +36,7 @@ public record RepairStatus(
      * @param millisLeft estimated from its pace; -1 if unknown
      * @param pulled records fetched, over all exchanges of this process
      * @param pushed records sent
+     * @param repairPending whether an operator's repair waits for an exchange that began after it
      * @param problem why the last exchange was not completed; empty if it was
      */
     public record PeerStatus(
@@ -38,9 +53,37 @@ public record RepairStatus(
             long pulled,
             long pushed,
             long completedExchanges,
-            String problem) {}
+            boolean repairPending,
+            String problem) {
+        /** An exchange of the node is complete when those of all its shards are. */
+        PeerStatus plus(PeerStatus other) {
+            boolean timeIsKnown = knowsTimeLeft() && other.knowsTimeLeft();
+            return new PeerStatus(
+                    node,
+                    state.compareTo(other.state) > 0 ? state : other.state,
+                    sharedSlots + other.sharedSlots,
+                    recoveringSlots + other.recoveringSlots,
+                    lastCompleteMillisAgo < 0 || other.lastCompleteMillisAgo < 0
+                            ? -1
+                            : Math.max(lastCompleteMillisAgo, other.lastCompleteMillisAgo),
+                    slotsDone + other.slotsDone,
+                    slotsInExchange + other.slotsInExchange,
+                    keysLeft + other.keysLeft,
+                    timeIsKnown ? Math.max(millisLeft, other.millisLeft) : -1,
+                    comparedKeys + other.comparedKeys,
+                    pulled + other.pulled,
+                    pushed + other.pushed,
+                    Math.min(completedExchanges, other.completedExchanges),
+                    repairPending || other.repairPending,
+                    problem.isEmpty() ? other.problem : problem);
+        }
 
-    /** The present activity with a peer. */
+        private boolean knowsTimeLeft() {
+            return state != Activity.EXCHANGING || millisLeft >= 0;
+        }
+    }
+
+    /** The present activity with a peer. Of several shards, the last in this order counts. */
     public enum Activity {
         WAITING,
         EXCHANGING,

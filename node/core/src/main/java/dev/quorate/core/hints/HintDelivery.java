@@ -67,7 +67,14 @@ public final class HintDelivery {
      * @param dropped hints
      * @param problem why it ended early; empty if it did not
      */
-    public record Purged(long dropped, String problem) {}
+    public record Purged(long dropped, String problem) {
+        /** Of all shards. */
+        public static Purged sum(List<Purged> shards) {
+            return new Purged(
+                    shards.stream().mapToLong(Purged::dropped).sum(),
+                    shards.stream().map(Purged::problem).max(String::compareTo).orElse(""));
+        }
+    }
 
     private final LocalReplica local;
     private final NodeContext node;
@@ -327,5 +334,22 @@ public final class HintDelivery {
      * @param sinceMillis Unix time of the oldest hint, or of an earlier one that has been delivered
      * @param state a description for operators
      */
-    public record HintStatus(NodeId owner, long keys, long bytes, long sinceMillis, boolean reachable, String state) {}
+    public record HintStatus(NodeId owner, long keys, long bytes, long sinceMillis, boolean reachable, String state) {
+        /** The backlogs of a node, from those of its shards. The largest part tells the state. */
+        public static List<HintStatus> sum(List<List<HintStatus>> shards) {
+            SortedMap<NodeId, HintStatus> byOwner = new TreeMap<>();
+            shards.forEach(backlogs -> backlogs.forEach(one -> byOwner.merge(one.owner, one, HintStatus::plus)));
+            return List.copyOf(byOwner.values());
+        }
+
+        private HintStatus plus(HintStatus other) {
+            return new HintStatus(
+                    owner,
+                    keys + other.keys,
+                    bytes + other.bytes,
+                    Math.min(sinceMillis, other.sinceMillis),
+                    reachable && other.reachable,
+                    keys >= other.keys ? state : other.state);
+        }
+    }
 }

@@ -16,6 +16,7 @@ import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.storage.DueTable;
 import dev.quorate.core.storage.ShardEntries;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -34,7 +35,14 @@ public final class Collector {
      * @param nodes the members that this node does not reach
      * @param links the names of those that are not open, or held the latest run up
      */
-    public record CollectionStatus(long overdueSeconds, List<NodeId> nodes, List<String> links) {}
+    public record CollectionStatus(long overdueSeconds, List<NodeId> nodes, List<String> links) {
+        /** That of a node is that of the shard which has waited longest. */
+        public static CollectionStatus sum(List<CollectionStatus> shards) {
+            return shards.stream()
+                    .max(Comparator.comparingLong(CollectionStatus::overdueSeconds))
+                    .orElseThrow();
+        }
+    }
 
     private final LocalReplica local;
     private final NodeContext node;

@@ -6,6 +6,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.ShardEntries;
@@ -52,9 +53,26 @@ final class Sweep {
                         () -> reached < goal ? 1 : 0);
     }
 
-    /** New shards sweep again, which does no harm. */
+    /** The new shards keep what all former ones have completed, and begin a pass that was under way again. */
     static void divide(ShardEntries entries) {
-        entries.take(KEY);
+        List<Bytes> former = entries.take(KEY);
+        if (former.size() == entries.formerLoops()) {
+            int reached = former.stream()
+                    .mapToInt(stored -> (int) new ByteReader(stored).varint())
+                    .min()
+                    .orElseThrow();
+            for (ShardRange range : entries.ranges()) {
+                entries.put(range, KEY, encode(reached, reached, Bytes.EMPTY));
+            }
+        }
+    }
+
+    private static Bytes encode(int reached, int goal, Bytes position) {
+        ByteWriter out = new ByteWriter(32);
+        out.varint(reached);
+        out.varint(goal);
+        out.sized(position);
+        return out.bytes();
     }
 
     /** Call once the ring allows collecting. */
@@ -129,11 +147,7 @@ final class Sweep {
         Bytes last = page.resumeAfter();
         position = last == null ? Bytes.EMPTY : last;
         reached = last == null ? goal : reached;
-        ByteWriter out = new ByteWriter(32);
-        out.varint(reached);
-        out.varint(goal);
-        out.sized(position);
-        node.commitWithoutWaiting(batch.andPut(Table.META, KEY, out.bytes()));
+        node.commitWithoutWaiting(batch.andPut(Table.META, KEY, encode(reached, goal, position)));
         pace.after(
                 page.entries().size(),
                 page.entries().stream()

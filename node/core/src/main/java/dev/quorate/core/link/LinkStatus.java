@@ -3,8 +3,11 @@ package dev.quorate.core.link;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.ClusterLink;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +25,30 @@ public record LinkStatus(
         SortedMap<String, String> skippedBuckets,
         Sending sending,
         Comparing comparing) {
+    /** The links of a node, from those of its shards. */
+    public static List<LinkStatus> sum(List<List<LinkStatus>> shards) {
+        Map<Integer, LinkStatus> byNumber = new LinkedHashMap<>();
+        shards.forEach(links -> links.forEach(one -> byNumber.merge(one.link.number(), one, LinkStatus::plus)));
+        return List.copyOf(byNumber.values());
+    }
+
+    private LinkStatus plus(LinkStatus other) {
+        int order = condition.compareTo(other.condition);
+        LinkStatus worse = order > 0 || order == 0 && !reason.isEmpty() ? this : other;
+        return new LinkStatus(
+                link,
+                worse.condition,
+                worse.reason,
+                roundTrip == null ? other.roundTrip : roundTrip,
+                skippedBuckets,
+                sending.plus(other.sending),
+                comparing.plus(other.comparing));
+    }
+
+    private static Duration longer(Duration one, Duration other) {
+        return one.compareTo(other) > 0 ? one : other;
+    }
+
     /** From the best to the worst. */
     public enum Condition {
         UP,
@@ -35,7 +62,15 @@ public record LinkStatus(
      * @param lag age of the oldest write that has not arrived
      * @param stuck some of the keys that were refused
      */
-    public record Sending(Duration lag, long waitingKeys, long bytesPerSecond, List<StuckKey> stuck) {}
+    public record Sending(Duration lag, long waitingKeys, long bytesPerSecond, List<StuckKey> stuck) {
+        Sending plus(Sending other) {
+            return new Sending(
+                    longer(lag, other.lag),
+                    waitingKeys + other.waitingKeys,
+                    bytesPerSecond + other.bytesPerSecond,
+                    Stream.concat(stuck.stream(), other.stuck.stream()).toList());
+        }
+    }
 
     /** A key that waits by itself. */
     public record StuckKey(String bucket, Bytes key, String reason) {}
@@ -46,5 +81,15 @@ public record LinkStatus(
      * @param differedKeys in that comparison
      */
     public record Comparing(
-            boolean active, int percent, @Nullable Duration completedAgo, long differedKeys) {}
+            boolean active, int percent, @Nullable Duration completedAgo, long differedKeys) {
+        /** The shard that is furthest behind decides. */
+        Comparing plus(Comparing other) {
+            Duration otherAgo = other.completedAgo;
+            return new Comparing(
+                    active || other.active,
+                    active == other.active ? Math.min(percent, other.percent) : active ? percent : other.percent,
+                    completedAgo == null || otherAgo == null ? null : longer(completedAgo, otherAgo),
+                    differedKeys + other.differedKeys);
+        }
+    }
 }

@@ -25,9 +25,9 @@ public class LoopRules {
         return Collections.min(ofLoops);
     }
 
-    /** The position in the log after which storage replays the batches of a loop, given up to where each loop was flushed (rules.md C5). */
-    public long replaysAfter(List<Long> checkpoints, int loop) {
-        return checkpoints.get(loop);
+    /** The last batch that a loop flushes for the checkpoint at {@code cut}, when it learns of it. A start replays all after the cut (rules.md C5). */
+    public long flushesUpTo(long cut, long checkpointBefore, long lastAppended) {
+        return cut;
     }
 
     /** Whether that loop takes a renewed boot number. All do, since all share the identity that was used twice (rules.md C6). */

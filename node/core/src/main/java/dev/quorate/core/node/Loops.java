@@ -3,9 +3,12 @@ package dev.quorate.core.node;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Watched;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
@@ -61,6 +64,21 @@ public final class Loops {
 
     public <T> Consumer<T> answerFrom(int from, Consumer<T> callback) {
         return value -> pass(from, own, () -> callback.accept(value));
+    }
+
+    /** Runs the question on each loop, with its number; {@code then} receives the answers in the order of the loops. */
+    public <T> void ask(IntFunction<T> question, Consumer<List<T>> then) {
+        SortedMap<Integer, T> answers = new TreeMap<>();
+        for (int each = 0; each < loops.size(); each++) {
+            int loop = each;
+            Consumer<T> answer = answerFrom(loop, value -> {
+                answers.put(loop, value);
+                if (answers.size() == loops.size()) {
+                    then.accept(List.copyOf(answers.values()));
+                }
+            });
+            send(loop, () -> answer.accept(question.apply(loop)));
+        }
     }
 
     /** Does the work on that loop; the result completes on the own one. */

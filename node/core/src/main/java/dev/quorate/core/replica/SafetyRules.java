@@ -16,6 +16,7 @@ import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionRules;
 import dev.quorate.core.version.VersionedObject;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,11 +47,11 @@ public class SafetyRules {
         this.transfers = transfers;
     }
 
-    public static SafetyRules production(Metrics metrics) {
+    public static SafetyRules production(Metrics metrics, Executor loopOfMetrics) {
         Metrics.Counter conflicts = metrics.counter(
                 "dot_conflict_total",
                 "Merges that found two values with one dot: a node was restored or copied (rules.md A14)");
-        return new SafetyRules(new VersionRules((kept, dropped) -> conflicts.increment()));
+        return new SafetyRules(new VersionRules((kept, dropped) -> loopOfMetrics.execute(conflicts::increment)));
     }
 
     public VersionRules versions() {

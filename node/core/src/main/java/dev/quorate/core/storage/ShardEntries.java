@@ -21,7 +21,9 @@ import java.util.function.Consumer;
  * number may mean two ranges. The only loop of a node uses plain keys.
  */
 public final class ShardEntries {
-    private static final Storage.KeyRange OF_LOOPS = Storage.KeyRange.below("loop");
+    /** The keys that only a node with several loops writes. */
+    public static final Storage.KeyRange OF_LOOPS = Storage.KeyRange.below("loop");
+
     private static final Storage.ScanBudget PAGE = new Storage.ScanBudget(4096, 1 << 20);
 
     private final List<Storage.Entry> former;
@@ -46,14 +48,22 @@ public final class ShardEntries {
             return CompletableFuture.completedFuture(null);
         }
         List<Storage.Entry> former = new ArrayList<>();
-        return new WholeTable(storage, loop, Table.META, PAGE, former::add)
-                .read()
+        CompletionStage<Void> done = CompletableFuture.completedFuture(null);
+        return (ranges.size() == 1 ? done : storage.expectSeveralLoops())
+                .thenCompose(marked -> new WholeTable(storage, loop, Table.META, PAGE, former::add).read())
                 .thenCompose(read -> {
-                    ShardEntries entries = new ShardEntries(former, ranges, ring.state());
-                    division.accept(entries);
-                    return entries.batch.changes().isEmpty() ? storage.barrier() : storage.commit(entries.batch);
+                    WriteBatch batch = changes(former, ranges, ring.state(), division);
+                    return batch.changes().isEmpty() ? storage.barrier() : storage.commit(batch);
                 })
-                .thenAccept(durable -> {});
+                .thenCompose(durable -> ranges.size() == 1 ? done : storage.shareWithAllLoops());
+    }
+
+    /** What turns the {@code former} entries of the table into those of the shards with these ranges. */
+    public static WriteBatch changes(
+            List<Storage.Entry> former, List<ShardRange> ranges, RingState ring, Consumer<ShardEntries> division) {
+        ShardEntries entries = new ShardEntries(former, ranges, ring);
+        division.accept(entries);
+        return entries.batch;
     }
 
     static Bytes storedKey(ShardRange range, Bytes key) {

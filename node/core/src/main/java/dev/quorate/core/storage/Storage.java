@@ -6,6 +6,7 @@ import dev.quorate.core.model.KeyHash;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,19 @@ public interface Storage {
     /** Whether a process with several event loops may have written to this storage: see {@link ShardEntries}. */
     default boolean hadSeveralLoops() {
         return false;
+    }
+
+    /** Completes when a crash can no longer hide that this process has several loops. The first loop calls it before it writes for the others. */
+    default CompletionStage<Void> expectSeveralLoops() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
+     * Completes when all that the first loop has recovered and committed is durable, and visible to the other loops. They read nothing before. From
+     * then on no two loops write one key (rules.md C4).
+     */
+    default CompletionStage<Void> shareWithAllLoops() {
+        return CompletableFuture.completedFuture(null);
     }
 
     /** How much the node stores, and how much it could. */

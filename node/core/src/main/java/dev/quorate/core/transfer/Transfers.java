@@ -104,7 +104,7 @@ public final class Transfers implements ChangeForwarder {
 
     /** Sets the maximum rate at which the node sends slots. */
     public void pace(long bytesPerSecond) {
-        antiEntropy.paceCopies(config.keysPerSecond(), bytesPerSecond);
+        antiEntropy.paceCopies(config.keysPerSecond(), bytesPerSecond, config.outgoing());
     }
 
     /** Gives the stored state of moves to the shards of this process. */

@@ -4,6 +4,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.core.ring.RingState;
 import dev.quorate.server.config.Address;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.grpc.PeerProof;
@@ -73,7 +74,12 @@ final class AddressBook {
 
     /** The nodes of the ring, also removed ones, ordered by id. This node has its present addresses. */
     List<NodeEntry> nodes() {
-        return ring.state().nodes().values().stream()
+        return nodes(ring.state());
+    }
+
+    /** The same for the ring of another loop. */
+    List<NodeEntry> nodes(RingState state) {
+        return state.nodes().values().stream()
                 .map(node -> node.id().equals(self) ? node.with(own()) : node)
                 .toList();
     }

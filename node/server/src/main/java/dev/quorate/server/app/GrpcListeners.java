@@ -11,6 +11,7 @@ import dev.quorate.server.grpc.KvGrpcService;
 import dev.quorate.server.grpc.Listening;
 import dev.quorate.server.grpc.PeerPortGuard;
 import dev.quorate.server.grpc.ServerContext;
+import dev.quorate.server.grpc.SharedPort;
 import dev.quorate.server.grpc.UnreadableRequests;
 import dev.quorate.server.tls.Port;
 import io.grpc.BindableService;
@@ -31,7 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/** The three listeners and their limits: for clients, for operators, and for peers, whose port stays free under client load. */
+/** The listeners of one loop and their limits: for clients, for peers, whose port stays free under client load, and on the first loop for operators. */
 final class GrpcListeners {
     /**
      * Bytes that a client may send in one call before the node reads them. The node does not read a stream whose outcomes wait, and keeps what has arrived in direct
@@ -58,15 +59,33 @@ final class GrpcListeners {
     private final ClientConnections connections;
     private final Admission admission;
     private final BiConsumer<Port, ServerBuilder<?>> guard;
+    private final SharedPort clientPort;
+    private final SharedPort peerPort;
 
     /** @param guard puts the check of users and rights, and the audit log, before a listener */
     GrpcListeners(NodeSettings settings, ServerContext context, BiConsumer<Port, ServerBuilder<?>> guard) {
+        this(settings, context, guard, new SharedPort(), new SharedPort());
+    }
+
+    private GrpcListeners(
+            NodeSettings settings,
+            ServerContext context,
+            BiConsumer<Port, ServerBuilder<?>> guard,
+            SharedPort clientPort,
+            SharedPort peerPort) {
+        this.clientPort = clientPort;
+        this.peerPort = peerPort;
         this.guard = guard;
         this.settings = settings;
         this.context = context;
         this.connections = new ClientConnections(context.capacity(), context.loop(), context.metrics());
         LoadShedder shedder = new LoadShedder(context.clock(), context.loop(), context.metrics());
         this.admission = new Admission(context.capacity(), connections, shedder, context.metrics());
+    }
+
+    /** Those of another loop, on the same ports. */
+    GrpcListeners ofLoop(ServerContext other, BiConsumer<Port, ServerBuilder<?>> otherGuard) {
+        return new GrpcListeners(settings, other, otherGuard, clientPort, peerPort);
     }
 
     /** Of the listeners for clients and operators. */
@@ -79,7 +98,7 @@ final class GrpcListeners {
         int messageBytes = KvGrpcService.MESSAGE_BYTES;
         int calls = settings.limits().callsPerConnection();
         NettyServerBuilder builder = listener(Port.CLIENT, settings.listen().client(), messageBytes)
-                .channelFactory(watched(calls))
+                .channelFactory(watched(clientPort, calls))
                 .addTransportFilter(connections)
                 // Fixed: a growing window would accept more than the node has time for.
                 .flowControlWindow(WINDOW_BYTES)
@@ -94,6 +113,7 @@ final class GrpcListeners {
 
     Server peers(int messageBytes, List<BindableService> services) throws IOException {
         NettyServerBuilder builder = listener(Port.PEER, settings.listen().peer(), messageBytes)
+                .channelFactory(peerPort.listenerOf(context.loop()))
                 .maxConcurrentCallsPerConnection(PEER_CALLS)
                 // A host without power closes no connection, and the answers for it would take memory from other peers.
                 .keepAliveTime(ConnectionLiveness.LISTENER_KEEPALIVE_SECONDS, TimeUnit.SECONDS)
@@ -109,7 +129,7 @@ final class GrpcListeners {
 
     Server admin(List<BindableService> services) throws IOException {
         NettyServerBuilder builder = listener(Port.ADMIN, settings.listen().admin(), KvGrpcService.MESSAGE_BYTES)
-                .channelFactory(watched(ADMIN_CALLS))
+                .channelFactory(watched(new SharedPort(), ADMIN_CALLS))
                 .addTransportFilter(connections)
                 .maxConcurrentCallsPerConnection(ADMIN_CALLS)
                 .maxRstFramesPerWindow(RESETS, RESETS_SECONDS);
@@ -137,9 +157,12 @@ final class GrpcListeners {
         return builder;
     }
 
-    private ChannelFactory<ServerChannel> watched(int calls) {
+    private ChannelFactory<ServerChannel> watched(SharedPort port, int calls) {
         return connections.watching(
-                context.loop().serverChannel(), settings.limits().connections(), calls);
+                port.listenerOf(context.loop()),
+                port.connections(),
+                settings.limits().connections(),
+                calls);
     }
 
     private NettyServerBuilder listener(Port port, Address address, int messageBytes) throws IOException {

@@ -1,6 +1,7 @@
 package dev.quorate.server.app;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.Loops;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;
@@ -16,13 +17,18 @@ import dev.quorate.server.tls.Port;
 import dev.quorate.server.tls.TransportSecurity;
 import io.grpc.ServerBuilder;
 import java.io.IOException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the users of the ring and the audit log with the listeners. It exists before the node has a ring. */
 final class NodeAccess implements AutoCloseable {
     private final @Nullable AuditFile file;
     private final AuditLog audit;
-    private final Access access;
+    // By loop.
+    private final Map<Integer, Access> users = new ConcurrentHashMap<>();
     private final boolean insecure;
 
     /** @throws IOException if {@code logging.audit} cannot be written */
@@ -32,7 +38,7 @@ final class NodeAccess implements AutoCloseable {
                 : new AuditFile(settings.auditFile().get(), AuditLog.IN_THE_LOG);
         this.file = opened;
         this.audit = new AuditLog(new SystemClock(), loop, opened == null ? AuditLog.IN_THE_LOG : opened);
-        this.access = new Access(metrics);
+        users.put(Loops.FIRST, new Access(metrics));
         this.insecure = settings.insecure();
         security.onRefusal(audit::rejectedConnection);
         metrics.gauge(
@@ -41,8 +47,19 @@ final class NodeAccess implements AutoCloseable {
                 () -> opened == null ? 0 : opened.divertedLines());
     }
 
-    /** For each listener. The services of the peer port check their callers themselves. */
+    /** For each listener of the first loop. */
     void guard(Port port, ServerBuilder<?> listener) {
+        guard(of(Loops.FIRST), port, listener);
+    }
+
+    /** The same for any loop. */
+    BiConsumer<Port, ServerBuilder<?>> guardOf(int loop, Metrics metrics) {
+        Access access = users.computeIfAbsent(loop, further -> new Access(metrics));
+        return (port, listener) -> guard(access, port, listener);
+    }
+
+    /** The services of the peer port check their callers themselves. */
+    private void guard(Access access, Port port, ServerBuilder<?> listener) {
         if (port == Port.PEER) {
             listener.intercept(new PeerPortAudit(audit));
         } else {
@@ -50,11 +67,19 @@ final class NodeAccess implements AutoCloseable {
         }
     }
 
-    /** Call on the loop, once the ring of the disk is loaded. */
-    void follow(NodeId self, CurrentRing ring, Topology topology) {
+    private Access of(int loop) {
+        return Objects.requireNonNull(users.get(loop), "that loop has no guard");
+    }
+
+    /** Call on the first loop, where all changes of the ring are asked for. */
+    void nodeIs(NodeId self, Topology topology) {
         audit.nodeIs(self.toString());
-        access.follow(ring);
-        access.checkChangesWith(topology::askedBy);
+        of(Loops.FIRST).checkChangesWith(topology::askedBy);
+    }
+
+    /** Call on that loop, once the ring of the disk is loaded. */
+    void follow(int loop, CurrentRing ring) {
+        of(loop).follow(ring);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.quorate.server.app;
 
-import dev.quorate.core.runtime.EventLoop;
+import dev.quorate.core.NodeCore;
+import dev.quorate.core.node.Loops;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
 import dev.quorate.proto.peer.v1.MembershipServiceGrpc;
@@ -11,7 +12,10 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * The node's state in gRPC's health service, the same on all its ports. Load balancers ask for the usual names, which say whether the node serves.
@@ -31,48 +35,79 @@ final class NodeHealth {
     /** A node recovers one slot after the other. This is the longest delay before its new state is reported. */
     private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
 
-    private final HealthStatusManager statuses = new HealthStatusManager();
-    private final EventLoop loop;
+    // By loop, since each writes to the calls that watch there.
+    private final List<HealthStatusManager> statuses;
+    private final Loops loops;
+    private final NodeCore core;
     private final BooleanSupplier serves;
-    private final BooleanSupplier answersAllReads;
-    private volatile boolean stopping;
+    private boolean answersAllReads;
+    private boolean saidServing;
+    private boolean saidReady;
+    private boolean stopping;
 
-    /** The state is NOT_SERVING until the first {@link #look}. Both suppliers are called on the loop. */
-    NodeHealth(EventLoop loop, BooleanSupplier serves, BooleanSupplier answersAllReads) {
-        this.loop = loop;
+    /** The state is NOT_SERVING until {@link #start}. All other methods but {@link #service} are called on the first loop. */
+    NodeHealth(Loops loops, NodeCore core, BooleanSupplier serves) {
+        this.loops = loops;
+        this.core = core;
         this.serves = serves;
-        this.answersAllReads = answersAllReads;
-        say(false, false);
+        this.statuses =
+                Stream.generate(HealthStatusManager::new).limit(loops.count()).toList();
+        statuses.forEach(each -> say(each, false, false));
     }
 
-    /** The state of {@link #READY}, for probes on the monitoring port. Call on the loop. */
+    /** The state of {@link #READY}, for probes on the monitoring port. */
     boolean isReady() {
-        return !stopping && serves.getAsBoolean() && answersAllReads.getAsBoolean();
+        return !stopping && serves.getAsBoolean() && answersAllReads;
     }
 
-    BindableService service() {
-        return statuses.getHealthService();
+    BindableService service(int loop) {
+        return statuses.get(loop).getHealthService();
     }
 
-    /** Updates the state from now on. Call on the loop. */
-    void look() {
-        boolean serving = serves.getAsBoolean();
-        say(serving, serving && answersAllReads.getAsBoolean());
-        var unused = loop.after(LOOK_AGAIN, this::look);
+    /** Updates the state from now on. Completes when all loops have the first one. */
+    CompletionStage<Void> start() {
+        CompletableFuture<Void> said = new CompletableFuture<>();
+        look(() -> said.complete(null));
+        return said;
     }
 
-    private void say(boolean serving, boolean ready) {
-        SERVICES.forEach(name -> say(name, serving));
-        say(READY, ready);
+    private void look(Runnable then) {
+        core.ask(shard -> shard.replica().recovering().count() == 0, readable -> {
+            answersAllReads = !readable.contains(false);
+            publish(serves.getAsBoolean(), isReady(), then);
+            var unused = core.shard().replica().node().loop().after(LOOK_AGAIN, () -> look(() -> {}));
+        });
     }
 
-    private void say(String name, boolean yes) {
-        statuses.setStatus(name, yes ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
+    private void publish(boolean serving, boolean ready, Runnable then) {
+        if (stopping || serving == saidServing && ready == saidReady) {
+            then.run();
+            return;
+        }
+        saidServing = serving;
+        saidReady = ready;
+        loops.ask(
+                loop -> {
+                    say(statuses.get(loop), serving, ready);
+                    return true;
+                },
+                all -> then.run());
+    }
+
+    private static void say(HealthStatusManager status, boolean serving, boolean ready) {
+        SERVICES.forEach(name -> status.setStatus(name, statusOf(serving)));
+        status.setStatus(READY, statusOf(ready));
+    }
+
+    private static ServingStatus statusOf(boolean yes) {
+        return yes ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
     }
 
     /** The node stops: from now on the state is NOT_SERVING, whatever {@link #look} finds. */
     void stops() {
         stopping = true;
-        statuses.enterTerminalState();
+        for (int loop = 0; loop < loops.count(); loop++) {
+            loops.send(loop, statuses.get(loop)::enterTerminalState);
+        }
     }
 }

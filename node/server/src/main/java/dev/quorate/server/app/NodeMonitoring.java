@@ -1,6 +1,8 @@
 package dev.quorate.server.app;
 
 import dev.quorate.core.NodeCore;
+import dev.quorate.core.node.Loops;
+import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.server.grpc.ClusterSettings;
@@ -13,10 +15,11 @@ import dev.quorate.server.grpc.monitoring.NodeReport;
 import dev.quorate.server.metrics.HttpAnswer;
 import dev.quorate.server.metrics.LivePage;
 import dev.quorate.server.metrics.LoadMeter;
-import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.metrics.MetricsListener;
+import dev.quorate.server.metrics.NodeMetrics;
 import dev.quorate.server.metrics.PrometheusText;
 import dev.quorate.server.system.Daemons;
+import dev.quorate.server.system.NettyEventLoop;
 import io.grpc.BindableService;
 import java.util.List;
 import java.util.Map;
@@ -25,16 +28,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Wires what operators watch: metrics, the page, the load of the cluster and hot keys. Its answers are asked for on the loop. */
+/** Wires what operators watch: metrics, the page, the load of the cluster and hot keys. Its answers are asked for on the first loop. */
 final class NodeMonitoring {
     private static final long IDLE_SECONDS = 10;
 
     private final ServerContext context;
     private final LoadMeter meter;
-    private final HotKeys hotKeys;
+    private final NodeMetrics metrics;
+    // By loop.
+    private final List<HotKeys> hotKeys;
     private final ClusterPoll poll;
     private final PrometheusText metricsText;
 
@@ -46,12 +52,13 @@ final class NodeMonitoring {
     NodeMonitoring(
             ClusterSettings cluster,
             ServerContext context,
-            LoopMetrics metrics,
+            NodeMetrics metrics,
             NodeCore core,
             Supplier<List<NodeEntry>> members) {
         this.context = context;
         this.meter = new LoadMeter(metrics, context.loop(), context.clock());
-        this.hotKeys = new HotKeys(core.shard());
+        this.metrics = metrics;
+        this.hotKeys = core.shards().stream().map(HotKeys::new).toList();
         NodeReport report = new NodeReport(cluster.node(), core, metrics, meter);
         this.poll = new ClusterPoll(cluster.node(), cluster.clusterName(), core, members, report, context.clock());
         this.metricsText = new PrometheusText(metrics, context.loop());
@@ -60,11 +67,14 @@ final class NodeMonitoring {
     /** Call on the loop. */
     void start() {
         meter.start();
-        hotKeys.start();
     }
 
-    HotKeys hotKeys() {
-        return hotKeys;
+    HotKeys hotKeys(int loop) {
+        return hotKeys.get(loop);
+    }
+
+    NodeMetrics metrics() {
+        return metrics;
     }
 
     PrometheusText metricsText() {
@@ -72,14 +82,17 @@ final class NodeMonitoring {
     }
 
     BindableService service() {
-        return new MonitoringGrpcService(poll, hotKeys, context.defects());
+        return new MonitoringGrpcService(poll, hotKeys, context.loop().loops(), context.defects());
     }
 
-    /** Answers the polls of other members, and passes all other requests on. */
-    PeerGrpcService.Requests before(PeerGrpcService.Requests core) {
+    /** Answers the polls of other members that arrive at a loop, and passes all other requests on. */
+    PeerGrpcService.Requests before(NettyEventLoop loop, PeerGrpcService.Requests core) {
         return (from, request, timeout, answer) -> {
             if (request instanceof PeerRequest.AskLoad) {
-                answer.accept(poll.report());
+                Consumer<PeerReply> there = loop.loops().answerFrom(Loops.FIRST, answer);
+                if (!loop.loops().offer(Loops.FIRST, () -> poll.report(there))) {
+                    answer.accept(PeerReply.Refused.OVERLOADED);
+                }
             } else {
                 core.onPeerRequest(from, request, timeout, answer);
             }

@@ -12,56 +12,46 @@ import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
-import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.storage.Storage;
+import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.core.topology.RegisterRules;
 import dev.quorate.server.config.Address;
 import dev.quorate.server.config.ConfigText;
+import dev.quorate.server.config.LoopCount;
 import dev.quorate.server.config.NodeSettings;
+import dev.quorate.server.grpc.AfterAllLoops;
 import dev.quorate.server.grpc.AutoscaleGrpcService;
 import dev.quorate.server.grpc.BucketGrpcService;
-import dev.quorate.server.grpc.ClientOperations;
 import dev.quorate.server.grpc.ClusterGrpcService;
-import dev.quorate.server.grpc.ClusterIdentity;
 import dev.quorate.server.grpc.ClusterSettings;
-import dev.quorate.server.grpc.Defects;
 import dev.quorate.server.grpc.ExpectedCluster;
 import dev.quorate.server.grpc.FoundingGrpcService;
 import dev.quorate.server.grpc.HintGrpcService;
 import dev.quorate.server.grpc.InspectGrpcService;
-import dev.quorate.server.grpc.KvGrpcService;
 import dev.quorate.server.grpc.LinkGrpcService;
-import dev.quorate.server.grpc.LinkGrpcTransport;
-import dev.quorate.server.grpc.LinkPort;
-import dev.quorate.server.grpc.MembershipGrpcService;
-import dev.quorate.server.grpc.MembershipLog;
 import dev.quorate.server.grpc.NodeGrpcService;
-import dev.quorate.server.grpc.PeerGrpcTransport;
-import dev.quorate.server.grpc.PeerLimits;
 import dev.quorate.server.grpc.RepairGrpcService;
 import dev.quorate.server.grpc.SecurityGrpcService;
 import dev.quorate.server.grpc.ServerContext;
-import dev.quorate.server.grpc.TopologyGrpcService;
-import dev.quorate.server.grpc.UnaryShortcut;
 import dev.quorate.server.grpc.UserGrpcService;
-import dev.quorate.server.grpc.monitoring.SlowRequests;
 import dev.quorate.server.lmdb.FormerData;
 import dev.quorate.server.lmdb.LmdbStorage;
 import dev.quorate.server.log.FatalErrors;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.metrics.MetricsListener;
+import dev.quorate.server.metrics.NodeMetrics;
 import dev.quorate.server.system.Daemons;
 import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.IdentityFile;
 import dev.quorate.server.system.LogSetup;
 import dev.quorate.server.system.NettyEventLoop;
-import dev.quorate.server.system.SocketBuffers;
-import dev.quorate.server.system.SystemClock;
-import dev.quorate.server.system.SystemRandom;
 import dev.quorate.server.tls.TransportSecurity;
-import dev.quorate.server.zstd.ZstdCompression;
+import io.grpc.BindableService;
 import io.grpc.Server;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -72,6 +62,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntConsumer;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,26 +81,29 @@ public final class NodeProcess implements AutoCloseable {
     private static final Duration GOODBYE_LIMIT = Duration.ofSeconds(2);
 
     private static final long POLL_MILLIS = 10;
-    private static final long HEAP_SHARE_HELD = 8;
 
     private final NodeId self;
     private final NodeSettings settings;
+    /** The first one, which has the node as a whole. */
     private final NettyEventLoop loop;
-    private final LoopMetrics metrics = new LoopMetrics();
+
     private final NodeHealth health;
     private final AtomicBoolean stopped = new AtomicBoolean();
 
     private final TransportSecurity security;
     private final NodeAccess access;
     private final LmdbStorage storage;
-    private final ZstdCompression compression;
     private final NodeCore core;
-    private final KvGrpcService kv;
     private final PeerNetwork network;
     private final NodeMonitoring monitoring;
-    private final Server clients;
-    private final Server peers;
     private final Server admin;
+
+    // By loop.
+    private final List<LoopAdapters> adapters;
+    private final List<LoopServer> servers = new ArrayList<>();
+    private final List<Server> clients = new ArrayList<>();
+    private final List<Server> peers = new ArrayList<>();
+
     private final @Nullable MetricsListener metricsListener;
 
     /**
@@ -169,11 +165,13 @@ public final class NodeProcess implements AutoCloseable {
             Consumer<NodeId> named)
             throws IOException, IdentityException, InterruptedException {
         this.loop = loop;
+        LoopMetrics metrics = new LoopMetrics();
         ClusterSettingsLoader loader = new ClusterSettingsLoader(given);
         this.security = TransportSecurity.open(given, loop, metrics);
         this.access = new NodeAccess(given, security, loop, metrics);
         this.storage = LmdbStorage.open(given.storage(), loop, metrics, fatal);
         Deque<Runnable> undo = new ArrayDeque<>();
+        Function<List<Storage.Entry>, WriteBatch> forOneLoop = unknown -> new WriteBatch();
         try {
             security.watchFiles();
             undo.push(security::close);
@@ -190,128 +188,106 @@ public final class NodeProcess implements AutoCloseable {
             this.settings = loader.effective(cluster);
             loader.keepDictionaries(cluster);
             IdentityFile identity = loader.identity(cluster, loop);
-            this.compression = new ZstdCompression(cluster.buckets(), metrics);
-            Runnable closeCompression = compression::close;
-            undo.push(() -> loop.execute(closeCompression));
-            ServerContext context = new ServerContext(
-                    loop,
-                    new SystemClock(),
-                    new SystemRandom(),
-                    new SocketBuffers(none -> fatal.stopProcess("the sockets have no direct memory left", none)),
-                    new Capacity(settings.limits().operations(), heldBytes(settings.limits()), metrics),
-                    new Defects(self.toString(), identity::current, metrics),
-                    metrics,
-                    security);
-            PeerLimits peerLimits = PeerLimits.of(settings.limits().peerQueueBytes(), storage.largestBatchBytes());
-            PeerGrpcTransport transport = new PeerGrpcTransport(context, peerLimits);
-            undo.push(() -> loop.execute(transport::stop));
-            LinkGrpcTransport links = new LinkGrpcTransport(transport);
-            undo.push(() -> loop.execute(links::stop));
-            this.core = onLoop(() -> newCore(cluster, lifecycle, context, transport, links, identity));
-            LinkPort linkPort = new LinkPort(cluster, core);
+            loop.addSiblings(
+                    LoopCount.of(settings.loops(), cluster.ring().table().slots(), LOG::info) - 1);
+            NodeMetrics ofAllLoops = new NodeMetrics(metrics, loop.loops());
+            this.adapters = LoopAdapters.ofAll(settings, cluster, identity, loop, ofAllLoops, storage, security, fatal);
+            adapters.forEach(each -> undo.push(() -> each.context.loop().execute(each::close)));
+            ServerContext context = adapters.get(0).context;
+            this.core = onLoop(() -> newCore(cluster, lifecycle));
             AddressBook addressBook = new AddressBook(
                     settings, self, identity.nodeUuid(), core.whole().ring());
-            ClusterIdentity clusterIdentity = ClusterIdentity.of(
-                    cluster,
-                    core.shard()::boot,
-                    core.whole().topology()::mayHoldRecords,
-                    core.whole().ring(),
-                    addressBook::location);
-            GrpcListeners listeners = new GrpcListeners(settings, context, access::guard);
-            this.monitoring = new NodeMonitoring(cluster, context, metrics, core, addressBook::nodes);
-            ClientOperations operations = new ClientOperations(
-                    context,
-                    core,
-                    listeners.admission(),
-                    monitoring.hotKeys(),
-                    new SlowRequests(core.shard(), settings.logSlow()));
-            UnaryShortcut shortcut = new UnaryShortcut(operations, listeners.admission(), context, cluster.clusterId());
-            this.kv = new KvGrpcService(
-                    operations,
-                    context,
-                    clusterIdentity,
-                    settings.limits().pipelineOperations(),
-                    settings.replication().maxTimeout());
-            this.network = new PeerNetwork(
-                    context,
-                    peerLimits,
-                    clusterIdentity,
-                    links,
-                    linkPort,
-                    addressBook,
-                    core,
-                    monitoring.before(core.router()::onPeerRequest));
+            this.monitoring = new NodeMonitoring(cluster, context, ofAllLoops, core, addressBook::nodes);
+            this.network = new PeerNetwork(self, adapters.get(0), addressBook, core);
+            GrpcListeners listeners = new GrpcListeners(settings, context, access.guardOf(0, metrics));
+            for (LoopAdapters each : adapters) {
+                int index = each.context.loop().index();
+                GrpcListeners own =
+                        index == 0 ? listeners : listeners.ofLoop(each.context, access.guardOf(index, each.metrics));
+                servers.add(new LoopServer(cluster, settings, core, each, own, addressBook, network, monitoring));
+            }
             metrics.gauge("log_lines_lost", "Log lines lost: standard error too slow", LogSetup::lostLines);
-
-            this.health = new NodeHealth(
-                    loop,
-                    this::serves,
-                    () -> core.shard().replica().recovering().count() == 0);
+            this.health = new NodeHealth(loop.loops(), core, this::serves);
 
             await("load its state", core::recall);
-            runOnLoop(
-                    () -> access.follow(self, core.whole().ring(), core.whole().topology()));
+            forOneLoop = core::forOneLoop;
+            runOnLoop(() -> access.nodeIs(self, core.whole().topology()));
             runOnLoop(network::followOwnRing);
             runOnLoop(monitoring::start);
+            boolean mayHoldRecords = onLoop(core.whole().topology()::mayHoldRecords);
+            onEachLoop(index -> {
+                access.follow(index, servers.get(index).ring());
+                servers.get(index).peers().follow(mayHoldRecords, servers.get(0).peers());
+                servers.get(index).start();
+            });
             requireWelcome(cluster);
-            var joins = new MembershipGrpcService(
-                    cluster, core.whole().ring(), loader.joinToken(cluster), core.whole()::admit, context.clock());
-            this.peers =
-                    listeners.peers(peerLimits.messageBytes(), List.of(network.service(), joins, health.service()));
-            undo.push(peers::shutdownNow);
+            Optional<String> joinToken = loader.joinToken(cluster);
+            listen(peers, undo, index -> servers.get(index).listenForPeers(joinToken, health.service(index)));
             connectAndServe(cluster);
 
-            ExpectedCluster expected = new ExpectedCluster(cluster.clusterId(), self.toString());
-            var topology =
-                    new TopologyGrpcService(cluster, settings.replication().maxRecordBytes(), addressBook::nodes, core);
-            var founding = new FoundingGrpcService(cluster, core.whole().ring(), false);
-            this.clients = listeners.clients(expected.before(kv, topology, founding, health.service()), shortcut);
-            undo.push(clients::shutdownNow);
-            long transferBytesPerSecond = settings.transfer().bytesPerSecond();
-            String yaml = ConfigText.effective(settings);
-            this.admin = listeners.admin(expected.before(
-                    new ClusterGrpcService(cluster, addressBook::nodes, storage::stats, transferBytesPerSecond, core),
-                    new InspectGrpcService(core, context.defects()),
-                    new RepairGrpcService(self, core),
-                    new BucketGrpcService(core),
-                    new AutoscaleGrpcService(self, core.whole(), context.clock()),
-                    new UserGrpcService(core.whole().topology(), context.clock(), security::knowsAdminCertificates),
-                    new FoundingGrpcService(cluster, core.whole().ring(), true),
-                    new LinkGrpcService(core, linkPort, links),
-                    SecurityGrpcService.of(self, core, transport, links),
-                    new HintGrpcService(self, core, context.defects()),
-                    new NodeGrpcService(
-                            self.toString(),
-                            version(),
-                            core,
-                            context.clock(),
-                            storage::stats,
-                            monitoring.metricsText()::page,
-                            yaml,
-                            monitoringAddress().map(Address::toString).orElse("")),
-                    monitoring.service(),
-                    health.service()));
+            listen(clients, undo, index -> servers.get(index).listenForClients(health.service(index)));
+            this.admin = listeners.admin(adminServices(cluster, addressBook));
             undo.push(admin::shutdownNow);
             // With port 0 the addresses are known only once the sockets are bound.
-            addressBook.bound(clients.getPort(), peers.getPort(), admin.getPort());
+            addressBook.bound(clients.get(0).getPort(), peers.get(0).getPort(), admin.getPort());
             runOnLoop(() -> addressBook.location().ifPresent(here -> network.onFound(self, here)));
             if (metricsListener != null) {
                 monitoring.serveOn(metricsListener, health::isReady);
             }
         } catch (IOException | IdentityException | RuntimeException | InterruptedException failed) {
             undo.forEach(Runnable::run);
-            storage.close();
+            storage.close(forOneLoop);
             throw failed;
         }
     }
 
-    private NodeCore newCore(
-            ClusterSettings cluster,
-            LifecycleConfig lifecycle,
-            ServerContext context,
-            PeerGrpcTransport transport,
-            LinkGrpcTransport links,
-            IdentityFile identity) {
+    private interface ServerOfLoop {
+        Server start(int loop) throws IOException;
+    }
+
+    /** The first loop comes last: it opens the port, and passes connections to the others. */
+    private void listen(List<Server> byLoop, Deque<Runnable> undo, ServerOfLoop listener) throws IOException {
+        for (int index = servers.size() - 1; index >= 0; index--) {
+            Server server = listener.start(index);
+            undo.push(server::shutdownNow);
+            byLoop.add(0, server);
+        }
+    }
+
+    private List<BindableService> adminServices(ClusterSettings cluster, AddressBook addressBook) {
+        LoopAdapters first = adapters.get(0);
+        ServerContext context = first.context;
+        long transferBytesPerSecond = settings.transfer().bytesPerSecond();
+        AfterAllLoops changes = new AfterAllLoops(loop.loops());
+        return new ExpectedCluster(cluster.clusterId(), self.toString())
+                .before(
+                        changes.around(new ClusterGrpcService(
+                                cluster, addressBook::nodes, storage::stats, transferBytesPerSecond, core)),
+                        new InspectGrpcService(core, context.defects()),
+                        new RepairGrpcService(self, core),
+                        changes.around(new BucketGrpcService(core)),
+                        new AutoscaleGrpcService(self, core.whole(), context.clock()),
+                        changes.around(new UserGrpcService(
+                                core.whole().topology(), context.clock(), security::knowsAdminCertificates)),
+                        new FoundingGrpcService(cluster, core.whole().ring(), true),
+                        changes.around(
+                                new LinkGrpcService(core, servers.get(0).peers().linkPort(), first.links)),
+                        changes.around(SecurityGrpcService.of(self, core, first.transport, first.links)),
+                        new HintGrpcService(self, core, context.defects()),
+                        new NodeGrpcService(
+                                self.toString(),
+                                version(),
+                                core,
+                                monitoring.metrics(),
+                                storage::stats,
+                                monitoring.metricsText()::page,
+                                ConfigText.effective(settings),
+                                monitoringAddress().map(Address::toString).orElse("")),
+                        monitoring.service(),
+                        health.service(0));
+    }
+
+    private NodeCore newCore(ClusterSettings cluster, LifecycleConfig lifecycle) {
         NodeConfig config = new NodeConfig(
                 self,
                 cluster.clusterNumber(),
@@ -327,29 +303,19 @@ public final class NodeProcess implements AutoCloseable {
                 settings.links(),
                 RING_PATIENCE,
                 lifecycle);
-        NodeEnvironment environment = new NodeEnvironment(
-                context.clock(),
-                loop,
-                context.random(),
-                storage,
-                compression,
-                transport,
-                identity,
-                metrics,
-                new MembershipLog(),
-                context.capacity(),
-                links);
-        return new NodeCore(config, environment, SafetyRules.production(metrics));
+        List<NodeEnvironment> loops =
+                adapters.stream().map(LoopAdapters::environment).toList();
+        return new NodeCore(config, loops, SafetyRules.production(adapters.get(0).metrics, loop), new RegisterRules());
     }
 
     private void connectAndServe(ClusterSettings cluster) throws IOException, IdentityException, InterruptedException {
         RingLog ringLog = new RingLog(self);
+        onEachLoop(index -> servers.get(index).peers().start());
         runOnLoop(() -> {
-            network.start();
+            network.start(servers.stream().map(LoopServer::peers).toList());
             core.whole().ring().onChange((before, now) -> {
                 ringLog.changed(before, now);
                 network.ringChanged(before, now);
-                kv.ringChanged();
                 if (before.table().slotsOf(self) == 0 && now.table().slotsOf(self) > 0) {
                     Daemons.thread(
                                     "former-data",
@@ -361,13 +327,13 @@ public final class NodeProcess implements AutoCloseable {
         });
         // Without a connection to its peers the node could neither ask for the changes that it missed, nor reach a
         // quorum.
-        awaitZero(network::untriedPeers, PEERS_LIMIT);
+        awaitZero(index -> index == 0 ? network.untriedPeers() : 0, PEERS_LIMIT);
         requireWelcome(cluster);
         await("start serving", core::serve);
         requireWelcome(cluster);
         runOnLoop(() -> ringLog.started(core.whole().ring().state()));
         runOnLoop(() -> ringLog.compareBuckets(core.whole().ring().state(), cluster.buckets()));
-        runOnLoop(health::look);
+        await("report its health", health::start);
     }
 
     private void requireWelcome(ClusterSettings cluster) throws FormerMember, IdentityException, InterruptedException {
@@ -403,18 +369,6 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
-    /** The configured limit, or less if the heap is too small for it and the rest of the node. */
-    private static long heldBytes(NodeSettings.RequestLimits limits) {
-        long most = Runtime.getRuntime().maxMemory() / HEAP_SHARE_HELD;
-        if (limits.operationBytes() > most) {
-            LOG.info(
-                    "memory for requests and answers of clients is limited to {} bytes, an eighth of the heap, not the {} of limits.operationBytes",
-                    most,
-                    limits.operationBytes());
-        }
-        return Math.min(limits.operationBytes(), most);
-    }
-
     static String version() {
         String version = NodeProcess.class.getPackage().getImplementationVersion();
         return version == null ? "development" : version;
@@ -426,11 +380,11 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     public Address clientAddress() {
-        return settings.listen().client().withPort(clients.getPort());
+        return settings.listen().client().withPort(clients.get(0).getPort());
     }
 
     public Address peerAddress() {
-        return settings.listen().peer().withPort(peers.getPort());
+        return settings.listen().peer().withPort(peers.get(0).getPort());
     }
 
     /** Of the page and the metrics; empty without {@code metrics.listen}. */
@@ -454,24 +408,28 @@ public final class NodeProcess implements AutoCloseable {
         if (!stopped.compareAndSet(false, true)) {
             return;
         }
-        health.stops();
+        runOnLoop(health::stops);
         runOnLoop(core::drain);
-        int unfinished = awaitZero(core.shard()::operationsInFlight, DRAIN_LIMIT);
+        int unfinished = awaitZero(index -> core.shards().get(index).operationsInFlight(), DRAIN_LIMIT);
         if (unfinished > 0) {
             LOG.warn(
                     "the node stops before {} operations were complete; their clients do not know the outcome",
                     unfinished);
         }
-        runOnLoop(kv::endStreams);
+        onEachLoop(index -> servers.get(index).kv().endStreams());
         // So that the last outcomes leave before the connections do.
-        awaitZero(kv::openStreams, GOODBYE_LIMIT);
-        clients.shutdown();
+        awaitZero(index -> servers.get(index).kv().openStreams(), GOODBYE_LIMIT);
+        clients.forEach(Server::shutdown);
         admin.shutdown();
-        awaitZero(core.whole().membership()::goodbyesUnderWay, GOODBYE_LIMIT);
-        runOnLoop(network::stop);
-        peers.shutdown();
-        for (Server server : List.of(clients, admin, peers)) {
-            if (!server.awaitTermination(GOODBYE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
+        awaitZero(index -> index == 0 ? core.whole().membership().goodbyesUnderWay() : 0, GOODBYE_LIMIT);
+        onEachLoop(index -> servers.get(index).peers().stop());
+        peers.forEach(Server::shutdown);
+        List<Server> all = new ArrayList<>(clients);
+        all.add(admin);
+        all.addAll(peers);
+        long deadlineNanos = System.nanoTime() + GOODBYE_LIMIT.toNanos();
+        for (Server server : all) {
+            if (!server.awaitTermination(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                 server.shutdownNow();
                 server.awaitTermination(GOODBYE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
             }
@@ -481,21 +439,41 @@ public final class NodeProcess implements AutoCloseable {
         }
         security.close();
         access.close();
-        storage.close();
+        storage.close(core::forOneLoop);
         monitoring.metricsText().close();
-        runOnLoop(compression::close);
+        onEachLoop(index -> adapters.get(index).close());
         loop.stop();
     }
 
-    /** Returns when the number is zero or the time is over, with the number. */
-    private int awaitZero(Supplier<Integer> left, Duration most) throws InterruptedException {
+    /** Returns when the numbers of all loops are zero or the time is over, with their sum. */
+    private int awaitZero(IntUnaryOperator ofLoop, Duration most) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + most.toNanos();
-        int now = onLoop(left);
+        int now = sum(ofLoop);
         while (now > 0 && System.nanoTime() - deadlineNanos < 0) {
             Thread.sleep(POLL_MILLIS);
-            now = onLoop(left);
+            now = sum(ofLoop);
         }
         return now;
+    }
+
+    /** The question passes through the first loop, so it comes after all that this has told the others. */
+    private int sum(IntUnaryOperator ofLoop) throws InterruptedException {
+        CompletableFuture<List<Integer>> answers = new CompletableFuture<>();
+        loop.execute(() -> loop.loops().ask(ofLoop::applyAsInt, answers::complete));
+        try {
+            return answers.get(LOOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS).stream()
+                    .mapToInt(Integer::intValue)
+                    .sum();
+        } catch (ExecutionException | TimeoutException stuck) {
+            throw new IllegalStateException("an event loop did not answer within " + LOOP_LIMIT, stuck);
+        }
+    }
+
+    private void onEachLoop(IntConsumer task) throws InterruptedException {
+        var unused = sum(index -> {
+            task.accept(index);
+            return 0;
+        });
     }
 
     private void runOnLoop(Runnable task) throws InterruptedException {

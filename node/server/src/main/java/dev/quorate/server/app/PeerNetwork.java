@@ -2,92 +2,81 @@ package dev.quorate.server.app;
 
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.node.Loops;
+import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.server.grpc.ClusterIdentity;
-import dev.quorate.server.grpc.LinkGrpcTransport;
-import dev.quorate.server.grpc.LinkPort;
-import dev.quorate.server.grpc.PeerEvents;
-import dev.quorate.server.grpc.PeerGrpcService;
 import dev.quorate.server.grpc.PeerGrpcTransport;
-import dev.quorate.server.grpc.PeerLimits;
 import dev.quorate.server.grpc.PeerProof;
 import dev.quorate.server.grpc.ServerContext;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects the core with its peers and linked clusters in both directions, and keeps the streams in line with the ring. Confined to the event loop. */
-final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
+/** Keeps the streams of all loops in line with the ring, and stops a node that is no longer welcome. Confined to the first event loop. */
+final class PeerNetwork {
     private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);
     /** From a change of the ring that takes a node out to the end of the connections with it. */
     private static final Duration PARTING = Duration.ofSeconds(2);
 
+    private final NodeId self;
     private final ServerContext context;
-    private final ClusterIdentity identity;
     private final PeerGrpcTransport transport;
-    private final LinkGrpcTransport links;
-    private final LinkPort linkPort;
-    private final PeerGrpcService service;
     private final AddressBook addressBook;
     private final NodeCore core;
+    private final CurrentRing ring;
+    private List<LoopPeers> byLoop = List.of();
     private String goneBecause = "";
     private @Nullable NodeStatus goneAs;
 
-    PeerNetwork(
-            ServerContext context,
-            PeerLimits limits,
-            ClusterIdentity identity,
-            LinkGrpcTransport links,
-            LinkPort linkPort,
-            AddressBook addressBook,
-            NodeCore core,
-            PeerGrpcService.Requests requests) {
-        this.context = context;
-        this.identity = identity;
-        this.transport = links.members();
-        this.links = links;
-        this.linkPort = linkPort;
+    PeerNetwork(NodeId self, LoopAdapters ofFirstLoop, AddressBook addressBook, NodeCore core) {
+        this.self = self;
+        this.context = ofFirstLoop.context;
+        this.transport = ofFirstLoop.transport;
         this.addressBook = addressBook;
         this.core = core;
-        this.service = new PeerGrpcService(
-                context, limits, identity, requests, this, core.shard()::load, Optional.of(linkPort));
+        this.ring = core.whole().ring();
     }
 
-    PeerGrpcService service() {
-        return service;
+    /** @param started those of all loops */
+    void start(List<LoopPeers> started) {
+        byLoop = started;
+        core.whole().topology().onOldCopy(floor -> stopServing(ClusterIdentity.oldCopy(self.toString(), floor)));
+        publishDisk();
+        started.get(Loops.FIRST).findMembers();
     }
 
-    void start() {
-        core.whole()
-                .topology()
-                .onOldCopy(floor ->
-                        stopServing(ClusterIdentity.oldCopy(identity.self().toString(), floor)));
-        transport.carryAnswersOf(service);
-        transport.start(identity, this, addressBook.peers(), addressBook.seeds());
-        links.follow(linkPort, identity.ring().state().links());
+    private void publishDisk() {
+        boolean mayHoldRecords = core.whole().topology().mayHoldRecords();
+        onEachLoop(peers -> peers.mayHoldRecords(mayHoldRecords));
+    }
+
+    private void endStreamsOf(NodeId peer, String why) {
+        onEachLoop(peers -> peers.service().endStreamsOf(peer, why));
+    }
+
+    private void onEachLoop(Consumer<LoopPeers> task) {
+        for (int loop = 0; loop < byLoop.size(); loop++) {
+            LoopPeers peers = byLoop.get(loop);
+            context.loop().loops().send(loop, () -> task.accept(peers));
+        }
     }
 
     /** Call before the peer port opens. A node stops serving when its ring names another disk, or requires TLS that the node lacks. */
     void followOwnRing() {
-        if (identity.ring().state().hasReplaced(identity.self(), addressBook.uuid())) {
-            stopServing(ClusterIdentity.replacedDisk(identity.self().toString()));
+        if (ring.state().hasReplaced(self, addressBook.uuid())) {
+            stopServing(ClusterIdentity.replacedDisk(self.toString()));
         }
-        context.security().follow(identity.ring().state());
+        context.security().follow(ring.state());
         if (!context.security().objection().isEmpty()) {
             stopServing(context.security().objection());
         }
-    }
-
-    void stop() {
-        service.endStreams();
-        links.stop();
-        transport.stop();
     }
 
     int untriedPeers() {
@@ -102,7 +91,7 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
     /** LEFT or REMOVED if the ring of this node or of a peer says so; else null. */
     @Nullable
     NodeStatus goneAs() {
-        NodeStatus own = identity.ring().state().statusOf(identity.self());
+        NodeStatus own = ring.state().statusOf(self);
         return own == null || own.isActive() ? goneAs : own;
     }
 
@@ -110,13 +99,7 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
     void ringChanged(RingState before, RingState now) {
         followOwnRing();
         transport.meet(addressBook.peers());
-        links.follow(linkPort, now.links());
-        if (before.level() != now.level()
-                || !before.links().equals(now.links())
-                || !before.buckets().equals(now.buckets())
-                || !now.isActive(identity.self())) {
-            service.endStreamsOfClusters();
-        }
+        publishDisk();
         for (NodeEntry entry : before.active()) {
             if (!now.isActive(entry.id())) {
                 // The node learns it over the connections that are still open; later no peer would tell it.
@@ -124,64 +107,41 @@ final class PeerNetwork implements PeerEvents, PeerGrpcService.Greetings {
             } else if (now.hasReplaced(entry.id(), entry.uuid())) {
                 // The process on the former disk may still be connected. Its next greeting is refused.
                 transport.reconnect(entry.id(), "it has a new disk");
-                service.endStreamsOf(entry.id(), "Another disk has taken the place of " + entry.id() + ".");
+                endStreamsOf(entry.id(), "Another disk has taken the place of " + entry.id() + ".");
             } else if (before.level() != now.level()
                     && transport.reachable(entry.id())
                     && transport.levelOf(entry.id()) < now.level()) {
                 // It went back to its former release just before the upgrade. Its next greeting is refused.
                 transport.reconnect(entry.id(), "the cluster was upgraded");
-                service.endStreamsOf(entry.id(), "The cluster was upgraded.");
+                endStreamsOf(entry.id(), "The cluster was upgraded.");
             } else if (before.version().packed() < now.floor()) {
                 // This node began with an empty disk, and judged greetings without knowing the floor.
                 transport.reconnect(entry.id(), "this node has received the ring");
-                service.endStreamsOf(entry.id(), "This node has received the ring.");
+                endStreamsOf(entry.id(), "This node has received the ring.");
             }
         }
     }
 
     private void partFrom(NodeId node) {
         transport.partFrom(node);
-        service.endStreamsOf(node, node + " is no longer a member of the cluster.");
+        endStreamsOf(node, node + " is no longer a member of the cluster.");
     }
 
-    /** An exception of the core must not end the connection. */
-    @Override
-    public void onPeerReply(NodeId peer, long connection, long operationId, PeerReply reply) {
-        try {
-            core.router().peers().onReply(peer, connection, operationId, reply);
-        } catch (RuntimeException defect) {
-            context.defects().note("answer of " + peer, defect);
-        }
-    }
-
-    @Override
-    public void onConnectionLost(NodeId peer, long connection) {
-        try {
-            core.router().onConnectionLost(peer, connection);
-        } catch (RuntimeException defect) {
-            context.defects().note("loss of the connection to " + peer, defect);
-        }
-    }
-
-    @Override
-    public void onRingVersion(NodeId peer, long packedVersion) {
+    void onRingVersion(NodeId peer, long packedVersion) {
         if (packedVersion > 0) {
             core.whole().topology().heardOf(peer, RingVersion.ofPacked(packedVersion));
         }
     }
 
-    @Override
-    public void onAddress(NodeId peer, String address) {
+    void onAddress(NodeId peer, String address) {
         transport.heardFrom(peer, address);
     }
 
-    @Override
-    public void onFound(NodeId peer, PeerProof.Location there) {
+    void onFound(NodeId peer, PeerProof.Location there) {
         core.whole().topology().found(peer, there.uuid(), there.addresses());
     }
 
-    @Override
-    public void onRefusedAsGone(NodeId peer, String words, @Nullable NodeStatus status) {
+    void onRefusedAsGone(String words, @Nullable NodeStatus status) {
         if (goneBecause.isEmpty()) {
             goneAs = status;
         }

@@ -157,6 +157,7 @@ public final class ConfigFile {
                 logging.value("audit", Optional.empty(), name -> Optional.of(directory.resolve(name)));
         Duration slow = logging.duration("slow", Duration.ofMillis(500), Duration.ZERO, Duration.ofHours(1));
         logging.end();
+        int loops = root.integerOrAuto("loops", LoopCount.MOST);
         root.end();
         return new NodeSettings(
                 origin,
@@ -168,6 +169,7 @@ public final class ConfigFile {
                 transfer,
                 links,
                 limits,
+                loops,
                 metricsListen,
                 level,
                 slow,

@@ -111,6 +111,9 @@ public final class ConfigText {
             links:
               bytesPerSecond: 16MiB
 
+            # Event loops, which divide the keys among them. auto: one for each core but one.
+            loops: auto
+
             limits:
               operations: 16384
               # Memory for requests and answers of clients; at most an eighth of the heap.
@@ -162,6 +165,7 @@ public final class ConfigText {
         line("  callsPerConnection: " + limits.callsPerConnection());
         line("  peerQueue: " + Quantities.writeSize(limits.peerQueueBytes()));
         line("  unaryShortcut: " + limits.unaryShortcut());
+        line("loops: " + (settings.loops() == LoopCount.AUTO ? "auto" : String.valueOf(settings.loops())));
         settings.metricsListen().ifPresent(address -> line("metrics: {listen: " + quoted(address) + "}"));
         line("logging: {level: " + YamlSection.writtenAs(settings.logLevel()) + ", slow: "
                 + Quantities.write(settings.logSlow())

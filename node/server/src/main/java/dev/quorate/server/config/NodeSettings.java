@@ -20,6 +20,7 @@ import java.util.function.UnaryOperator;
  * All settings of a node, checked against each other.
  *
  * @param joinToken the secret by which a node may join; without one, this node admits no others
+ * @param loops see {@link LoopCount}
  * @param logSlow operations that take this long leave a line in the log
  * @param auditFile empty if audit records go to the log
  * @param insecure allows plaintext with other machines
@@ -34,6 +35,7 @@ public record NodeSettings(
         TransferConfig transfer,
         LinkConfig links,
         RequestLimits limits,
+        int loops,
         Optional<Address> metricsListen,
         LogLevel logLevel,
         Duration logSlow,
@@ -207,6 +209,7 @@ public record NodeSettings(
                 transfer,
                 links,
                 limits,
+                loops,
                 metricsListen,
                 logLevel,
                 logSlow,

@@ -13,7 +13,6 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
-import io.grpc.netty.shaded.io.netty.channel.ReflectiveChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannelRecvByteBufAllocator;
 import java.net.SocketAddress;
@@ -21,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,12 +69,12 @@ public final class ClientConnections extends ServerTransportFilter {
     /**
      * Creates listeners that register their connections here.
      *
-     * @param mostConnections of one listener; it closes further ones at once
+     * @param connections counts those of the port, on all loops
+     * @param mostConnections of the port; it closes further ones at once
      * @param mostCalls concurrent calls of a connection, as its client learns when it connects
      */
     public ChannelFactory<ServerChannel> watching(
-            Class<? extends ServerChannel> type, int mostConnections, int mostCalls) {
-        ChannelFactory<ServerChannel> factory = new ReflectiveChannelFactory<>(type);
+            ChannelFactory<ServerChannel> factory, AtomicInteger connections, int mostConnections, int mostCalls) {
         return () -> {
             ServerChannel listener = factory.newChannel();
             // By default a pass of the loop accepts one connection, and a busy loop makes only a few passes a second.
@@ -83,17 +83,15 @@ public final class ClientConnections extends ServerTransportFilter {
                             .respectMaybeMoreData(false)
                             .maxMessagesPerRead(ACCEPTS_PER_PASS));
             listener.pipeline().addLast(new ChannelInboundHandlerAdapter() {
-                private int connections;
-
                 @Override
                 public void channelRead(ChannelHandlerContext context, Object message) {
                     Channel channel = (Channel) message;
-                    if (connections >= mostConnections) {
+                    if (connections.incrementAndGet() > mostConnections) {
+                        connections.decrementAndGet();
                         refuse(channel, mostConnections);
                         return;
                     }
-                    connections++;
-                    var unused = channel.closeFuture().addListener(closed -> connections--);
+                    var unused = channel.closeFuture().addListener(closed -> connections.decrementAndGet());
                     accepted(channel, mostCalls);
                     context.fireChannelRead(message);
                 }

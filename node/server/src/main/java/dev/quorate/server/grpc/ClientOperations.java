@@ -2,6 +2,8 @@ package dev.quorate.server.grpc;
 
 import com.google.rpc.Status;
 import dev.quorate.core.NodeCore;
+import dev.quorate.core.Router;
+import dev.quorate.core.Shard;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
@@ -30,7 +32,8 @@ public final class ClientOperations {
         void failed(Status status);
     }
 
-    private final NodeCore core;
+    private final Router router;
+    private final Shard shard;
     private final HotKeys hotKeys;
     private final SlowRequests slowRequests;
     private final ServerContext context;
@@ -52,7 +55,8 @@ public final class ClientOperations {
         Metrics metrics = context.metrics();
         this.hotKeys = hotKeys;
         this.slowRequests = slowRequests;
-        this.core = core;
+        this.router = core.router(context.loop().index());
+        this.shard = core.shards().get(context.loop().index());
         this.context = context;
         this.admission = admission;
         this.client = null;
@@ -78,7 +82,8 @@ public final class ClientOperations {
             boolean ofStream) {
         this.hotKeys = all.hotKeys;
         this.slowRequests = all.slowRequests;
-        this.core = all.core;
+        this.router = all.router;
+        this.shard = all.shard;
         this.context = all.context;
         this.admission = all.admission;
         this.client = client;
@@ -132,7 +137,7 @@ public final class ClientOperations {
                                 get.bucket(),
                                 get.key(),
                                 getNanos,
-                                () -> core.router().get(get, timeout),
+                                () -> router.get(get, timeout),
                                 timeout,
                                 size,
                                 caller),
@@ -150,7 +155,7 @@ public final class ClientOperations {
                                         write.bucket(),
                                         write.key(),
                                         writeNanos,
-                                        () -> core.router().write(write, timeout),
+                                        () -> router.write(write, timeout),
                                         timeout,
                                         size,
                                         caller),
@@ -165,15 +170,7 @@ public final class ClientOperations {
             Recipient<ClientScan.ScanAnswer> caller) {
         request.match(
                 scan -> passes(credential().objectionTo(scan), caller)
-                        && run(
-                                "scan",
-                                "",
-                                null,
-                                scanNanos,
-                                () -> core.router().scan(scan, timeout),
-                                timeout,
-                                size,
-                                caller),
+                        && run("scan", "", null, scanNanos, () -> router.scan(scan, timeout), timeout, size, caller),
                 failure -> refuse(failure, caller));
     }
 
@@ -195,13 +192,13 @@ public final class ClientOperations {
 
     /** The time left for an operation that has waited before its start. */
     Duration left(@Nullable Duration timeout, long arrivedNanos) {
-        return (timeout == null ? core.shard().defaultTimeout() : timeout)
+        return (timeout == null ? shard.defaultTimeout() : timeout)
                 .minusNanos(context.clock().nanos() - arrivedNanos);
     }
 
     /** 0 to 100. */
     int load() {
-        return core.shard().load();
+        return shard.load();
     }
 
     private boolean passes(@Nullable Denial denial, Recipient<?> caller) {

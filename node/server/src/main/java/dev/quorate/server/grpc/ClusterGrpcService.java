@@ -1,6 +1,7 @@
 package dev.quorate.server.grpc;
 
 import dev.quorate.core.NodeCore;
+import dev.quorate.core.Shard;
 import dev.quorate.core.lifecycle.Collector;
 import dev.quorate.core.membership.MemberView;
 import dev.quorate.core.membership.MemberView.Verdict;
@@ -102,6 +103,12 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
 
     @Override
     public void getCluster(GetClusterRequest request, StreamObserver<GetClusterResponse> observer) {
+        core.ask(
+                shard -> shard.collector().status(),
+                all -> Answers.send(observer, cluster(Collector.CollectionStatus.sum(all))));
+    }
+
+    private GetClusterResponse cluster(Collector.CollectionStatus collection) {
         RingState ring = ring();
         SlotTable table = ring.table();
         GetClusterResponse.Builder response = GetClusterResponse.newBuilder()
@@ -119,7 +126,6 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
                 .setPaused(ring.paused())
                 .addAllVoters(ProtoValues.names(ring.voters()))
                 .addAllNewVoters(ProtoValues.names(ring.newVoters()));
-        Collector.CollectionStatus collection = core.shard().collector().status();
         if (collection.overdueSeconds() > 0) {
             response.setCollectionOverdueSeconds(collection.overdueSeconds())
                     .addAllCollectionWaitsForNodes(ProtoValues.names(collection.nodes()))
@@ -140,7 +146,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
                     .setSlotsArriving(arriving.getOrDefault(member.id(), 0))
                     .setSlotsLeaving(leaving.getOrDefault(member.id(), 0)));
         }
-        Answers.send(observer, response.build());
+        return response.build();
     }
 
     private dev.quorate.proto.admin.v1.Member.Builder member(
@@ -219,9 +225,29 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
 
     @Override
     public void listTransfers(ListTransfersRequest request, StreamObserver<ListTransfersResponse> observer) {
+        core.ask(ShardTransfers::new, all -> Answers.send(observer, transfers(all)));
+    }
+
+    /** @param recovering ids of the moves whose slots are not readable here yet */
+    private record ShardTransfers(List<TransferStatus> transfers, List<Long> recovering) {
+        ShardTransfers(Shard shard) {
+            this(
+                    shard.transfers().status(),
+                    shard.replica().node().ring().state().moves().stream()
+                            .filter(move -> shard.replica().recovering().contains(move.slot()))
+                            .map(Move::id)
+                            .toList());
+        }
+    }
+
+    private ListTransfersResponse transfers(List<ShardTransfers> shards) {
         RingState ring = ring();
         SortedMap<Long, TransferStatus> own = new TreeMap<>();
-        core.shard().transfers().status().forEach(transfer -> own.put(transfer.moveId(), transfer));
+        Set<Long> recovering = new HashSet<>();
+        for (ShardTransfers shard : shards) {
+            shard.transfers.forEach(transfer -> own.put(transfer.moveId(), transfer));
+            recovering.addAll(shard.recovering);
+        }
         // The cleaning after a completed transfer belongs to no move.
         own.remove(0L);
         Set<Move> current = new HashSet<>(ring.currentMoves().values());
@@ -235,8 +261,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
                     .setRecordsLeft(-1);
             TransferStatus known = own.get(move.id());
             if (move.kind() == Move.MoveKind.RECOVER && move.to().equals(cluster.node()) && current.contains(move)) {
-                transfer.setState(
-                        core.shard().replica().recovering().contains(move.slot()) ? "RECOVERING" : "RECOVERED");
+                transfer.setState(recovering.contains(move.id()) ? "RECOVERING" : "RECOVERED");
             } else if (known != null) {
                 boolean waits = known.state() == TransferStatus.State.WAITING;
                 transfer.setState(waits ? "QUEUED" : known.state().name())
@@ -249,7 +274,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
             }
             response.addTransfers(transfer);
         }
-        Answers.send(observer, response.build());
+        return response.build();
     }
 
     /** The node that controls the transfer. */
@@ -362,7 +387,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
             return;
         }
         long limit = asked == 0 ? bytesPerSecond : asked;
-        core.shard().transfers().pace(limit);
+        core.tell(shard -> shard.transfers().pace(limit));
         var answer = LimitTransfersResponse.newBuilder()
                 .setNode(cluster.node().toString())
                 .setBytesPerSecond(limit);

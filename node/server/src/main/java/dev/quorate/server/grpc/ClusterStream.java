@@ -171,7 +171,7 @@ final class ClusterStream implements Counterpart {
 
     @Override
     public PeerGreeting greeting() {
-        return port.greeting(!link.clusterId().isEmpty());
+        return port.encode(port.own(!link.clusterId().isEmpty()));
     }
 
     @Override

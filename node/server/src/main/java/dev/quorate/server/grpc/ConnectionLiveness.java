@@ -28,7 +28,7 @@ public final class ConnectionLiveness {
     }
 
     private final Clock clock;
-    private long heardNanos;
+    private volatile long heardNanos;
 
     ConnectionLiveness(Clock clock) {
         this.clock = clock;
@@ -53,7 +53,7 @@ public final class ConnectionLiveness {
         return quietMillis < DEAD_MILLIS ? ConnectionState.STALLED : ConnectionState.DEAD;
     }
 
-    /** Whether so many probes are missing that another process of the peer may take the place of this one. */
+    /** Whether so many probes are missing that another process of the peer may take the place of this one. Any loop may ask. */
     boolean isReplaceable() {
         return quietMillis() >= REPLACEABLE_MILLIS;
     }

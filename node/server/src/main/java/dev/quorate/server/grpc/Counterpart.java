@@ -55,8 +55,11 @@ interface Counterpart {
     /** Another cluster has named the packed version of its ring, before the answers of the same message. */
     default void heardOfRing(long version) {}
 
-    /** The stream that the other node has opened to this one, if their answers may travel with each other's requests. */
-    default @Nullable PeerStream oppositeStream() {
+    /** The stream has begun or ceased to take requests, or the reason has changed. */
+    default void changed() {}
+
+    /** The stream that this loop of the other node has opened to this one, if their answers may travel with each other's requests. */
+    default @Nullable PeerStream oppositeStream(int peerLoop) {
         return null;
     }
 

@@ -2,6 +2,7 @@ package dev.quorate.server.grpc;
 
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.hints.HintDelivery.HintStatus;
+import dev.quorate.core.hints.HintDelivery.Purged;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.proto.admin.v1.HintBacklog;
@@ -13,6 +14,7 @@ import dev.quorate.proto.admin.v1.PurgeHintsResponse;
 import dev.quorate.proto.admin.v1.ReplayHintsRequest;
 import dev.quorate.proto.admin.v1.ReplayHintsResponse;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Shows, delivers and deletes the hints that this node stores for other owners. Runs on the event loop. */
@@ -29,8 +31,12 @@ public final class HintGrpcService extends HintServiceGrpc.HintServiceImplBase {
 
     @Override
     public void listHints(ListHintsRequest request, StreamObserver<ListHintsResponse> observer) {
+        core.ask(shard -> shard.hints().status(), all -> Answers.send(observer, response(HintStatus.sum(all))));
+    }
+
+    private ListHintsResponse response(List<HintStatus> backlogs) {
         ListHintsResponse.Builder response = ListHintsResponse.newBuilder().setNode(self.toString());
-        for (HintStatus status : core.shard().hints().status()) {
+        for (HintStatus status : backlogs) {
             response.addBacklogs(HintBacklog.newBuilder()
                     .setOwner(status.owner().toString())
                     .setKeys(status.keys())
@@ -39,7 +45,7 @@ public final class HintGrpcService extends HintServiceGrpc.HintServiceImplBase {
                     .setReachable(status.reachable())
                     .setState(status.state()));
         }
-        Answers.send(observer, response.build());
+        return response.build();
     }
 
     @Override
@@ -49,7 +55,7 @@ public final class HintGrpcService extends HintServiceGrpc.HintServiceImplBase {
             Answers.fail(observer, notAnOwner(request.getOwner()));
             return;
         }
-        core.shard().hints().replay(owner);
+        core.tell(shard -> shard.hints().replay(owner));
         Answers.send(observer, ReplayHintsResponse.getDefaultInstance());
     }
 
@@ -60,7 +66,7 @@ public final class HintGrpcService extends HintServiceGrpc.HintServiceImplBase {
             Answers.fail(observer, notAnOwner(request.getOwner()));
             return;
         }
-        core.shard().hints().purge(owner).whenComplete((purged, thrown) -> {
+        core.call(shard -> shard.hints().purge(owner)).thenApply(Purged::sum).whenComplete((purged, thrown) -> {
             if (purged == null) {
                 Answers.fail(observer, defects.report("purge hints", thrown));
                 return;

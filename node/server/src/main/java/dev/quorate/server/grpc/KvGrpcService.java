@@ -164,7 +164,10 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
                 identity::epoch,
                 pipelines::remove);
         pipelines.add(stream);
-        stream.open(identity.pipelineGreeting());
+        stream.open(identity.pipelineGreeting().toBuilder()
+                .setLoops(context.loop().siblings().size())
+                .setLoop(context.loop().index())
+                .build());
         if (stopping) {
             stream.nodeStops();
         }

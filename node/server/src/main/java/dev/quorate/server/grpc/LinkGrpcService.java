@@ -65,7 +65,9 @@ public final class LinkGrpcService extends LinkServiceGrpc.LinkServiceImplBase {
                         StatusMapping.of(
                                 Rejection.of(Rejection.Reason.LINK_REFUSED).with("because", because)));
             } else if (contact instanceof Contact.Greeted greeted && !call.isCancelled()) {
-                call.run(() -> add(request, unknown.authority(), greeted.greeting(), observer));
+                port.ofAllLoops(
+                        true,
+                        own -> call.run(() -> add(request, unknown.authority(), own, greeted.greeting(), observer)));
             }
         });
     }
@@ -88,7 +90,11 @@ public final class LinkGrpcService extends LinkServiceGrpc.LinkServiceImplBase {
     }
 
     private void add(
-            AddLinkRequest request, Bytes authority, ClusterGreeting theirs, StreamObserver<AddLinkResponse> observer) {
+            AddLinkRequest request,
+            Bytes authority,
+            ClusterGreeting own,
+            ClusterGreeting theirs,
+            StreamObserver<AddLinkResponse> observer) {
         ClusterLink link = new ClusterLink(
                 request.getName(), theirs.clusterId(), theirs.number(), request.getAddressesList(), authority);
         Consumer<ChangeOutcome> done = Answers.onceCommitted(
@@ -99,8 +105,7 @@ public final class LinkGrpcService extends LinkServiceGrpc.LinkServiceImplBase {
                         .build());
         Topology topology = core.whole().topology();
         AccessInterceptor.credential()
-                .changing(() ->
-                        topology.addLink(link, port.own(true), theirs, request.getMerge(), Answers.patience(), done));
+                .changing(() -> topology.addLink(link, own, theirs, request.getMerge(), Answers.patience(), done));
     }
 
     @Override
@@ -117,8 +122,10 @@ public final class LinkGrpcService extends LinkServiceGrpc.LinkServiceImplBase {
     public void listLinks(ListLinksRequest request, StreamObserver<ListLinksResponse> observer) {
         ListLinksResponse.Builder response =
                 ListLinksResponse.newBuilder().setNode(port.self().toString());
-        core.shard().links().status().forEach(status -> response.addLinks(message(status)));
-        Answers.send(observer, response.build());
+        core.ask(shard -> shard.links().status(), all -> {
+            LinkStatus.sum(all).forEach(status -> response.addLinks(message(status)));
+            Answers.send(observer, response.build());
+        });
     }
 
     private static Link.Builder message(LinkStatus status) {

@@ -2,6 +2,7 @@ package dev.quorate.server.grpc;
 
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeState;
+import dev.quorate.core.Shard;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.ClusterGreeting;
 import dev.quorate.core.peer.PeerReply;
@@ -11,6 +12,7 @@ import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.proto.peer.v1.LinkGreeting;
 import dev.quorate.proto.peer.v1.PeerGreeting;
+import dev.quorate.server.system.NettyEventLoop;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.TreeMap;
@@ -20,10 +22,14 @@ import java.util.function.Consumer;
 public final class LinkPort {
     private final ClusterSettings cluster;
     private final NodeCore core;
+    private final NettyEventLoop loop;
+    private final Shard shard;
 
     private final long familyDigest;
 
-    public LinkPort(ClusterSettings cluster, NodeCore core) {
+    public LinkPort(ClusterSettings cluster, NodeCore core, NettyEventLoop loop) {
+        this.loop = loop;
+        this.shard = core.shards().get(loop.index());
         this.cluster = cluster;
         this.core = core;
 
@@ -33,7 +39,7 @@ public final class LinkPort {
     }
 
     private RingState ring() {
-        return core.whole().ring().state();
+        return shard.replica().node().ring().state();
     }
 
     NodeId self() {
@@ -46,7 +52,7 @@ public final class LinkPort {
 
     /** If not, other clusters should use another node. */
     boolean serves() {
-        return core.state() == NodeState.READY && ring().isActive(self());
+        return shard.state() == NodeState.READY && ring().isActive(self());
     }
 
     /** Whether the ring has a link to that cluster, and the two fit together. */
@@ -56,14 +62,26 @@ public final class LinkPort {
 
     void onRequest(ClusterGreeting from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {
         if (isLinkedWith(from)) {
-            core.router().onLinkRequest(from, request, timeout, answer);
+            core.router(loop.index()).onLinkRequest(from, request, timeout, answer);
         } else {
             answer.accept(PeerReply.Refused.NOT_READY);
         }
     }
 
+    /** It knows only of the records of this loop, which is enough except to add a link. */
     ClusterGreeting own(boolean linksToYou) {
-        LocalReplica replica = core.shard().replica();
+        return own(linksToYou, shard.replica().mayHoldRecords());
+    }
+
+    void ofAllLoops(boolean linksToYou, Consumer<ClusterGreeting> then) {
+        loop.loops()
+                .ask(
+                        each -> core.shards().get(each).replica().mayHoldRecords(),
+                        holding -> then.accept(own(linksToYou, holding.contains(true))));
+    }
+
+    private ClusterGreeting own(boolean linksToYou, boolean holdsRecords) {
+        LocalReplica replica = shard.replica();
         return new ClusterGreeting(
                 cluster.clusterId(),
                 cluster.clusterNumber(),
@@ -71,11 +89,10 @@ public final class LinkPort {
                 replica.keyspace().digests(),
                 linksToYou,
                 ring().level(),
-                replica.mayHoldRecords());
+                holdsRecords);
     }
 
-    PeerGreeting greeting(boolean linksToYou) {
-        ClusterGreeting own = own(linksToYou);
+    PeerGreeting encode(ClusterGreeting own) {
         return PeerGreeting.newBuilder()
                 .setClusterId(own.clusterId())
                 .setNode(self().number())

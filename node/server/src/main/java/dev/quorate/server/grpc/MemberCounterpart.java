@@ -64,13 +64,18 @@ record MemberCounterpart(NodeId peer, ClusterIdentity identity, PeerEvents event
     }
 
     @Override
-    public @Nullable PeerStream oppositeStream() {
-        return transport.streamFrom(peer);
+    public @Nullable PeerStream oppositeStream(int peerLoop) {
+        return transport.streamFrom(peer, peerLoop);
+    }
+
+    @Override
+    public void changed() {
+        transport.publish(peer);
     }
 
     @Override
     public void answered(long connection, long operationId, PeerReply reply) {
-        events.onPeerReply(peer, connection, operationId, reply);
+        transport.answered(peer, connection, operationId, reply);
     }
 
     @Override

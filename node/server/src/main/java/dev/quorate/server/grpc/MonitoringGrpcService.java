@@ -1,5 +1,6 @@
 package dev.quorate.server.grpc;
 
+import dev.quorate.core.node.Loops;
 import dev.quorate.proto.admin.v1.GetHotKeysRequest;
 import dev.quorate.proto.admin.v1.GetHotKeysResponse;
 import dev.quorate.proto.admin.v1.GetLoadRequest;
@@ -8,14 +9,18 @@ import dev.quorate.proto.admin.v1.MonitoringServiceGrpc;
 import dev.quorate.server.grpc.monitoring.ClusterPoll;
 import dev.quorate.server.grpc.monitoring.HotKeys;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 
 /** Serves {@code kvctl top} and {@code kvctl key hot}. Runs on the event loop. */
 public final class MonitoringGrpcService extends MonitoringServiceGrpc.MonitoringServiceImplBase {
     private final ClusterPoll poll;
-    private final HotKeys hotKeys;
+    private final List<HotKeys> hotKeys;
+    private final Loops loops;
     private final Defects defects;
 
-    public MonitoringGrpcService(ClusterPoll poll, HotKeys hotKeys, Defects defects) {
+    /** @param hotKeys by loop */
+    public MonitoringGrpcService(ClusterPoll poll, List<HotKeys> hotKeys, Loops loops, Defects defects) {
+        this.loops = loops;
         this.poll = poll;
         this.hotKeys = hotKeys;
         this.defects = defects;
@@ -34,6 +39,8 @@ public final class MonitoringGrpcService extends MonitoringServiceGrpc.Monitorin
 
     @Override
     public void getHotKeys(GetHotKeysRequest request, StreamObserver<GetHotKeysResponse> observer) {
-        Answers.send(observer, hotKeys.report());
+        loops.ask(
+                loop -> hotKeys.get(loop).samples(),
+                samples -> Answers.send(observer, hotKeys.get(Loops.FIRST).report(samples)));
     }
 }

@@ -15,6 +15,7 @@ import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse.Recovery;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.server.lmdb.StorageStats;
+import dev.quorate.server.metrics.NodeMetrics;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -25,6 +26,7 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
     private final String node;
     private final String version;
     private final NodeCore core;
+    private final NodeMetrics metrics;
     private final Clock clock;
     private final long startedNanos;
     private final Supplier<StorageStats> storage;
@@ -40,7 +42,7 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
             String node,
             String version,
             NodeCore core,
-            Clock clock,
+            NodeMetrics metrics,
             Supplier<StorageStats> storage,
             Supplier<CompletionStage<String>> metricsText,
             String configYaml,
@@ -49,7 +51,8 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
         this.node = node;
         this.version = version;
         this.core = core;
-        this.clock = clock;
+        this.metrics = metrics;
+        this.clock = core.shard().replica().node().clock();
         this.startedNanos = clock.nanos();
         this.storage = storage;
         this.metricsText = metricsText;
@@ -58,9 +61,14 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
 
     @Override
     public void getNodeStatus(GetNodeStatusRequest request, StreamObserver<GetNodeStatusResponse> observer) {
+        core.ask(
+                shard -> shard.antiEntropy().status(),
+                repairs -> metrics.refresh(() -> Answers.send(observer, status(RepairStatus.sum(repairs)))));
+    }
+
+    private GetNodeStatusResponse status(RepairStatus repair) {
         StorageStats stored = storage.get();
         long upNanos = clock.nanos() - startedNanos;
-        RepairStatus repair = core.shard().antiEntropy().status();
         // The node serves, but leaves reads of some slots to their other owners.
         boolean recovering = core.state() == NodeState.READY && repair.recoveringSlots() > 0;
         GetNodeStatusResponse.Builder response = GetNodeStatusResponse.newBuilder()
@@ -72,7 +80,8 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
                 .setAppendedLsn(stored.appendedLsn())
                 .setSyncedLsn(stored.syncedLsn())
                 .setCheckpointLsn(stored.checkpointLsn())
-                .setMemoryTableBytes(stored.memoryTableBytes())
+                .setMemoryTableBytes(metrics.value("storage_memory_table_bytes"))
+                .addAllLoopBusyPercent(metrics.busyPercent())
                 .setDataFileBytes(stored.dataFileBytes())
                 .setDiskFreeBytes(stored.freeDiskBytes())
                 .setDurability("sync")
@@ -82,7 +91,7 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
         if (recovering) {
             response.setRecovery(recovery(repair));
         }
-        Answers.send(observer, response.build());
+        return response.build();
     }
 
     @Override

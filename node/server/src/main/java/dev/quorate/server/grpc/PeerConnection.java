@@ -17,16 +17,19 @@ import dev.quorate.server.grpc.ConnectionLiveness.ConnectionState;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.tls.Handshakes;
 import dev.quorate.server.tls.TransportSecurity;
+import io.grpc.Attributes;
 import io.grpc.ChannelCredentials;
 import io.grpc.Context;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -85,6 +88,8 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
     private boolean stalled;
     private boolean ended;
     private boolean mayLackTls;
+    private boolean missedItsLoop;
+    private int peerLoop;
     private int largestOperation;
     private long peerBoot;
     private int peerLoad;
@@ -124,6 +129,7 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
         guarded(() -> Context.ROOT.run(() -> {
             ManagedChannel opened = DirectChannel.to(socketAddress, credentials, loop)
                     .withOption(ChannelOption.ALLOCATOR, transport.context.buffers())
+                    .localSocketPicker(new Source(connector.sourceFor(socketAddress)))
                     .directExecutor()
                     .maxInboundMessageSize(transport.limits.messageBytes())
                     .keepAliveTime(ConnectionLiveness.KEEPALIVE_SECONDS, TimeUnit.SECONDS)
@@ -133,6 +139,35 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
             channel = opened;
             var unused = ReplicaServiceGrpc.newStub(peer.introduced(opened)).exchange(this);
         }));
+    }
+
+    private static final class Source extends NettyChannelBuilder.LocalSocketPicker {
+        private final @Nullable SocketAddress address;
+
+        Source(@Nullable SocketAddress address) {
+            this.address = address;
+        }
+
+        @Override
+        public @Nullable SocketAddress createSocketAddress(SocketAddress remote, Attributes attributes) {
+            return address;
+        }
+    }
+
+    /** Whether it was closed because its source port was chosen for another number of loops. */
+    boolean missedItsLoop() {
+        return missedItsLoop;
+    }
+
+    boolean isEstablished() {
+        return established && !ended;
+    }
+
+    private void stalled(boolean now) {
+        if (stalled != now) {
+            stalled = now;
+            peer.changed();
+        }
     }
 
     /** Whether TLS has failed in such a way that the same address may be tried without it. */
@@ -202,10 +237,17 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
         }
         if (!greeted) {
             greeted = true;
-            PeerGreeting greeting = transport.limits.addTo(peer.greeting());
-            out.onNext(ExchangeRequest.newBuilder()
-                    .setGreeting(greeting.toBuilder().setChallenge(challenge).setStream(streamId))
-                    .build());
+            PeerGreeting.Builder greeting = transport.limits.addTo(peer.greeting()).toBuilder()
+                    .setChallenge(challenge)
+                    .setLoops(loop.siblings().size())
+                    .setLoop(loop.index());
+            // An earlier release would carry answers to whichever loop its own stream has reached.
+            if (loop.siblings().size() == 1) {
+                greeting.setStream(streamId);
+            } else {
+                greeting.setStreamOfLoop(streamId);
+            }
+            out.onNext(ExchangeRequest.newBuilder().setGreeting(greeting).build());
         }
         drain();
     }
@@ -234,7 +276,8 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
             Check.state(queue.isEmpty() == (queuedBytes == 0), "the queue of a connection and its size disagree");
             transport.messagesSent.increment();
             transport.requestsSent.add(message.getOperationsCount());
-            PeerStream opposite = bytes <= CARRYING_BYTES && peerLoad < CARRYING_LOAD ? peer.oppositeStream() : null;
+            PeerStream opposite =
+                    bytes <= CARRYING_BYTES && peerLoad < CARRYING_LOAD ? peer.oppositeStream(peerLoop) : null;
             if (opposite != null && transport.context.clock().nanos() - answeredAtNanos < CARRYING_NANOS) {
                 opposite.moveAnswersTo(message, peerBoot, CARRYING_BYTES);
                 transport.answersCarried.add(message.getAnswersCount());
@@ -253,7 +296,7 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
             return;
         }
         liveness.heard();
-        stalled = false;
+        stalled(false);
         if (!established) {
             Optional<String> objection = response.hasGreeting()
                     ? peer.objectionTo(response.getGreeting(), address)
@@ -261,6 +304,11 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
             if (objection.isPresent()) {
                 // Also if the peer was removed: NODE_REMOVED would mean this node.
                 end(ConnectionEnd.mismatch(objection.get()));
+                return;
+            }
+            missedItsLoop = connector.missedItsLoop(response.getGreeting());
+            if (missedItsLoop) {
+                close(address + " has another number of event loops");
                 return;
             }
             establish(response.getGreeting());
@@ -276,7 +324,7 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
     void carried(long answeredStream, List<PeerAnswer> answers) {
         if (answeredStream == streamId && established && !ended) {
             liveness.heard();
-            stalled = false;
+            stalled(false);
             guarded(() -> answered(answers));
         }
     }
@@ -302,6 +350,7 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
         established = true;
         largestOperation = PeerLimits.largestOperation(greeting);
         peerBoot = greeting.getBoot();
+        peerLoop = greeting.getLoop();
         connector.established(greeting);
         watch();
         peer.greeted(greeting, challenge);
@@ -325,7 +374,7 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
             close("the cluster requires TLS now");
             return;
         }
-        stalled = state == ConnectionState.STALLED;
+        stalled(state == ConnectionState.STALLED);
         if (state != ConnectionState.ACTIVE && stream != null && stream.isReady()) {
             stream.onNext(ExchangeRequest.getDefaultInstance());
         }
@@ -382,7 +431,7 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
     }
 
     private void onLoop(Runnable task) {
-        if (loop.inLoop()) {
+        if (loop.isCurrent()) {
             guarded(task);
         } else {
             loop.execute(() -> guarded(task));

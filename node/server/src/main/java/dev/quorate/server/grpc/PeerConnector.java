@@ -1,11 +1,14 @@
 package dev.quorate.server.grpc;
 
+import dev.quorate.core.node.Loops;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.PeerTransport;
 import dev.quorate.core.ring.HostPort;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.proto.peer.v1.PeerGreeting;
 import dev.quorate.server.system.LastingProblem;
+import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.server.system.SourcePorts;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -63,6 +66,9 @@ final class PeerConnector {
     private boolean tried;
     private boolean refused;
     private int level;
+    /** As the peer has said; until then it is taken to be like this node. 0 for an earlier release. */
+    private int peerLoops;
+
     private long downSinceNanos;
 
     PeerConnector(Counterpart peer, PeerRoute route, PeerGrpcTransport transport) {
@@ -72,6 +78,7 @@ final class PeerConnector {
 
         this.context = transport.context;
         this.outage = new LastingProblem(context.clock());
+        this.peerLoops = context.loop().siblings().size();
         this.downSinceNanos = context.clock().nanos();
     }
 
@@ -167,6 +174,35 @@ final class PeerConnector {
         return connection;
     }
 
+    /** The loop of the peer that has most keys of this one, as in {@code LoopRules.peerLoop}. */
+    private int wantedLoop() {
+        NettyEventLoop loop = context.loop();
+        return loop.index() * peerLoops / loop.siblings().size();
+    }
+
+    /** Null leaves the choice to the system. */
+    @Nullable
+    InetSocketAddress sourceFor(InetSocketAddress target) {
+        return peerLoops > 1 ? SourcePorts.leadingTo(wantedLoop(), peerLoops, target.getPort()) : null;
+    }
+
+    /** Notes the loops of the peer, and returns whether a new connection would end at a better one. Behind a proxy it never does. */
+    boolean missedItsLoop(PeerGreeting answer) {
+        int assumed = peerLoops;
+        peerLoops = PeerStream.withinLoops(answer.getLoops());
+        return peerLoops != assumed && answer.getLoop() != wantedLoop();
+    }
+
+    FollowingTransport.FirstStream describe() {
+        long number = connection != null && connection.isEstablished() ? connection.number() : 0;
+        return new FollowingTransport.FirstStream(number, found, level, peerLoops > 0, unreachableBecause());
+    }
+
+    /** The other loops would repeat what the first one says about a peer. */
+    private boolean reportsChanges() {
+        return context.loop().index() == Loops.FIRST;
+    }
+
     boolean tried() {
         return tried;
     }
@@ -214,9 +250,10 @@ final class PeerConnector {
         Duration down = outage.age();
         if (outage.end()) {
             LOG.info("{} is reachable again at {} after {} s", peer, address, down.toSeconds());
-        } else {
+        } else if (reportsChanges()) {
             LOG.info("{} connected, connection {}", peer, connection == null ? 0 : connection.number());
         }
+        peer.changed();
     }
 
     /** The connection has ended. */
@@ -227,7 +264,9 @@ final class PeerConnector {
         connection = null;
 
         if (!wasEstablished) {
-            if (!stopped && ended.leavesPlaintext()) {
+            if (!stopped && ended.missedItsLoop()) {
+                open(ended.address, ended.socketAddress, ended.encrypted);
+            } else if (!stopped && ended.leavesPlaintext()) {
                 reasons.add(ConnectionEnd.closed(end.text()));
                 open(ended.address, ended.socketAddress, false);
             } else {
@@ -237,11 +276,12 @@ final class PeerConnector {
         }
         because = end.toString();
 
-        if (!stopped) {
+        if (!stopped && reportsChanges()) {
             LOG.warn("{} lost, connection {}: {}", peer, ended.number(), end);
         }
         downSinceNanos = context.clock().nanos();
         peer.lost(ended.number());
+        peer.changed();
         pause();
     }
 
@@ -257,12 +297,14 @@ final class PeerConnector {
         because = reasons.stream().map(ConnectionEnd::toString).collect(Collectors.joining("; "));
         refused = reasons.stream().anyMatch(end -> end.reason() != ConnectionEnd.Reason.CLOSED);
         peer.unreachable();
+        peer.changed();
         // Nodes that start together do not reach each other at first, which needs no log line.
-        boolean worthTelling = refused || context.clock().nanos() - downSinceNanos > PATIENCE_NANOS;
+        boolean worthTelling = refused && reportsChanges() || context.clock().nanos() - downSinceNanos > PATIENCE_NANOS;
         if (!stopped && worthTelling && outage.isWorthALine(because)) {
             LOG.warn(
-                    "{} is unreachable{}: {}. This node keeps trying, and logs this at growing intervals",
+                    "{} is unreachable{}{}: {}. This node keeps trying, and logs this at growing intervals",
                     peer,
+                    reportsChanges() ? "" : " from loop " + context.loop().index(),
                     outage.age().toMinutes() == 0 ? "" : " for " + outage.age().toMinutes() + " minutes",
                     because);
         }

@@ -1,6 +1,7 @@
 package dev.quorate.server.grpc;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.Loops;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.runtime.DeadlineWheel;
@@ -13,16 +14,17 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the requests of peers. Runs on the event loop. */
+/** Serves the requests of the peers' streams that end at one event loop. */
 public final class PeerGrpcService extends ReplicaServiceGrpc.ReplicaServiceImplBase {
     /** Takes a peer's request; {@code answer} is called at most once. */
     public interface Requests {
@@ -56,7 +58,14 @@ public final class PeerGrpcService extends ReplicaServiceGrpc.ReplicaServiceImpl
     @Nullable
     PeerGrpcTransport transport;
 
-    private final SortedMap<NodeId, PeerStream> greeted = new TreeMap<>();
+    /** One loop of a peer. */
+    private record StreamSource(NodeId peer, int loop) {}
+
+    private final Map<StreamSource, PeerStream> greeted = new HashMap<>();
+
+    /** Those from the first loop of each peer, at whichever loop of this node they end. */
+    private Map<NodeId, PeerStream> firstStreams = new ConcurrentHashMap<>();
+
     private final Set<PeerStream> open = new LinkedHashSet<>();
 
     public PeerGrpcService(
@@ -90,31 +99,43 @@ public final class PeerGrpcService extends ReplicaServiceGrpc.ReplicaServiceImpl
         return stream;
     }
 
-    /** A peer has one stream. When it opens another, the earlier one is dead, even if it looks open here. */
-    void greeted(NodeId peer, PeerStream stream) {
-        @Nullable PeerStream former = greeted.put(peer, stream);
+    /** Call before the port opens, so that a second process of a peer is recognised at any loop. */
+    public void sharePeersWith(PeerGrpcService ofFirstLoop) {
+        firstStreams = ofFirstLoop.firstStreams;
+    }
+
+    /** Each loop of a peer has one stream. When it opens another, the earlier one is dead, even if it looks open here. */
+    void greeted(NodeId peer, int peerLoop, PeerStream stream) {
+        if (peerLoop == Loops.FIRST) {
+            firstStreams.put(peer, stream);
+        }
+        @Nullable PeerStream former = greeted.put(new StreamSource(peer, peerLoop), stream);
         if (former != null && former != stream) {
             former.end(peer + " has opened a newer stream.");
         }
     }
 
     @Nullable
-    PeerStream streamOf(NodeId peer) {
-        return greeted.get(peer);
+    PeerStream streamOf(NodeId peer, int peerLoop) {
+        return greeted.get(new StreamSource(peer, peerLoop));
     }
 
-    /** Ends the stream of a node that is no longer a member. Call on the loop. */
+    /** It may belong to another loop. */
+    @Nullable
+    PeerStream firstStreamOf(NodeId peer) {
+        return firstStreams.get(peer);
+    }
+
+    /** Ends the streams of a node, for example because it is no longer a member. Call on the loop. */
     public void endStreamsOf(NodeId peer, String why) {
-        @Nullable PeerStream stream = greeted.get(peer);
-        if (stream != null) {
-            stream.end(why);
-        }
+        open.stream().filter(stream -> stream.isOf(peer)).toList().forEach(stream -> stream.end(why));
     }
 
-    void ended(@Nullable NodeId peer, PeerStream stream) {
+    void ended(@Nullable NodeId peer, int peerLoop, PeerStream stream) {
         open.remove(stream);
         if (peer != null) {
-            greeted.remove(peer, stream);
+            greeted.remove(new StreamSource(peer, peerLoop), stream);
+            firstStreams.remove(peer, stream);
         }
     }
 

@@ -1,19 +1,22 @@
 package dev.quorate.server.grpc;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.PeerTransport;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.server.system.HostLookup;
 import dev.quorate.server.system.LogRateLimits;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a stream to each other member, with a new {@link PeerConnection} whenever the last one has ended. */
+/** Keeps a stream from one event loop to each other member, with a new {@link PeerConnection} whenever the last one has ended. */
 public final class PeerGrpcTransport implements PeerTransport {
     // For the connectors and their connections.
     final ServerContext context;
@@ -28,7 +31,11 @@ public final class PeerGrpcTransport implements PeerTransport {
     final Metrics.Counter queueFull;
     final Metrics.Counter tooLarge;
 
+    /** On the first loop, the transports of the others. */
+    final List<FollowingTransport> followers = new ArrayList<>();
+
     private final SortedMap<NodeId, PeerConnector> connectors = new TreeMap<>();
+    private @Nullable PeerEvents events;
     private List<String> seeds = List.of();
     private @Nullable PeerGrpcService service;
     /** Null unless the transport runs. */
@@ -64,6 +71,7 @@ public final class PeerGrpcTransport implements PeerTransport {
     public void start(
             ClusterIdentity identity, PeerEvents events, SortedMap<NodeId, PeerRoute> peers, List<String> seeds) {
         this.seeds = List.copyOf(seeds);
+        this.events = events;
         newConnector =
                 (peer, route) -> new PeerConnector(new MemberCounterpart(peer, identity, events, this), route, this);
         meet(peers);
@@ -76,8 +84,50 @@ public final class PeerGrpcTransport implements PeerTransport {
     }
 
     @Nullable
-    PeerStream streamFrom(NodeId peer) {
-        return service == null ? null : service.streamOf(peer);
+    PeerStream streamFrom(NodeId peer, int peerLoop) {
+        return service == null ? null : service.streamOf(peer, peerLoop);
+    }
+
+    PeerEvents events() {
+        return Objects.requireNonNull(events, "the transport has started");
+    }
+
+    /** Tells the other loops about the stream to a peer. */
+    void publish(NodeId peer) {
+        PeerConnector connector = connectors.get(peer);
+        FollowingTransport.FirstStream stream = connector == null || followers.isEmpty() ? null : connector.describe();
+        for (int loop = 1; loop <= followers.size(); loop++) {
+            FollowingTransport follower = followers.get(loop - 1);
+            context.loop().loops().send(loop, () -> follower.learn(peer, stream));
+        }
+    }
+
+    /** Sends the request of another loop over that connection, or refuses it. */
+    void relay(NodeId peer, long connection, long taggedId, PeerRequest request, Duration timeout) {
+        PeerConnection present = connectionTo(peer);
+        long sent =
+                present == null || present.number() != connection ? NOT_SENT : present.send(taggedId, request, timeout);
+        if (sent == NOT_SENT) {
+            answered(peer, connection, taggedId, PeerReply.Refused.OVERLOADED);
+        } else if (sent == TOO_LARGE) {
+            answered(peer, connection, taggedId, new PeerReply.Refused(PeerReply.Refusal.RECORD_TOO_LARGE));
+        }
+    }
+
+    void answered(NodeId peer, long connection, long operationId, PeerReply reply) {
+        int loop = (int) (operationId >>> FollowingTransport.ID_BITS);
+        if (loop == 0 || loop > followers.size()) {
+            events().onPeerReply(peer, connection, operationId, reply);
+        } else {
+            FollowingTransport follower = followers.get(loop - 1);
+            context.loop().loops().send(loop, () -> follower.answered(peer, connection, operationId, reply));
+        }
+    }
+
+    /** Whether the peer was reached, or has failed to answer, since this transport met it. */
+    boolean hasTried(NodeId peer) {
+        PeerConnector connector = connectors.get(peer);
+        return connector != null && connector.tried();
     }
 
     @Nullable
@@ -120,6 +170,7 @@ public final class PeerGrpcTransport implements PeerTransport {
         PeerConnector connector = connectors.remove(peer);
         if (connector != null) {
             connector.stop("it is no longer a member of the cluster");
+            publish(peer);
         }
     }
 

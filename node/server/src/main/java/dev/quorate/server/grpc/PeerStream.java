@@ -4,6 +4,7 @@ import com.google.rpc.Status;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.Loops;
 import dev.quorate.core.peer.ClusterGreeting;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
@@ -42,6 +43,9 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
     /** Larger answers are sent after the others. Otherwise, reads of small values would wait for keys with many siblings. */
     private static final int SMALL_BYTES = 16 << 10;
 
+    /** More than any release has. */
+    private static final int MOST_LOOPS = 64;
+
     private interface RequestSink {
         void accept(PeerRequest request, Duration timeout, Consumer<PeerReply> answer);
     }
@@ -62,11 +66,13 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
     /** The address that the peer reported; empty if none. */
     private String address = "";
 
+    private int peerLoop;
     private int largestOperation;
 
     /** By which the peer recognises answers that come with this node's requests; 0 if it takes none there. */
     private long streamId;
 
+    private boolean greetingAnswered;
     private boolean drainScheduled;
     private boolean mayReceive;
     private boolean signOfLifeDue;
@@ -176,15 +182,17 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
         peer = from;
         sender = "peer " + from;
         boot = greeting.getBoot();
-        streamId = greeting.getStream();
+        peerLoop = withinLoops(greeting.getLoop());
+        streamId = greeting.getStream() | greeting.getStreamOfLoop();
         address = greeting.getWhereabouts().getPeerAddress();
 
-        service.greeted(from, this);
+        service.greeted(from, peerLoop, this);
         service.greetings.onRingVersion(from, greeting.getRingVersion());
         if (greeting.hasWhereabouts()) {
             service.greetings.onAddress(from, address);
         }
-        answerGreeting(greeting, service.identity.answerTo(greeting));
+        largestOperation = PeerLimits.largestOperation(greeting);
+        answerGreeting(service.identity.answerTo(greeting));
         return (request, timeout, answer) -> service.requests.onPeerRequest(from, request, timeout, answer);
     }
 
@@ -201,8 +209,14 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
             return null;
         }
         sender = "n" + greeting.getNode() + " of cluster number " + theirs.number();
-        answerGreeting(greeting, port.greeting(port.isLinkedWith(theirs)));
-        sendSignsOfLife();
+        largestOperation = PeerLimits.largestOperation(greeting);
+        port.ofAllLoops(port.isLinkedWith(theirs), own -> {
+            if (!closed) {
+                answerGreeting(port.encode(own));
+                scheduleDrain();
+                sendSignsOfLife();
+            }
+        });
         return vouchedFor
                 ? (request, timeout, answer) -> port.onRequest(theirs, request, timeout, answer)
                 : (request, timeout, answer) -> answer.accept(PeerReply.Refused.NOT_READY);
@@ -219,13 +233,24 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
         });
     }
 
-    private void answerGreeting(PeerGreeting theirs, PeerGreeting own) {
-        largestOperation = PeerLimits.largestOperation(theirs);
+    private void answerGreeting(PeerGreeting own) {
+        greetingAnswered = true;
         observer.onNext(ExchangeResponse.newBuilder()
-                .setGreeting(service.limits.addTo(own))
+                .setGreeting(service.limits.addTo(own).toBuilder()
+                        .setLoops(context.loop().siblings().size())
+                        .setLoop(context.loop().index()))
                 .setRingVersion(own.hasLink() ? service.identity.epoch() : 0)
                 .setLoad(service.load.getAsInt())
                 .build());
+    }
+
+    /** Bounds a number of a greeting. */
+    static int withinLoops(int sent) {
+        return (int) Math.min(Integer.toUnsignedLong(sent), MOST_LOOPS);
+    }
+
+    boolean isOf(NodeId member) {
+        return member.equals(peer);
     }
 
     boolean isOfAnotherCluster() {
@@ -238,7 +263,8 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
      */
     private Optional<ConnectionEnd> objectionToTwin(PeerGreeting greeting) {
         NodeId from = new NodeId(greeting.getNode());
-        PeerStream living = service.streamOf(from);
+        // The other loops of a process connect only once its first one has been accepted.
+        PeerStream living = greeting.getLoop() == Loops.FIRST ? service.firstStreamOf(from) : null;
         return living == null || living.liveness.isReplaceable() || living.boot == greeting.getBoot()
                 ? Optional.empty()
                 : Optional.of(ConnectionEnd.mismatch(
@@ -303,7 +329,7 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
 
     private void drain() {
         lookWhetherTaken();
-        while (!closed && (signOfLifeDue || waiting() > 0) && observer.isReady()) {
+        while (!closed && greetingAnswered && (signOfLifeDue || waiting() > 0) && observer.isReady()) {
             ExchangeResponse.Builder message = ExchangeResponse.newBuilder().setLoad(service.load.getAsInt());
             if (isOfAnotherCluster()) {
                 message.setRingVersion(service.identity.epoch());
@@ -384,7 +410,7 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
         largeAnswers.clear();
         owe(-owedBytes);
         sentBytes = 0;
-        service.ended(peer, this);
+        service.ended(peer, peerLoop, this);
     }
 
     /** One operation under way. */

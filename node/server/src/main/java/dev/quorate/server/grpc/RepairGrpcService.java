@@ -1,6 +1,7 @@
 package dev.quorate.server.grpc;
 
 import dev.quorate.core.NodeCore;
+import dev.quorate.core.Shard;
 import dev.quorate.core.antientropy.RepairStatus;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.proto.admin.v1.GetRepairStatusRequest;
@@ -30,10 +31,21 @@ public final class RepairGrpcService extends RepairServiceGrpc.RepairServiceImpl
             Answers.invalid(observer, "peer", malformed.getMessage());
             return;
         }
+        core.ask(shard -> start(shard, peer), all -> started(peer, RepairStatus.sum(all), observer));
+    }
+
+    private static RepairStatus start(Shard shard, @Nullable NodeId peer) {
         if (peer == null) {
-            core.shard().links().compare();
+            shard.links().compare();
         }
-        int peers = core.shard().antiEntropy().repair(peer);
+        shard.antiEntropy().repair(peer);
+        return shard.antiEntropy().status();
+    }
+
+    private void started(@Nullable NodeId peer, RepairStatus status, StreamObserver<StartRepairResponse> observer) {
+        int peers = (int) status.peers().stream()
+                .filter(each -> peer == null || each.node().equals(peer))
+                .count();
         if (peer != null && peers == 0) {
             Answers.invalid(observer, "peer", peer + " owns no slot together with " + self);
             return;
@@ -44,7 +56,10 @@ public final class RepairGrpcService extends RepairServiceGrpc.RepairServiceImpl
 
     @Override
     public void getRepairStatus(GetRepairStatusRequest request, StreamObserver<GetRepairStatusResponse> observer) {
-        RepairStatus status = core.shard().antiEntropy().status();
+        core.ask(shard -> shard.antiEntropy().status(), all -> Answers.send(observer, response(RepairStatus.sum(all))));
+    }
+
+    private GetRepairStatusResponse response(RepairStatus status) {
         GetRepairStatusResponse.Builder response = GetRepairStatusResponse.newBuilder()
                 .setNode(self.toString())
                 .setRecoveringSlots(status.recoveringSlots())
@@ -66,8 +81,9 @@ public final class RepairGrpcService extends RepairServiceGrpc.RepairServiceImpl
                     .setPulledKeys(peer.pulled())
                     .setPushedKeys(peer.pushed())
                     .setCompletedExchanges(peer.completedExchanges())
+                    .setRepairPending(peer.repairPending())
                     .setProblem(peer.problem()));
         }
-        Answers.send(observer, response.build());
+        return response.build();
     }
 }

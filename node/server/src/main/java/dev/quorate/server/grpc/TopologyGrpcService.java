@@ -1,8 +1,9 @@
 package dev.quorate.server.grpc;
 
-import dev.quorate.core.NodeCore;
+import dev.quorate.core.Shard;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.SlotTable;
@@ -23,15 +24,17 @@ import java.util.function.Supplier;
 public final class TopologyGrpcService extends TopologyServiceGrpc.TopologyServiceImplBase {
     private final ClusterSettings cluster;
     private final Supplier<List<NodeEntry>> members;
-    private final NodeCore core;
+    private final Shard shard;
+    private final NodeContext node;
     private final Limits limits;
     private Topology owners = Topology.getDefaultInstance();
 
     public TopologyGrpcService(
-            ClusterSettings cluster, int maxRecordBytes, Supplier<List<NodeEntry>> members, NodeCore core) {
+            ClusterSettings cluster, int maxRecordBytes, Supplier<List<NodeEntry>> members, Shard shard) {
         this.cluster = cluster;
         this.members = members;
-        this.core = core;
+        this.shard = shard;
+        this.node = shard.replica().node();
         // So that clients can split or refuse requests before they send them.
         this.limits = Limits.newBuilder()
                 .setMaxKeyBytes(Key.MAX_LENGTH)
@@ -42,7 +45,7 @@ public final class TopologyGrpcService extends TopologyServiceGrpc.TopologyServi
     }
 
     private long epoch() {
-        return core.whole().ring().state().version().packed();
+        return node.ring().state().version().packed();
     }
 
     @Override
@@ -55,11 +58,12 @@ public final class TopologyGrpcService extends TopologyServiceGrpc.TopologyServi
     }
 
     private Topology topology() {
-        List<NodeEntry> active =
-                members.get().stream().filter(node -> node.status().isActive()).toList();
+        List<NodeEntry> active = members.get().stream()
+                .filter(entry -> entry.status().isActive())
+                .toList();
         Topology.Builder topology = owners(active).toBuilder();
         User user = AccessInterceptor.credential().user();
-        for (Bucket bucket : core.shard().replica().keyspace().buckets()) {
+        for (Bucket bucket : shard.replica().keyspace().buckets()) {
             if (user != null && user.maySee(bucket.name())) {
                 topology.addBuckets(Topology.Bucket.newBuilder()
                         .setName(bucket.name())
@@ -77,8 +81,8 @@ public final class TopologyGrpcService extends TopologyServiceGrpc.TopologyServi
                     .setDatacenter(member.placement().datacenter())
                     .setRack(member.placement().rack())
                     .setHost(member.placement().host())
-                    .setReachable(member.id().equals(cluster.node())
-                            || core.router().peers().reachable(member.id()))
+                    .setReachable(
+                            member.id().equals(cluster.node()) || node.peers().reachable(member.id()))
                     .setWeight(member.placement().weight()));
         }
         return topology.build();
@@ -89,14 +93,14 @@ public final class TopologyGrpcService extends TopologyServiceGrpc.TopologyServi
         if (owners.getEpoch() == epoch()) {
             return owners;
         }
-        SlotTable table = core.whole().ring().table();
+        SlotTable table = node.ring().table();
         Topology.Builder topology = Topology.newBuilder()
                 .setClusterId(cluster.clusterId())
                 .setEpoch(epoch())
                 .setLog2Slots(table.log2Slots())
                 .setHashSeed(ProtoValues.wrap(cluster.hashSeed()))
                 .setRowWidth(table.width())
-                .setLevel(core.whole().ring().state().level());
+                .setLevel(node.ring().state().level());
         SortedMap<NodeId, Integer> positions = new TreeMap<>();
         active.forEach(member -> positions.put(member.id(), positions.size()));
         for (int slot = 0; slot < table.slots(); slot++) {

@@ -58,17 +58,19 @@ final class Flusher {
     private static final long IDLE_MILLIS = 1000;
     private static final int FULL_RETRY_ROUNDS = 10;
 
-    /** A task: flush a table, or store that everything is flushed. */
+    /** What the thread is asked to store. */
     private sealed interface Task {
-        record Flush(MemoryTable table) implements Task {}
+        record Flush(List<MemoryTable> tables, long checkpoint) implements Task {}
 
-        record CloseCleanly(long lastLsn) implements Task {}
+        record MarkSeveralLoops(CompletableFuture<Void> done) implements Task {}
+
+        record CloseCleanly(long lastLsn, List<Mutation> changes) implements Task {}
     }
 
     /** Events of the flusher, on its own thread. */
     interface Events {
-        /** LMDB holds all of the table. */
-        void flushed(MemoryTable table);
+        /** LMDB has the checkpoint at that LSN. */
+        void flushed(long lsn);
 
         void failed(Throwable cause);
     }
@@ -108,14 +110,25 @@ final class Flusher {
         thread.start();
     }
 
-    /** At most three tables are ever in the queue, since no more can be frozen. */
-    void flush(MemoryTable table) {
-        queue.add(new Task.Flush(table));
+    /** The tables of all loops. At most three checkpoints are ever in the queue, since no more can be frozen. */
+    void flush(List<MemoryTable> frozen, long checkpoint) {
+        queue.add(new Task.Flush(frozen, checkpoint));
     }
 
-    /** After every table: stores that the checkpoint covers all that was ever appended. The stage completes on the flusher's thread. */
-    CompletionStage<Void> closeCleanly(long lastLsn) {
-        queue.add(new Task.CloseCleanly(lastLsn));
+    /** See {@link LmdbTables#markSeveralLoops}. The stage completes on the flusher's thread. */
+    CompletionStage<Void> markSeveralLoops() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        if (tables.hasSeveralLoops()) {
+            done.complete(null);
+        } else {
+            queue.add(new Task.MarkSeveralLoops(done));
+        }
+        return done;
+    }
+
+    /** After every table: stores the changes, and that the checkpoint covers all that was ever appended. The stage completes on the flusher's thread. */
+    CompletionStage<Void> closeCleanly(long lastLsn, List<Mutation> changes) {
+        queue.add(new Task.CloseCleanly(lastLsn, changes));
         return closed;
     }
 
@@ -137,9 +150,12 @@ final class Flusher {
                 Task task = queue.poll(waitMillis, TimeUnit.MILLISECONDS);
                 waitMillis = IDLE_MILLIS;
                 if (task instanceof Task.Flush flush) {
-                    flushNow(flush.table());
+                    flushNow(flush.tables(), flush.checkpoint());
+                } else if (task instanceof Task.MarkSeveralLoops mark) {
+                    untilThereIsRoom(tables::markSeveralLoops);
+                    mark.done().complete(null);
                 } else if (task instanceof Task.CloseCleanly last) {
-                    untilThereIsRoom(() -> tables.commitClosedCleanly(last.lastLsn()));
+                    untilThereIsRoom(() -> tables.commitClosedCleanly(last.changes(), last.lastLsn()));
                     closed.complete(null);
                     return;
                 } else {
@@ -154,15 +170,15 @@ final class Flusher {
         }
     }
 
-    private void flushNow(MemoryTable table) throws IOException, InterruptedException {
-        FlushPlan plan = FlushPlan.of(table);
+    private void flushNow(List<MemoryTable> frozen, long checkpoint) throws IOException, InterruptedException {
+        FlushPlan plan = FlushPlan.of(frozen);
         while (!halted) {
             List<Mutation> changes = plan.next();
             boolean last = !plan.hasNext();
             long startNanos = System.nanoTime();
-            write(changes, last ? table.lastLsn() : null);
+            write(changes, last ? checkpoint : null);
             if (last) {
-                events.flushed(table);
+                events.flushed(checkpoint);
                 return;
             }
             if (queue.isEmpty()) {
@@ -177,7 +193,7 @@ final class Flusher {
      * @throws IOException if there is none
      */
     void flushBeforeStart(MemoryTable table) throws IOException {
-        FlushPlan plan = FlushPlan.of(table);
+        FlushPlan plan = FlushPlan.of(List.of(table));
         try {
             do {
                 List<Mutation> changes = plan.next();
@@ -345,29 +361,29 @@ final class Flusher {
     }
 
     /**
-     * Cuts a table into transactions, in the order of tables and keys. An empty table is one empty transaction. What combining tables add is in
+     * Cuts the memory tables of a checkpoint into transactions, in the order of tables and keys. Nothing at all is one empty transaction. What combining tables add is in
      * the last one, with the checkpoint: a crash before it adds nothing and replays everything, one after it neither repeats nor omits an
      * addition.
      */
     static final class FlushPlan {
-        private final MemoryTable table;
+        private final List<MemoryTable> frozen;
         private final Iterator<Iterator<Mutation>> tables;
         private final long transactionBytes;
         private final int transactionEntries;
         private Iterator<Mutation> changes = Collections.emptyIterator();
 
-        FlushPlan(MemoryTable table, long transactionBytes, int transactionEntries) {
-            this.table = table;
+        FlushPlan(List<MemoryTable> frozen, long transactionBytes, int transactionEntries) {
+            this.frozen = frozen;
             this.tables = Stream.of(Table.values())
                     .filter(each -> !each.combining())
-                    .map(each -> table.range(each, KeyRange.ALL))
+                    .flatMap(each -> frozen.stream().map(table -> table.range(each, KeyRange.ALL)))
                     .iterator();
             this.transactionBytes = transactionBytes;
             this.transactionEntries = transactionEntries;
         }
 
-        static FlushPlan of(MemoryTable table) {
-            return new FlushPlan(table, TRANSACTION_BYTES, TRANSACTION_ENTRIES);
+        static FlushPlan of(List<MemoryTable> frozen) {
+            return new FlushPlan(frozen, TRANSACTION_BYTES, TRANSACTION_ENTRIES);
         }
 
         boolean hasNext() {
@@ -388,7 +404,8 @@ final class Flusher {
             if (!hasNext()) {
                 Stream.of(Table.values())
                         .filter(Table::combining)
-                        .forEach(each -> table.range(each, KeyRange.ALL).forEachRemaining(transaction::add));
+                        .flatMap(each -> frozen.stream().map(table -> table.range(each, KeyRange.ALL)))
+                        .forEach(additions -> additions.forEachRemaining(transaction::add));
             }
             return transaction;
         }

@@ -21,10 +21,12 @@ import org.lmdbjava.Txn;
 final class LmdbReader {
     private final LmdbTables tables;
     private final Txn<ByteBuffer> txn;
+    private final NativeCalls.Gate gate;
     private final ByteBuffer key = ByteBuffer.allocateDirect(WriteBatch.MAX_KEY_LENGTH);
 
-    LmdbReader(LmdbTables tables, Txn<ByteBuffer> txn) {
+    LmdbReader(LmdbTables tables, Txn<ByteBuffer> txn, NativeCalls.Gate gate) {
         this.tables = tables;
+        this.gate = gate;
         this.txn = txn;
         txn.reset();
     }
@@ -48,7 +50,7 @@ final class LmdbReader {
         if (wanted.isEmpty() || wanted.length() > WriteBatch.MAX_KEY_LENGTH) {
             return null;
         }
-        tables.enter();
+        gate.enter();
         try {
             txn.renew();
             try {
@@ -58,12 +60,12 @@ final class LmdbReader {
                 txn.reset();
             }
         } finally {
-            tables.exit();
+            gate.exit();
         }
     }
 
     Found scan(Table table, KeyRange range, ScanBudget budget) {
-        tables.enter();
+        gate.enter();
         try {
             txn.renew();
             try (Cursor<ByteBuffer> cursor = tables.database(table).openCursor(txn)) {
@@ -73,7 +75,7 @@ final class LmdbReader {
                 txn.reset();
             }
         } finally {
-            tables.exit();
+            gate.exit();
         }
     }
 

@@ -1,7 +1,6 @@
 package dev.quorate.server.lmdb;
 
 import dev.quorate.core.model.Bytes;
-import dev.quorate.core.model.Check;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.storage.Storage;
@@ -13,21 +12,19 @@ import dev.quorate.server.log.CommitLog;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.log.FatalErrors;
-import dev.quorate.server.log.LogFiles;
+import dev.quorate.server.log.LogAppender;
 import dev.quorate.server.system.NativeLibraries;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.LmdbException;
 import org.lmdbjava.Meta;
@@ -35,8 +32,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The real storage of a node. A write goes to the active memory table and to the commit log, whose sync acknowledges it; full or old memory
+ * The real storage of a node, as one event loop uses it. A write goes to the active memory table and to the commit log, whose sync acknowledges it; full or old memory
  * tables are frozen and flushed to LMDB behind the log's back. A read looks in the memory tables, newest first, and then in LMDB.
+ *
+ * <p>Further loops have memory tables of their own, and share the rest ({@link SharedStorage}). They must write different keys: a loop sees
+ * another one's writes only once they are flushed. The storage of the first loop opens and closes all.
  *
  * <p>In its directory: {@code LOCK}, {@code log/} (see {@link CommitLog}), {@code lmdb/}. LMDB together with the log after LMDB's checkpoint is
  * complete at every moment; after an orderly {@link #close} LMDB alone is.
@@ -53,107 +53,52 @@ import org.slf4j.LoggerFactory;
  *       all (STORAGE_FULL)
  * </ul>
  */
-public final class LmdbStorage implements Storage {
+public final class LmdbStorage implements Storage, Checkpoints.Participant {
     private static final Logger LOG = LoggerFactory.getLogger(LmdbStorage.class);
 
     private static final int BACKGROUND_PERCENT = 50;
     private static final int CLIENT_PERCENT = 75;
-    private static final long LEAST_MAP_BYTES = 1L << 30;
-    private static final long MOST_MAP_BYTES = 1L << 40;
-
-    /** With more than this many segments to replay, the start waits until they are flushed, or crashes in a loop would fill the disk. */
-    private static final int MOST_SEGMENTS_AT_START = 8;
-
-    /** Replay flushes after this many full tables. Only a node that crashed again and again leaves more. */
-    private static final int REPLAYED_TABLES = 4;
 
     /** While room is short, deletions reach LMDB after this time, which is when they give pages back. */
     private static final long SHORT_FLUSH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private final SharedStorage shared;
     private final StorageConfig config;
     private final EventLoop loop;
-    private final FatalErrors fatalErrors;
-    private final DirectoryLock lock;
-    private final DiskSpace disk;
     private final Headroom room;
-    private final LmdbTables tables;
     private final CommitLog log;
-    private final Flusher flusher;
-    private final DiskWatcher diskWatcher;
-    private final Reads reads;
+    private final Checkpoints checkpoints;
+    private final Reads.OfLoop reads;
+    private final boolean hadSeveralLoops;
     private final AtomicBoolean stopped = new AtomicBoolean();
-    private final AtomicBoolean failed = new AtomicBoolean();
 
     // Of the loop.
+    private final LogAppender appender;
     private final MemoryTables memory;
     private long checkpointLsn;
+    private long frozenUpToLsn;
     // Set once closed or failed: why nothing is served any more.
     private @Nullable StorageFailedException ended;
 
-    private LmdbStorage(
-            StorageConfig config,
-            EventLoop loop,
-            Metrics metrics,
-            FatalErrors fatalErrors,
-            DirectoryLock lock,
-            DiskLogFiles logFiles)
-            throws IOException {
-        this.config = config;
+    private LmdbStorage(SharedStorage shared, MemoryTables memory, EventLoop loop, Metrics metrics) {
+        this.shared = shared;
+        this.config = shared.config;
         this.loop = loop;
-        this.fatalErrors = fatalErrors;
-        this.lock = lock;
-        this.disk = new DiskSpace(config.directory(), config.diskReserveBytes(), config.diskReservePercent());
-        Path lmdbDirectory = DataDirectory.create(config.directory().resolve("lmdb"));
-        this.memory = new MemoryTables(config.memoryTableBytes());
-        this.diskWatcher = new DiskWatcher(logFiles, disk, this::fatal);
-        // The first segment of a new log takes the disk a while: meanwhile LMDB is loaded and opened.
-        boolean isNew = logFiles.names().isEmpty() && !Files.exists(lmdbDirectory.resolve(LmdbFile.NAME));
-        CompletableFuture<CommitLog.Recovery> newLog = isNew ? createLog(logFiles) : null;
-        try {
-            this.tables = LmdbTables.open(lmdbDirectory, mapBytes(), config.reads());
-        } catch (IOException | RuntimeException failure) {
-            if (newLog != null) {
-                // Its writes must end before the directory is released.
-                newLog.handle((created, alsoFailed) -> true).join();
-            }
-            throw failure;
-        }
-        try {
-            this.flusher = new Flusher(tables, disk, new FlushEvents());
-            this.room = flusher.room();
-            this.checkpointLsn = tables.checkpoint();
-            CommitLog.Recovery recovery = newLog == null
-                    ? recover(logFiles, checkpointLsn, tables.run() != 0, tables.closedCleanly())
-                    : result(newLog);
-            if (recovery.lacksSegment()) {
-                // What LMDB takes over, the log can write over.
-                flushReplayed();
-                recovery.checkpointed(checkpointLsn);
-            }
-            long run = nextRun(Math.max(tables.run() >>> 32, recovery.highestRun() >>> 32));
-            flusher.startRun(run);
-            this.log = recovery.start(run, loop, metrics, this::fatal);
-            this.reads = new Reads(config, loop, tables, this::fatal);
-            LOG.info(
-                    "opened storage {}: checkpoint {}, replayed to LSN {} from {} segments, {} bytes in LMDB",
-                    config.directory(),
-                    checkpointLsn,
-                    recovery.lastLsn(),
-                    recovery.neededSegments(),
-                    tables.usedBytes());
-            if (recovery.neededSegments() > MOST_SEGMENTS_AT_START) {
-                flushReplayed();
-            }
-            log.checkpointed(checkpointLsn);
-            flusher.setFirstSpaceAside();
-            room.look();
-            flusher.start();
-            diskWatcher.start(tables, reads, log, room, () -> loop.execute(this::flushEarly));
-        } catch (IOException | RuntimeException failure) {
-            tables.close(0, List.of());
-            throw failure;
-        }
+        this.room = shared.room;
+        this.log = shared.log;
+        this.checkpoints = shared.checkpoints;
+        this.reads = shared.reads.ofLoop(loop);
+        this.hadSeveralLoops = shared.tables.hasSeveralLoops();
+        this.appender = log.appender(loop, metrics);
+        this.memory = memory;
+        this.checkpointLsn = shared.tables.checkpoint();
         metrics.gauge("storage_memory_table_bytes", "Data in memory tables", memory::bytes);
+        shared.loops.add(this);
+    }
+
+    private void beginAsFirst(Metrics metrics) {
+        LmdbTables tables = shared.tables;
+        DiskSpace disk = shared.disk;
         metrics.gauge("storage_frozen_tables", "Memory tables waiting for their flush", memory::frozen);
         metrics.gauge("storage_data_file_bytes", "Data in LMDB", tables::usedBytes);
         metrics.gauge(
@@ -164,40 +109,12 @@ public final class LmdbStorage implements Storage {
         metrics.gauge("storage_free_disk_bytes", "Free space on the disk", disk::freeBytes);
         metrics.gauge("storage_disk_bytes", "Size of the disk", disk::totalBytes);
         metrics.gauge("storage_limit_bytes", "Data at which puts are refused", room::limitBytes);
-        metrics.gauge("storage_untaken_read_bytes", "Bytes read but not processed", reads::untakenBytes);
+        metrics.gauge("storage_untaken_read_bytes", "Bytes read but not processed", shared.reads::untakenBytes);
         metrics.gauge("storage_checkpoint_lsn", "Log position stored in LMDB", () -> checkpointLsn);
         metrics.gauge("storage_synced_lsn", "Log position synced to disk", log::syncedLsn);
+        metrics.gauge("log_segments", "Commit log files", log::segments);
+        checkpoints.add(this);
         loop.execute(this::tick);
-    }
-
-    private CommitLog.Recovery recover(LogFiles files, long checkpoint, boolean ranBefore, boolean closedCleanly)
-            throws IOException {
-        return CommitLog.recover(
-                files, config.logLimits(), checkpoint, ranBefore, closedCleanly, diskWatcher::soon, this::replay);
-    }
-
-    private CompletableFuture<CommitLog.Recovery> createLog(LogFiles files) {
-        CompletableFuture<CommitLog.Recovery> created = new CompletableFuture<>();
-        Runnable create = () -> {
-            try {
-                created.complete(recover(files, 0, false, false));
-            } catch (IOException | RuntimeException | Error failure) {
-                created.completeExceptionally(failure);
-            }
-        };
-        new Thread(create, "quorate-new-log").start();
-        return created;
-    }
-
-    private static CommitLog.Recovery result(CompletableFuture<CommitLog.Recovery> newLog) throws IOException {
-        try {
-            return newLog.join();
-        } catch (CompletionException failed) {
-            if (failed.getCause() instanceof IOException cause) {
-                throw cause;
-            }
-            throw new IllegalStateException(failed.getCause());
-        }
     }
 
     /** Loads and binds the native library, which {@link #open} needs: slow, once in a process, and good on any thread. */
@@ -227,7 +144,9 @@ public final class LmdbStorage implements Storage {
             DataDirectory.turnOffCopyOnWrite(config.directory());
             Path logDirectory = DataDirectory.create(config.directory().resolve("log"));
             DiskLogFiles files = new DiskLogFiles(logDirectory);
-            LmdbStorage storage = new LmdbStorage(config, loop, metrics, fatalErrors, lock, files);
+            SharedStorage shared = new SharedStorage(config, fatalErrors, lock, files);
+            LmdbStorage storage = new LmdbStorage(shared, shared.replayed, loop, metrics);
+            storage.beginAsFirst(metrics);
             DiskLogFiles.syncDirectory(config.directory());
             return storage;
         } catch (LmdbException failure) {
@@ -238,6 +157,47 @@ public final class LmdbStorage implements Storage {
             lock.close();
             throw failure;
         }
+    }
+
+    /** The storage of one more loop, which may use it after {@link #shareWithAllLoops}. Call before that, not on a loop. */
+    public LmdbStorage ofAnotherLoop(EventLoop other, Metrics metrics) {
+        return new LmdbStorage(shared, new MemoryTables(memory.tableBytes()), other, metrics);
+    }
+
+    @Override
+    public boolean hadSeveralLoops() {
+        return hadSeveralLoops;
+    }
+
+    @Override
+    public CompletionStage<Void> expectSeveralLoops() {
+        return shared.flusher.markSeveralLoops().thenRunAsync(() -> {}, loop);
+    }
+
+    /** The other loops read this one's frozen tables until they are flushed, so a start needs no room in LMDB. */
+    @Override
+    public CompletionStage<Void> shareWithAllLoops() {
+        checkpoints.begin(this);
+        List<MemoryTables.FrozenTable> unflushed = memory.share();
+        int count = shared.loops.size();
+        memory.divideAmong(count);
+        long upToLsn = frozenUpToLsn;
+        CompletionStage<?> done = appender.barrier();
+        for (LmdbStorage other : shared.loops.subList(1, count)) {
+            CompletionStage<Void> taken =
+                    CompletableFuture.runAsync(() -> other.beginWith(unflushed, upToLsn, count), other.loop);
+            checkpoints.add(other);
+            done = taken.runAfterBoth(done, () -> {});
+        }
+        return done.thenRunAsync(() -> {}, loop);
+    }
+
+    private void beginWith(List<MemoryTables.FrozenTable> unflushed, long upToLsn, int loops) {
+        frozenUpToLsn = upToLsn;
+        memory.divideAmong(loops);
+        memory.adopt(unflushed);
+        memory.flushedUpTo(checkpointLsn);
+        tick();
     }
 
     @Override
@@ -256,7 +216,7 @@ public final class LmdbStorage implements Storage {
         if (change != null) {
             return CompletableFuture.completedFuture(change.value());
         }
-        if (reads.onLoop()) {
+        if (shared.reads.onLoop()) {
             return reads.getNow(table, key);
         }
         // What is not in memory now, LMDB has: tables are dropped after their commit, and the reader begins later.
@@ -275,7 +235,7 @@ public final class LmdbStorage implements Storage {
         if (end != null && range.from().compareTo(end) >= 0) {
             return CompletableFuture.completedFuture(new Page(List.of(), null));
         }
-        if (reads.onLoop()) {
+        if (shared.reads.onLoop()) {
             return reads.scanNow(table, range, budget)
                     .thenApply(found -> ScanMerge.page(memory.newestFirst(), table, range, budget, found));
         }
@@ -284,9 +244,8 @@ public final class LmdbStorage implements Storage {
         pinned.forEach(MemoryTable::pin);
         CompletionStage<Page> page = reads.scanFromPool(table, range, budget).thenApply(found -> {
             List<MemoryTable> newestFirst = memory.newestFirst();
-            long oldest = newestFirst.get(newestFirst.size() - 1).generation();
             for (MemoryTable each : pinned) {
-                if (each.generation() < oldest) {
+                if (!newestFirst.contains(each)) {
                     newestFirst.add(each);
                 }
             }
@@ -301,15 +260,21 @@ public final class LmdbStorage implements Storage {
             return CompletableFuture.failedFuture(ended);
         }
         log.checkSize(batch);
-        CompletionStage<Durable> durable = log.append(batch);
-        memory.apply(log.appendedLsn(), batch);
+        CompletionStage<Durable> durable = appender.append(batch);
+        long lsn = appender.appendedLsn();
+        // Another loop may have begun a checkpoint before this batch, whose task has not arrived yet (rules.md C5).
+        Checkpoints.Checkpoint latest = checkpoints.latest();
+        if (lsn > latest.lsn()) {
+            freezeFor(latest);
+        }
+        memory.apply(lsn, batch);
         freezeIfFull();
         return durable;
     }
 
     @Override
     public CompletionStage<Durable> barrier() {
-        return ended != null ? CompletableFuture.failedFuture(ended) : log.barrier();
+        return ended != null ? CompletableFuture.failedFuture(ended) : appender.barrier();
     }
 
     @Override
@@ -339,10 +304,17 @@ public final class LmdbStorage implements Storage {
         if (log.queuePercent() >= limit) {
             return Pressure.OVERLOADED;
         }
-        if (memory.percent() >= limit) {
+        if (memoryPercent() >= limit) {
             return room.isUsedUp() ? Pressure.STORAGE_FULL : Pressure.OVERLOADED;
         }
         return null;
+    }
+
+    /** How full the active table is while no other can take its place, else 0. */
+    private int memoryPercent() {
+        Checkpoints.Checkpoint latest = checkpoints.latest();
+        boolean waitsForAnotherLoop = latest.lsn() == frozenUpToLsn && !latest.isFrozenByAll();
+        return memory.canFreeze() && !waitsForAnotherLoop ? 0 : memory.activePercent();
     }
 
     @Override
@@ -352,39 +324,49 @@ public final class LmdbStorage implements Storage {
 
     @Override
     public int load() {
-        return Math.min(100, Math.max(log.queuePercent(), memory.percent()));
+        return Math.min(100, Math.max(log.queuePercent(), memoryPercent()));
     }
 
     @Override
     public Space space() {
-        return new Space(tables.usedBytes(), room.limitBytes());
+        return new Space(shared.tables.usedBytes(), room.limitBytes());
     }
 
-    /** On the loop. */
+    /** On the loop. The memory tables are those of this loop. */
     public StorageStats stats() {
         return new StorageStats(
                 log.appendedLsn(),
                 log.syncedLsn(),
                 checkpointLsn,
                 memory.bytes(),
-                tables.usedBytes(),
-                disk.freeBytes(),
+                shared.tables.usedBytes(),
+                shared.disk.freeBytes(),
                 room.shortage() != null,
                 room.isUsedUp(),
                 Objects.requireNonNullElse(room.shortage(), ""));
     }
 
-    /**
-     * Flushes everything, so that LMDB alone is complete, and releases the directory. Not on the loop, which must still run: pending commits
-     * complete, later ones fail. If the flush does not end in time, the log keeps what LMDB lacks.
-     */
+    /** As {@link #close(Function)}, but what several loops have stored stays divided among them. */
     public void close() throws IOException, InterruptedException {
+        close(entries -> new WriteBatch());
+    }
+
+    /**
+     * Flushes everything, so that LMDB alone is complete, and releases the directory. Not on a loop; all must still run. Pending commits
+     * complete, later ones fail. If the flush does not end in time, the log keeps what LMDB lacks.
+     *
+     * @param forOneLoop runs on this loop if several have written: turns the entries of {@link Table#META} into those of one loop, so that earlier
+     *     releases can open the data
+     */
+    public void close(Function<List<Entry>, WriteBatch> forOneLoop) throws IOException, InterruptedException {
         if (!stopped.compareAndSet(false, true)) {
             return;
         }
         long deadlineNanos = System.nanoTime() + config.closeTimeout().toNanos();
-        CompletableFuture<Void> flushed =
-                CompletableFuture.supplyAsync(this::closeOnLoop, loop).thenCompose(stage -> stage);
+        CompletableFuture<Void> flushed = onAllLoops(LmdbStorage::end)
+                .thenComposeAsync(synced -> checkpoints.storeAll(this), loop)
+                .thenComposeAsync(stored -> lastChanges(forOneLoop), loop)
+                .thenCompose(changes -> shared.flusher.closeCleanly(log.appendedLsn(), changes));
         try {
             flushed.get(config.closeTimeout().toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException incomplete) {
@@ -393,43 +375,35 @@ public final class LmdbStorage implements Storage {
                     config.directory(),
                     incomplete);
         }
-        long remainingMillis = Math.max(100, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime()));
-        diskWatcher.close();
-        flusher.halt();
-        boolean logClosed = log.close(remainingMillis);
-        boolean readersGone = tables.close(remainingMillis, reads.close());
-        if (logClosed && readersGone) {
-            lock.close();
-        } else {
-            // The lock stays until the process ends: what still runs may still write.
-            LOG.error(
-                    "{} could not be closed in time (log closed: {}, reads ended: {})",
-                    config.directory(),
-                    logClosed,
-                    readersGone);
+        shared.close(Math.max(100, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime())));
+    }
+
+    private CompletionStage<?> end() {
+        ended = new StorageFailedException("the storage is closed", new IllegalStateException("closed"));
+        return appender.barrier();
+    }
+
+    private CompletionStage<List<Mutation>> lastChanges(Function<List<Entry>, WriteBatch> forOneLoop) {
+        if (!shared.tables.hasSeveralLoops()) {
+            return CompletableFuture.completedFuture(List.of());
         }
+        return reads.scanNow(Table.META, KeyRange.ALL, new ScanBudget(Integer.MAX_VALUE, Integer.MAX_VALUE))
+                .thenApply(all -> forOneLoop.apply(all.entries()).changes());
     }
 
-    private CompletionStage<Void> closeOnLoop() {
-        ended = closing();
-        long lastLsn = log.appendedLsn();
-        return log.barrier().thenCompose(durable -> {
-            if (!memory.active().isEmpty()) {
-                flusher.flush(memory.freeze());
-            }
-            return flusher.closeCleanly(lastLsn);
-        });
+    private CompletableFuture<Void> onAllLoops(Function<LmdbStorage, CompletionStage<?>> work) {
+        return CompletableFuture.allOf(shared.loops.stream()
+                .map(each -> CompletableFuture.supplyAsync(() -> work.apply(each), each.loop)
+                        .thenCompose(stage -> stage))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Ends as a crash would, for tests: nothing is flushed, nothing queued is written. Not on the loop. */
+    /** Ends as a crash would, for tests: nothing is flushed, nothing queued is written. Not on a loop. */
     void halt() throws IOException, InterruptedException {
         stopped.set(true);
-        CompletableFuture.runAsync(() -> ended = closing(), loop).join();
+        onAllLoops(each -> CompletableFuture.completedFuture(each.end())).join();
         log.halt();
-        diskWatcher.close();
-        flusher.halt();
-        tables.close(config.closeTimeout().toMillis(), reads.close());
-        lock.close();
+        shared.close(config.closeTimeout().toMillis());
     }
 
     private void tick() {
@@ -438,97 +412,55 @@ public final class LmdbStorage implements Storage {
         }
         if (memory.canFreeze()
                 && memory.activeNanos() >= config.memoryTableAge().toNanos()) {
-            freeze();
+            checkpoints.begin(this);
         }
         loop.after(config.memoryTableAge().dividedBy(4), this::tick);
     }
 
     private void freezeIfFull() {
         if (memory.canFreeze() && memory.activeIsFull()) {
-            freeze();
+            checkpoints.begin(this);
         }
     }
 
-    private void freeze() {
-        MemoryTable full = memory.freeze();
-        // Only what the log has synced may reach LMDB; a failed barrier means that the process ends.
-        log.barrier().thenRun(() -> flusher.flush(full));
+    @Override
+    public EventLoop loop() {
+        return loop;
     }
 
-    /** Off the loop, before it serves. */
-    private void replay(long lsn, WriteBatch batch) throws IOException {
-        memory.apply(lsn, batch);
-        if (memory.active().bytes() >= REPLAYED_TABLES * memory.tableBytes()) {
-            flushReplayed();
+    @Override
+    public void freezeFor(Checkpoints.Checkpoint checkpoint) {
+        if (checkpoint.lsn() > frozenUpToLsn && checkpoint.lsn() > checkpointLsn) {
+            frozenUpToLsn = checkpoint.lsn();
+            checkpoints.frozen(checkpoint, memory.freeze(checkpoint.lsn()));
+            // Only what the log has synced may reach LMDB; a failed barrier means that the process ends.
+            appender.barrier().thenRun(() -> checkpoints.synced(checkpoint));
         }
     }
 
-    /** Off the loop, before it serves. What was replayed is on the disk, so it may go to LMDB. */
-    private void flushReplayed() throws IOException {
-        if (memory.active().isEmpty()) {
-            return;
-        }
-        MemoryTable replayed = memory.freeze();
-        flusher.flushBeforeStart(replayed);
-        checkpointLsn = replayed.lastLsn();
-        memory.flushed(replayed);
+    /** From any thread. */
+    void flushedUpTo(long lsn) {
+        loop.execute(() -> {
+            checkpointLsn = lsn;
+            memory.flushedUpTo(lsn);
+            if (ended == null) {
+                freezeIfFull();
+            }
+        });
     }
 
-    private final class FlushEvents implements Flusher.Events {
-        @Override
-        public void flushed(MemoryTable table) {
-            Check.state(table.lastLsn() <= log.syncedLsn(), "LMDB holds LSN %d before the log", table.lastLsn());
-            log.checkpointed(table.lastLsn());
-            diskWatcher.segmentFreed();
-            loop.execute(() -> {
-                checkpointLsn = table.lastLsn();
-                memory.flushed(table);
-                if (ended == null) {
-                    freezeIfFull();
-                }
-            });
-        }
-
-        @Override
-        public void failed(Throwable cause) {
-            fatal("flush to LMDB", cause);
-        }
+    /** From any thread. What is in LMDB takes no segment of the log, and deletions give room there. */
+    void roomIsShort() {
+        loop.execute(() -> {
+            boolean due = !log.hasSpace() || memory.activeNanos() >= SHORT_FLUSH_NANOS;
+            if (ended == null && due && memory.frozen() == 0 && !memory.active().isEmpty()) {
+                checkpoints.begin(this);
+            }
+        });
     }
 
-    /** What is in LMDB takes no segment of the log, and deletions give room there. */
-    private void flushEarly() {
-        boolean due = !log.hasSpace() || memory.activeNanos() >= SHORT_FLUSH_NANOS;
-        if (ended == null && due && memory.frozen() == 0 && !memory.active().isEmpty()) {
-            freeze();
-        }
-    }
-
-    private void fatal(String what, Throwable cause) {
-        if (!failed.compareAndSet(false, true)) {
-            return;
-        }
-        LOG.error("the storage in {} has to stop: {} failed", config.directory(), what, cause);
-        StorageFailedException failure = new StorageFailedException(what + " failed: " + cause.getMessage(), cause);
-        try {
-            loop.execute(() -> ended = failure);
-        } finally {
-            fatalErrors.stopProcess(what, cause);
-        }
-    }
-
-    private static StorageFailedException closing() {
-        return new StorageFailedException("the storage is closed", new IllegalStateException("closed"));
-    }
-
-    private long mapBytes() throws IOException {
-        if (config.mapBytes() != 0) {
-            return config.mapBytes();
-        }
-        // Address space costs nothing, but a map beyond the disk would only move the error from LMDB to the disk.
-        return Math.min(MOST_MAP_BYTES, Math.max(LEAST_MAP_BYTES, disk.totalBytes()));
-    }
-
-    private static long nextRun(long highestStart) {
-        return (highestStart + 1) << 32 | new SecureRandom().nextInt() & 0xffffffffL;
+    /** From any thread. */
+    void failed(StorageFailedException failure) {
+        loop.execute(() -> ended = failure);
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.server.lmdb;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.LeafDelta;
+import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Storage.Entry;
 import dev.quorate.core.storage.Table;
@@ -25,9 +26,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
@@ -50,7 +48,10 @@ final class LmdbTables {
     private static final int FIRST_FORMAT = 1;
     private static final int MAX_READERS = 512;
     private static final int FILE_MODE = 0b110_000_000;
-    private static final int CLOSED = Integer.MIN_VALUE;
+
+    /** Added to the format while META may have entries of several loops, so that releases with one loop refuse the data. */
+    private static final int SEVERAL_LOOPS = 1000;
+
     private static final EnvFlags[] READ_AHEAD = {EnvFlags.MDB_NOTLS};
     private static final EnvFlags[] NO_READ_AHEAD = {EnvFlags.MDB_NOTLS, EnvFlags.MDB_NORDAHEAD};
     /** The file grows in steps of this many bytes, without using disk for them. */
@@ -92,8 +93,9 @@ final class LmdbTables {
     private final Dbi<ByteBuffer> facts;
     private final int pageBytes;
     private final @Nullable Object fileKey;
-    // Native calls under way, plus CLOSED once no other may start.
-    private final AtomicInteger uses = new AtomicInteger();
+    private final NativeCalls calls = new NativeCalls();
+    private final NativeCalls.Gate writes = calls.newGate();
+    private volatile boolean severalLoops;
     // Up to the last page that was ever used, and of that what the trees hold.
     private volatile long extentBytes;
     private volatile long treeBytes;
@@ -151,6 +153,8 @@ final class LmdbTables {
         }
         DiskLogFiles.syncDirectory(directory);
         long format = tables.fact(FORMAT_KEY, FIRST_FORMAT);
+        tables.severalLoops = format > SEVERAL_LOOPS;
+        format -= tables.severalLoops ? SEVERAL_LOOPS : 0;
         if (format < FIRST_FORMAT || format > Feature.LATEST_LEVEL) {
             tables.env.close();
             throw new CorruptStorageException(
@@ -193,18 +197,49 @@ final class LmdbTables {
         }
     }
 
+    /** From any thread: whether META, here or in the log, may have entries of several loops. */
+    boolean hasSeveralLoops() {
+        return severalLoops;
+    }
+
+    /** Call before the log gets such an entry. */
+    void markSeveralLoops() throws IOException {
+        writes.enter();
+        try {
+            growFile(0, 0);
+            try (Txn<ByteBuffer> txn = env.txnWrite()) {
+                putFact(txn, FORMAT_KEY, level(txn) + SEVERAL_LOOPS);
+                commitAndMeasure(txn);
+            }
+            severalLoops = true;
+        } finally {
+            writes.exit();
+        }
+    }
+
+    private long level(Txn<ByteBuffer> txn) {
+        return fact(txn, FORMAT_KEY, FIRST_FORMAT) % SEVERAL_LOOPS;
+    }
+
+    private boolean hasEntriesOfLoops(Txn<ByteBuffer> txn) {
+        try (Cursor<ByteBuffer> cursor = database(Table.META).openCursor(txn)) {
+            return cursor.get(direct(ShardEntries.OF_LOOPS.from()), GetOp.MDB_SET_RANGE)
+                    && ShardEntries.OF_LOOPS.contains(Bytes.copyOf(cursor.key()));
+        }
+    }
+
     /** One transaction. {@code checkpoint} is stored with it unless null. */
     void commit(List<Mutation> changes, @Nullable Long checkpoint) throws IOException {
         commit(changes, checkpoint, false);
     }
 
     /** The last transaction: the log holds nothing that these tables do not. */
-    void commitClosedCleanly(long checkpoint) throws IOException {
-        commit(List.of(), checkpoint, true);
+    void commitClosedCleanly(List<Mutation> changes, long checkpoint) throws IOException {
+        commit(changes, checkpoint, true);
     }
 
     private void commit(List<Mutation> changes, @Nullable Long checkpoint, boolean closedCleanly) throws IOException {
-        enter();
+        writes.enter();
         try {
             growFile(changes);
             try (Txn<ByteBuffer> txn = env.txnWrite()) {
@@ -215,10 +250,13 @@ final class LmdbTables {
                     putFact(txn, CHECKPOINT_KEY, checkpoint);
                     putFact(txn, CLOSED_CLEANLY_KEY, closedCleanly ? 1 : 0);
                 }
+                if (closedCleanly && severalLoops && !hasEntriesOfLoops(txn)) {
+                    putFact(txn, FORMAT_KEY, level(txn));
+                }
                 commitAndMeasure(txn);
             }
         } finally {
-            exit();
+            writes.exit();
         }
     }
 
@@ -236,7 +274,7 @@ final class LmdbTables {
         }
         database.put(txn, key, valueBuffer(bytes));
         if (change.table() == Table.META && change.key().equals(Storage.FORMAT_ENTRY)) {
-            putFact(txn, FORMAT_KEY, bytes.at(0));
+            putFact(txn, FORMAT_KEY, bytes.at(0) + (severalLoops ? SEVERAL_LOOPS : 0));
         }
     }
 
@@ -341,7 +379,7 @@ final class LmdbTables {
      * every transaction when there is no room.
      */
     void setAside(long bytes) throws IOException {
-        enter();
+        writes.enter();
         try {
             long loose = LOOSE_PAGES * pageBytes;
             growFile(0, bytes + loose);
@@ -356,20 +394,20 @@ final class LmdbTables {
             removeSetAside(loose);
             ageFreedPages();
         } finally {
-            exit();
+            writes.exit();
         }
     }
 
     /** Lets the next transaction use that much of what was set aside, or all if it is less. */
     void giveBack(long bytes) throws IOException {
-        enter();
+        writes.enter();
         try {
             growFile(0, 0);
             ageFreedPages();
             removeSetAside(bytes);
             ageFreedPages();
         } finally {
-            exit();
+            writes.exit();
         }
     }
 
@@ -426,7 +464,7 @@ final class LmdbTables {
      * LMDB never joins those by itself. Changes nothing where that would free less than a third of the pages.
      */
     Packed pack(Bytes from) throws IOException {
-        enter();
+        writes.enter();
         try (Txn<ByteBuffer> txn = env.txnWrite()) {
             Dbi<ByteBuffer> data = database(Table.DATA);
             List<Entry> stretch = new ArrayList<>();
@@ -449,7 +487,7 @@ final class LmdbTables {
             }
             return new Packed(worthIt, end);
         } finally {
-            exit();
+            writes.exit();
         }
     }
 
@@ -483,27 +521,15 @@ final class LmdbTables {
     }
 
     LmdbReader newReader() {
-        return new LmdbReader(this, env.txnRead());
+        return new LmdbReader(this, env.txnRead(), calls.newGate());
     }
 
     Dbi<ByteBuffer> database(Table table) {
         return Objects.requireNonNull(databases.get(table));
     }
 
-    /** Before a native call; {@link #exit} after it. */
-    void enter() {
-        if (uses.incrementAndGet() < 0) {
-            uses.decrementAndGet();
-            throw new IllegalStateException("the storage is closed");
-        }
-    }
-
-    void exit() {
-        uses.decrementAndGet();
-    }
-
     boolean isClosing() {
-        return uses.get() < 0;
+        return calls.isClosing();
     }
 
     /**
@@ -511,13 +537,8 @@ final class LmdbTables {
      * memory in a process that ends, and returns false: closing it under a reader would crash the JVM.
      */
     boolean close(long timeoutMillis, List<LmdbReader> readers) {
-        long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-        uses.addAndGet(CLOSED);
-        while (uses.get() != CLOSED) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                return false;
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        if (!calls.close(timeoutMillis)) {
+            return false;
         }
         readers.forEach(LmdbReader::closeTransaction);
         env.close();

@@ -25,24 +25,22 @@ final class MemoryTable {
     // Of combining tables only the sum is kept: at most one entry per leaf, whatever is written.
     private final LeafSums leaves = new LeafSums();
     private long writtenBytes;
-    private long generation;
     private long lastLsn;
     private boolean frozen;
     // Of the loop.
     private int readers;
+    private boolean shared;
 
-    MemoryTable(long generation) {
-        this.generation = generation;
+    MemoryTable() {
         this.tables = Stream.of(Table.values())
                 .map(table -> new NewestChanges(table, spareChunks))
                 .toList();
     }
 
     /** Removes everything and starts another generation. Call after the flush and the last read. */
-    void beginAgain(long newGeneration) {
+    void beginAgain() {
         tables.forEach(NewestChanges::clear);
         leaves.clear();
-        generation = newGeneration;
         writtenBytes = 0;
         lastLsn = 0;
         frozen = false;
@@ -50,15 +48,24 @@ final class MemoryTable {
 
     /** Keeps it as it is until {@link #unpin}, flushed or not. */
     void pin() {
-        readers++;
+        if (!shared) {
+            readers++;
+        }
     }
 
     void unpin() {
-        readers--;
+        if (!shared) {
+            readers--;
+        }
+    }
+
+    /** Keeps it as it is for ever, so that other loops may read it. */
+    void share() {
+        shared = true;
     }
 
     boolean isPinned() {
-        return readers > 0;
+        return shared || readers > 0;
     }
 
     void apply(long lsn, WriteBatch batch) {
@@ -112,11 +119,6 @@ final class MemoryTable {
 
     boolean isEmpty() {
         return lastLsn == 0;
-    }
-
-    /** Grows by one with every table. */
-    long generation() {
-        return generation;
     }
 
     /** On the heap, with overhead, without the leaves: these are bounded. */

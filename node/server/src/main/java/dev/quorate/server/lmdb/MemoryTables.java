@@ -35,11 +35,14 @@ final class MemoryTables {
      */
     private static final int LOG_PER_TABLE = 4;
 
-    private final long tableBytes;
-    private final Deque<MemoryTable> frozen = new ArrayDeque<>();
+    /** A table with this loop's batches of the checkpoint at that LSN. */
+    record FrozenTable(MemoryTable table, long checkpointLsn) {}
+
+    private long tableBytes;
+    private final Deque<FrozenTable> frozen = new ArrayDeque<>();
     // Flushed and without readers, to be used again.
     private final Deque<MemoryTable> spare = new ArrayDeque<>(MOST_FROZEN);
-    private MemoryTable active = new MemoryTable(0);
+    private MemoryTable active = new MemoryTable();
     private long activeSinceNanos = System.nanoTime();
 
     /** @param wantedBytes of a table that is frozen; less where the heap has no room for that */
@@ -50,6 +53,22 @@ final class MemoryTables {
                     "memory tables are limited to {} bytes, a twentieth of the heap, not storage.memoryTable",
                     tableBytes);
         }
+    }
+
+    /** The limit is that of the node. */
+    void divideAmong(int loops) {
+        tableBytes = Math.max(1, tableBytes / loops);
+    }
+
+    /** The frozen tables, for other loops to {@link #adopt}. */
+    List<FrozenTable> share() {
+        frozen.forEach(each -> each.table.share());
+        return List.copyOf(frozen);
+    }
+
+    /** Call before the first write. */
+    void adopt(List<FrozenTable> ofAnotherLoop) {
+        frozen.addAll(ofAnotherLoop);
     }
 
     long tableBytes() {
@@ -63,8 +82,8 @@ final class MemoryTables {
         if (change != null || frozen.isEmpty()) {
             return change;
         }
-        for (Iterator<MemoryTable> newestFirst = frozen.descendingIterator(); newestFirst.hasNext(); ) {
-            change = newestFirst.next().get(table, key);
+        for (Iterator<FrozenTable> newestFirst = frozen.descendingIterator(); newestFirst.hasNext(); ) {
+            change = newestFirst.next().table.get(table, key);
             if (change != null) {
                 return change;
             }
@@ -76,7 +95,7 @@ final class MemoryTables {
     List<MemoryTable> newestFirst() {
         List<MemoryTable> newestFirst = new ArrayList<>(MOST_FROZEN + 2);
         newestFirst.add(active);
-        frozen.descendingIterator().forEachRemaining(newestFirst::add);
+        frozen.descendingIterator().forEachRemaining(each -> newestFirst.add(each.table));
         return newestFirst;
     }
 
@@ -110,30 +129,29 @@ final class MemoryTables {
     }
 
     /** Begins a new active table and returns the one before, which is to be flushed. */
-    MemoryTable freeze() {
+    MemoryTable freeze(long checkpointLsn) {
         MemoryTable full = active;
+        Check.state(full.lastLsn() <= checkpointLsn, "a table reaches beyond the checkpoint at %d", checkpointLsn);
         full.freeze();
-        frozen.addLast(full);
+        frozen.addLast(new FrozenTable(full, checkpointLsn));
         MemoryTable again = spare.poll();
-        if (again == null) {
-            active = new MemoryTable(full.generation() + 1);
-        } else {
-            again.beginAgain(full.generation() + 1);
-            active = again;
+        if (again != null) {
+            again.beginAgain();
         }
+        active = again == null ? new MemoryTable() : again;
         return full;
     }
 
-    /** LMDB holds all of that table. */
-    void flushed(MemoryTable table) {
-        MemoryTable oldest = frozen.pollFirst();
-        Check.state(oldest == table, "memory table %d was flushed out of order", table.generation());
-        useAgain(table);
+    /** LMDB has the checkpoint at that LSN. */
+    void flushedUpTo(long lsn) {
+        while (!frozen.isEmpty() && frozen.getFirst().checkpointLsn <= lsn) {
+            useAgain(frozen.removeFirst().table);
+        }
     }
 
     void unpin(MemoryTable table) {
         table.unpin();
-        if (table != active && !frozen.contains(table)) {
+        if (!newestFirst().contains(table)) {
             useAgain(table);
         }
     }
@@ -146,18 +164,16 @@ final class MemoryTables {
         }
     }
 
-    /** How full the active table is while no other can take its place, else 0. */
-    int percent() {
-        return canFreeze()
-                ? 0
-                : (int) Math.max(
-                        active.bytes() * 100 / tableBytes, active.writtenBytes() * 100 / (LOG_PER_TABLE * tableBytes));
+    /** How full the active table is. */
+    int activePercent() {
+        return (int)
+                Math.max(active.bytes() * 100 / tableBytes, active.writtenBytes() * 100 / (LOG_PER_TABLE * tableBytes));
     }
 
     long bytes() {
         long bytes = active.bytes();
-        for (MemoryTable table : frozen) {
-            bytes += table.bytes();
+        for (FrozenTable each : frozen) {
+            bytes += each.table.bytes();
         }
         return bytes;
     }

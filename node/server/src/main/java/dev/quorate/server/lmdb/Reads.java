@@ -42,22 +42,19 @@ final class Reads {
     static final int UNTAKEN_BYTES = 4 << 20;
 
     private final StorageConfig.ReadMode mode;
-    private final EventLoop loop;
     private final LmdbTables tables;
     private final FatalErrors fatalErrors;
-    private final LmdbReader loopReader;
+    private final Queue<LmdbReader> loopReaders = new ConcurrentLinkedQueue<>();
     private final Queue<LmdbReader> idleReaders = new ConcurrentLinkedQueue<>();
     private final ThreadPoolExecutor pool;
     // Fair, or small reads would keep a large one waiting.
     private final Semaphore untaken = new Semaphore(UNTAKEN_BYTES, true);
     private volatile boolean onLoop;
 
-    Reads(StorageConfig config, EventLoop loop, LmdbTables tables, FatalErrors fatalErrors) {
+    Reads(StorageConfig config, LmdbTables tables, FatalErrors fatalErrors) {
         this.mode = config.reads();
-        this.loop = loop;
         this.tables = tables;
         this.fatalErrors = fatalErrors;
-        this.loopReader = tables.newReader();
         this.pool = Daemons.pool("quorate-read", config.readThreads(), 10, new ArrayBlockingQueue<>(QUEUED_READS));
         this.onLoop = mode != StorageConfig.ReadMode.POOL;
         reconsider();
@@ -96,57 +93,72 @@ final class Reads {
         }
     }
 
-    /** On the loop. */
-    CompletionStage<@Nullable Bytes> getNow(Table table, Bytes key) {
-        return now(reader -> reader.get(table, key));
+    OfLoop ofLoop(EventLoop loop) {
+        LmdbReader reader = tables.newReader();
+        loopReaders.add(reader);
+        return new OfLoop(loop, reader);
     }
 
-    /** Completes on the loop. */
-    CompletionStage<@Nullable Bytes> getFromPool(Table table, Bytes key) {
-        return fromPool(reader -> reader.get(table, key), value -> value == null ? 0 : value.length());
-    }
+    /** The reads of one event loop, where all its stages complete. */
+    final class OfLoop {
+        private final EventLoop loop;
+        private final LmdbReader loopReader;
 
-    CompletionStage<LmdbReader.Found> scanNow(Table table, KeyRange range, ScanBudget budget) {
-        return now(reader -> reader.scan(table, range, budget));
-    }
-
-    CompletionStage<LmdbReader.Found> scanFromPool(Table table, KeyRange range, ScanBudget budget) {
-        return fromPool(reader -> reader.scan(table, range, budget), LmdbReader.Found::bytes);
-    }
-
-    private <T extends @Nullable Object> CompletionStage<T> now(Function<LmdbReader, T> read) {
-        try {
-            return CompletableFuture.completedFuture(read.apply(loopReader));
-        } catch (RuntimeException failure) {
-            return CompletableFuture.failedFuture(failed(failure));
+        private OfLoop(EventLoop loop, LmdbReader loopReader) {
+            this.loop = loop;
+            this.loopReader = loopReader;
         }
-    }
 
-    private <T extends @Nullable Object> CompletionStage<T> fromPool(
-            Function<LmdbReader, T> read, ToLongFunction<T> size) {
-        CompletableFuture<T> stage = new CompletableFuture<>();
-        try {
-            pool.execute(() -> {
-                try {
-                    LmdbReader idle = idleReaders.poll();
-                    LmdbReader reader = idle == null ? tables.newReader() : idle;
-                    T value = read.apply(reader);
-                    idleReaders.add(reader);
-                    int bytes = (int) Math.min(UNTAKEN_BYTES, size.applyAsLong(value));
-                    untaken.acquireUninterruptibly(bytes);
-                    loop.execute(() -> {
-                        untaken.release(bytes);
-                        stage.complete(value);
-                    });
-                } catch (RuntimeException | Error failure) {
-                    StorageFailedException failed = failed(failure);
-                    loop.execute(() -> stage.completeExceptionally(failed));
-                }
-            });
-        } catch (RejectedExecutionException full) {
-            return now(read);
+        CompletionStage<@Nullable Bytes> getNow(Table table, Bytes key) {
+            return now(reader -> reader.get(table, key));
         }
-        return stage;
+
+        CompletionStage<@Nullable Bytes> getFromPool(Table table, Bytes key) {
+            return fromPool(reader -> reader.get(table, key), value -> value == null ? 0 : value.length());
+        }
+
+        CompletionStage<LmdbReader.Found> scanNow(Table table, KeyRange range, ScanBudget budget) {
+            return now(reader -> reader.scan(table, range, budget));
+        }
+
+        CompletionStage<LmdbReader.Found> scanFromPool(Table table, KeyRange range, ScanBudget budget) {
+            return fromPool(reader -> reader.scan(table, range, budget), LmdbReader.Found::bytes);
+        }
+
+        private <T extends @Nullable Object> CompletionStage<T> now(Function<LmdbReader, T> read) {
+            try {
+                return CompletableFuture.completedFuture(read.apply(loopReader));
+            } catch (RuntimeException failure) {
+                return CompletableFuture.failedFuture(failed(failure));
+            }
+        }
+
+        private <T extends @Nullable Object> CompletionStage<T> fromPool(
+                Function<LmdbReader, T> read, ToLongFunction<T> size) {
+            CompletableFuture<T> stage = new CompletableFuture<>();
+            try {
+                pool.execute(() -> {
+                    try {
+                        LmdbReader idle = idleReaders.poll();
+                        LmdbReader reader = idle == null ? tables.newReader() : idle;
+                        T value = read.apply(reader);
+                        idleReaders.add(reader);
+                        int bytes = (int) Math.min(UNTAKEN_BYTES, size.applyAsLong(value));
+                        untaken.acquireUninterruptibly(bytes);
+                        loop.execute(() -> {
+                            untaken.release(bytes);
+                            stage.complete(value);
+                        });
+                    } catch (RuntimeException | Error failure) {
+                        StorageFailedException failed = failed(failure);
+                        loop.execute(() -> stage.completeExceptionally(failed));
+                    }
+                });
+            } catch (RejectedExecutionException full) {
+                return now(read);
+            }
+            return stage;
+        }
     }
 
     /** From any thread. */
@@ -169,7 +181,7 @@ final class Reads {
             LOG.warn("the storage is closed while reads of LMDB are still under way");
         }
         List<LmdbReader> readers = new ArrayList<>(idleReaders);
-        readers.add(loopReader);
+        readers.addAll(loopReaders);
         return readers;
     }
 }

@@ -3,30 +3,30 @@ package dev.quorate.server.log;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;
-import dev.quorate.core.storage.Storage.Durable;
 import dev.quorate.core.storage.StorageFailedException;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.server.log.LogAppender.Pending;
 import dev.quorate.server.log.LogFiles.LogFile;
 import dev.quorate.server.system.Daemons;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The write-ahead log with group commit: a batch is durable once the group it went into is synced.
  *
- * <p>The event loop appends; one log thread takes everything that has arrived, writes it as one frame, syncs once, and completes the batches
- * with one task on the loop. There is no artificial wait: a group forms while the sync before it runs. Layout on disk: {@link Frames};
+ * <p>Each event loop appends through its {@link LogAppender}. One log thread takes everything that has arrived, writes it as one frame, syncs once,
+ * and completes the batches with one task on each loop. There is no artificial wait: a group forms while the sync before it runs. Layout on disk: {@link Frames};
  * reading it back: {@link LogRecovery}; files: {@link Segments}.
  *
- * <p>Every method is called on the event loop, except where it says otherwise.
+ * <p>Any thread may call.
  */
 public final class CommitLog {
     private static final Logger LOG = LoggerFactory.getLogger(CommitLog.class);
@@ -34,11 +34,13 @@ public final class CommitLog {
     /** What a group may hold at most, so that one sync stays short; a larger batch goes alone. */
     private static final long GROUP_BYTES = 4 << 20;
 
-    /** Batches of one pass of the loop that wake the log thread before the pass is over. */
-    private static final int WAKING_BATCHES = 32;
+    /** After so many groups of one batch in a row, a writer counts as alone. */
+    static final int SINGLE_GROUPS = 16;
+
+    private static final long QUICK_SYNC_NANOS = 400_000;
 
     /** Queue and accounting weigh a batch as its bytes plus a share of its frame. */
-    private static final int BATCH_SHARE_BYTES = Frames.HEADER_BYTES + Frames.ALIGNMENT;
+    static final int BATCH_SHARE_BYTES = Frames.HEADER_BYTES + Frames.ALIGNMENT;
 
     /**
      * Sizes of the log.
@@ -72,69 +74,39 @@ public final class CommitLog {
         void accept(long lsn, WriteBatch batch) throws IOException;
     }
 
-    /** One appended batch, and the promise to its writer. Linked from newest to oldest while it waits, then the other way. */
-    private static final class Pending extends CompletableFuture<Durable> {
-        final WriteBatch batch;
-        final long bytes;
-
-        @Nullable
-        Pending next;
-
-        Pending(WriteBatch batch, long bytes) {
-            this.batch = batch;
-            this.bytes = bytes;
-        }
-    }
-
-    /** A caller that waits for an LSN without having appended. */
-    private record Barrier(long lsn, CompletableFuture<Durable> stage) {}
-
     private final LogFiles files;
     private final Limits limits;
-    private final EventLoop loop;
     private final FatalErrors fatalErrors;
     private final Segments segments;
-    private final GroupWriter writer;
     private final Thread thread;
-    private final Metrics.Histogram syncNanos;
-    private final Metrics.Histogram groupBatches;
-    private final Metrics.Counter bytesSynced;
+    private final List<LogAppender> appenders = new CopyOnWriteArrayList<>();
 
-    // Shared between the loop, which pushes, and the log thread, which takes all.
-    private final AtomicReference<@Nullable Pending> queue = new AtomicReference<>();
+    /** Used by the thread that has set {@link #writing}. */
+    private final GroupWriter writer;
+
+    // Guarded by this. No thread holds the lock over a write.
+    private final Deque<Pending> queue = new ArrayDeque<>();
+    private boolean writing;
+    private boolean stopping;
+    private boolean halted;
+    private long appendedLsn;
+
     private volatile boolean parked;
-    private volatile boolean stopping;
-    private volatile boolean halted;
+    private volatile long queuedBytes;
     private volatile long syncedLsn;
     private volatile long remainingBytes;
+    private volatile int singleGroups;
+    private volatile long usualSyncNanos;
 
-    // Of the loop.
-    private final Deque<Barrier> barriers = new ArrayDeque<>();
-    private long appendedLsn;
-    private long completedLsn;
-    private long queuedBytes;
-    private int unannounced;
-    private boolean wakeScheduled;
-    private @Nullable StorageFailedException failure;
-
-    private CommitLog(Recovery recovery, long run, EventLoop loop, Metrics metrics, FatalErrors fatalErrors)
-            throws IOException {
-        long lastLsn = recovery.lastLsn();
+    private CommitLog(Recovery recovery, long run, FatalErrors fatalErrors) throws IOException {
         this.files = recovery.files;
         this.limits = recovery.limits;
-        this.loop = loop;
         this.fatalErrors = fatalErrors;
         this.segments = recovery.segments;
-        this.writer = new GroupWriter(segments, limits.segmentBytes(), run, lastLsn);
-        this.appendedLsn = lastLsn;
-        this.completedLsn = lastLsn;
-        this.syncedLsn = lastLsn;
+        this.writer = new GroupWriter(segments, limits.segmentBytes(), run, recovery.lastLsn());
+        this.appendedLsn = recovery.lastLsn();
+        this.syncedLsn = recovery.lastLsn();
         this.remainingBytes = writer.remainingBytes();
-        this.syncNanos = metrics.histogram("log_sync_nanos", "Duration of one write and sync");
-        this.groupBatches = metrics.histogram("log_group_batches", "Batches in one sync");
-        this.bytesSynced = metrics.counter("log_bytes_total", "Bytes synced");
-        metrics.gauge("log_queue_bytes", "Bytes not yet synced", () -> queuedBytes);
-        metrics.gauge("log_segments", "Commit log files", segments::count);
         this.thread = Daemons.thread("quorate-log", this::run);
     }
 
@@ -219,39 +191,36 @@ public final class CommitLog {
             }
         }
 
-        /** Starts the log thread. Not on the loop; nothing may be appended before this returns. */
-        public CommitLog start(long run, EventLoop loop, Metrics metrics, FatalErrors fatalErrors) throws IOException {
-            CommitLog log = new CommitLog(this, run, loop, metrics, fatalErrors);
+        /** Starts the log thread. Not on a loop. */
+        public CommitLog start(long run, FatalErrors fatalErrors) throws IOException {
+            CommitLog log = new CommitLog(this, run, fatalErrors);
             log.thread.start();
             return log;
         }
     }
 
-    /** Completes on the loop when the batch is durable, or with a {@link StorageFailedException} if that cannot be known. */
-    public CompletionStage<Durable> append(WriteBatch batch) {
-        long bytes = Frames.encodedBytes(batch) + BATCH_SHARE_BYTES;
-        Pending pending = new Pending(batch, bytes);
-        if (failure != null) {
-            pending.completeExceptionally(failure);
-            return pending;
-        }
-        appendedLsn++;
-        queuedBytes += bytes;
-        push(pending);
-        return pending;
+    /** The way into the log for one event loop. */
+    public LogAppender appender(EventLoop loop, Metrics metrics) {
+        LogAppender appender = new LogAppender(this, loop, metrics);
+        appenders.add(appender);
+        return appender;
     }
 
-    /** Completes on the loop when everything appended so far is durable. */
-    public CompletionStage<Durable> barrier() {
-        if (failure != null) {
-            return CompletableFuture.failedFuture(failure);
-        }
-        if (completedLsn >= appendedLsn) {
-            return CompletableFuture.completedFuture(new Durable(completedLsn));
-        }
-        Barrier barrier = new Barrier(appendedLsn, new CompletableFuture<>());
-        barriers.add(barrier);
-        return barrier.stage();
+    /** Gives the batch its LSN. */
+    synchronized void enqueue(Pending pending) {
+        pending.lsn = ++appendedLsn;
+        queuedBytes += pending.bytes;
+        queue.add(pending);
+    }
+
+    /** An appender has completed batches of so many bytes. */
+    synchronized void completed(long bytes) {
+        queuedBytes -= bytes;
+    }
+
+    /** Runs a short task with the last LSN. Every loop that appends a later batch sees what the task did. */
+    public synchronized void cut(LongConsumer task) {
+        task.accept(appendedLsn);
     }
 
     /**
@@ -277,28 +246,33 @@ public final class CommitLog {
         return (int) (queuedBytes * 100 / limits.queueBytes());
     }
 
-    public long appendedLsn() {
+    public synchronized long appendedLsn() {
         return appendedLsn;
     }
 
-    /** From any thread. */
+    public int segments() {
+        return segments.count();
+    }
+
     public long syncedLsn() {
         return syncedLsn;
     }
 
-    /** From any thread but the loop: LMDB holds everything up to here, so older segments can be used again. */
+    /** Not on a loop: LMDB holds everything up to here, so older segments can be used again. */
     public void checkpointed(long lsn) {
         segments.release(lsn);
     }
 
-    /** From any thread but the loop: makes spare segments. Throws when the disk has no room; call it again later. */
+    /** Not on a loop: makes spare segments. Throws when the disk has no room; call it again later. */
     public void prepareSegments() throws IOException {
         segments.prepare();
     }
 
-    /** Not on the loop. Writes and syncs what was appended, then ends the log thread; returns false if that takes too long. */
+    /** Not on a loop. Writes and syncs what was appended, then ends the log thread; returns false if that takes too long. */
     public boolean close(long timeoutMillis) throws IOException, InterruptedException {
-        stopping = true;
+        synchronized (this) {
+            stopping = true;
+        }
         LockSupport.unpark(thread);
         thread.join(timeoutMillis);
         if (thread.isAlive()) {
@@ -309,159 +283,139 @@ public final class CommitLog {
         return true;
     }
 
-    /** Not on the loop. Ends at once, as a crash would: what is queued is neither written nor completed. */
+    /** Not on a loop. Ends at once, as a crash would: what is queued is neither written nor completed. */
     public void halt() throws IOException, InterruptedException {
-        halted = true;
+        synchronized (this) {
+            halted = true;
+        }
         LockSupport.unpark(thread);
         thread.join();
         writer.close();
         segments.closeSpares();
     }
 
-    private void push(Pending pending) {
-        Pending newest;
-        do {
-            newest = queue.get();
-            pending.next = newest;
-        } while (!queue.compareAndSet(newest, pending));
-        if (!parked) {
-            return;
-        }
-        // Woken by the first batch of a pass, the thread would sync that one alone while all others wait for the next
-        // sync.
-        unannounced++;
-        if (unannounced == WAKING_BATCHES) {
-            wake();
-        } else if (!wakeScheduled) {
-            wakeScheduled = true;
-            loop.execute(() -> {
-                wakeScheduled = false;
-                wake();
-            });
-        }
+    boolean sleeps() {
+        return parked;
     }
 
-    private void wake() {
-        unannounced = 0;
+    void wake() {
         if (parked) {
             parked = false;
             LockSupport.unpark(thread);
         }
     }
 
-    private void run() {
-        @Nullable Pending oldest = null;
-        try {
-            oldest = awaitBatches();
-            while (oldest != null && !halted) {
-                @Nullable Pending rest = writeGroup(oldest);
-                oldest = rest == null ? awaitBatches() : rest;
+    /**
+     * Writes and syncs the one waiting batch on the calling loop, which saves its writer two changes of thread. Only while batches come one by
+     * one and the disk is quick, since the loop serves nothing meanwhile. Returns false if it has left the batch to the log's thread.
+     */
+    boolean writeAlone(LogAppender appender) {
+        if (singleGroups < SINGLE_GROUPS || usualSyncNanos >= QUICK_SYNC_NANOS) {
+            return false;
+        }
+        List<Pending> group;
+        synchronized (this) {
+            if (writing || halted || queue.size() != 1 || queue.getFirst().appender != appender) {
+                return false;
             }
-        } catch (IOException | RuntimeException | Error cause) {
-            fail(oldest, cause);
+            group = takeGroup();
+        }
+        boolean done = write(group, false);
+        synchronized (this) {
+            writing = false;
+            if (!done) {
+                singleGroups = 0;
+                queue.addFirst(group.get(0));
+            }
+            if (queue.isEmpty() && !stopping && !halted) {
+                return true;
+            }
+        }
+        LockSupport.unpark(thread);
+        return done;
+    }
+
+    private void run() {
+        for (List<Pending> group = awaitGroup(); !group.isEmpty(); group = awaitGroup()) {
+            write(group, true);
+            synchronized (this) {
+                writing = false;
+            }
         }
     }
 
-    /** All that was appended since the last call, oldest first; null when the log was closed and nothing is left. */
-    private @Nullable Pending awaitBatches() {
-        while (!halted) {
-            @Nullable Pending newest = queue.getAndSet(null);
-            if (newest != null) {
-                return reversed(newest);
+    /** Empty when the log has ended. */
+    private List<Pending> awaitGroup() {
+        while (true) {
+            synchronized (this) {
+                if (!writing && (halted || stopping && queue.isEmpty())) {
+                    return List.of();
+                }
+                if (!writing && !queue.isEmpty()) {
+                    return takeGroup();
+                }
+                parked = true;
             }
-            if (stopping) {
-                return null;
-            }
-            parked = true;
-            if (queue.get() == null && !stopping && !halted) {
-                LockSupport.park(this);
-            }
+            LockSupport.park(this);
             parked = false;
         }
-        return null;
     }
 
-    private static Pending reversed(Pending newest) {
-        Pending head = newest;
-        @Nullable Pending rest = newest.next;
-        newest.next = null;
-        while (rest != null) {
-            Pending older = rest;
-            rest = older.next;
-            older.next = head;
-            head = older;
-        }
-        return head;
-    }
-
-    /** Returns the first batch that did not fit in the group. */
-    private @Nullable Pending writeGroup(Pending first) throws IOException {
-        writer.begin();
+    /** Call with the lock. The caller must {@link #write} the group, and then end {@link #writing}. */
+    private List<Pending> takeGroup() {
+        writing = true;
+        List<Pending> group = new ArrayList<>(queue.size());
         long bytes = 0;
-        int count = 0;
-        @Nullable Pending next = first;
-        while (next != null && (count == 0 || bytes + next.bytes <= GROUP_BYTES)) {
-            writer.add(next.batch, next.bytes - BATCH_SHARE_BYTES);
-            bytes += next.bytes;
-            count++;
-            next = next.next;
+        while (!queue.isEmpty() && (group.isEmpty() || bytes + queue.getFirst().bytes <= GROUP_BYTES)) {
+            bytes += queue.getFirst().bytes;
+            group.add(queue.removeFirst());
         }
-        long startNanos = System.nanoTime();
-        writer.write();
-        long synced = writer.force();
-        long nanos = System.nanoTime() - startNanos;
-        remainingBytes = writer.remainingBytes();
-        syncedLsn = synced;
-        int batches = count;
-        long groupBytes = bytes;
-        loop.execute(() -> completeGroup(first, batches, groupBytes, synced, nanos));
-        return next;
+        return group;
     }
 
-    private void completeGroup(Pending first, int batches, long bytes, long synced, long nanos) {
-        Check.state(synced == completedLsn + batches, "a group of the log completed out of order");
-        queuedBytes -= bytes;
-        Check.state((synced == appendedLsn) == (queuedBytes == 0), "the queue of the log and its size disagree");
-        bytesSynced.add(bytes);
-        completedLsn = synced;
-        syncNanos.record(nanos);
-        groupBatches.record(batches);
-        Durable durable = new Durable(synced);
-        @Nullable Pending next = first;
-        for (int i = 0; i < batches && next != null; i++) {
-            @Nullable Pending after = next.next;
-            next.next = null;
-            next.complete(durable);
-            next = after;
+    /** Returns false if it may not wait, and the disk has refused the write. */
+    private boolean write(List<Pending> group, boolean mayWait) {
+        try {
+            writer.begin();
+            List<LogAppender> waiting = new ArrayList<>();
+            for (Pending pending : group) {
+                writer.add(pending.batch, pending.bytes - BATCH_SHARE_BYTES);
+                if (!waiting.contains(pending.appender)) {
+                    waiting.add(pending.appender);
+                }
+            }
+            long startNanos = System.nanoTime();
+            if (mayWait) {
+                writer.write();
+            } else if (!writer.tryWrite()) {
+                return false;
+            }
+            long synced = writer.force();
+            long nanos = System.nanoTime() - startNanos;
+            remainingBytes = writer.remainingBytes();
+            syncedLsn = synced;
+            singleGroups = group.size() == 1 ? Math.min(SINGLE_GROUPS, singleGroups + 1) : 0;
+            usualSyncNanos = (7 * usualSyncNanos + nanos) / 8;
+            LogAppender.SyncedGroup done = new LogAppender.SyncedGroup(synced, group.size(), nanos, waiting.get(0));
+            waiting.forEach(appender -> appender.synced(done));
+        } catch (IOException | RuntimeException | Error cause) {
+            fail(cause);
         }
-        while (!barriers.isEmpty() && barriers.getFirst().lsn() <= synced) {
-            barriers.removeFirst().stage().complete(durable);
-        }
+        return true;
     }
 
-    /** {@code oldest} heads the batches that were taken and not synced. */
-    private void fail(@Nullable Pending oldest, Throwable cause) {
+    private void fail(Throwable cause) {
+        synchronized (this) {
+            halted = true;
+        }
         StorageFailedException failed = new StorageFailedException(
                 "the commit log in " + files.location() + " failed after LSN " + syncedLsn
                         + "; what was appended later may or may not be on the disk",
                 cause);
         try {
-            loop.execute(() -> {
-                failure = failed;
-                failAll(oldest, failed);
-                @Nullable Pending newest = queue.getAndSet(null);
-                failAll(newest == null ? null : reversed(newest), failed);
-                barriers.forEach(barrier -> barrier.stage().completeExceptionally(failed));
-                barriers.clear();
-            });
+            appenders.forEach(appender -> appender.failed(failed));
         } finally {
             fatalErrors.stopProcess("write to the commit log", failed);
-        }
-    }
-
-    private static void failAll(@Nullable Pending oldest, StorageFailedException failed) {
-        for (@Nullable Pending next = oldest; next != null; next = next.next) {
-            next.completeExceptionally(failed);
         }
     }
 }

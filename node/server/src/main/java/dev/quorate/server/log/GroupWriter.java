@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Writes groups. Confined to the log thread: {@link #begin}, {@link #add} for every batch, {@link #write}, {@link #force}. Only one group is
+ * Writes groups. For one thread at a time: {@link #begin}, {@link #add} for every batch, {@link #write}, {@link #force}. Only one group is
  * under way at a time, which recovery relies on.
  */
 final class GroupWriter {
@@ -74,6 +74,23 @@ final class GroupWriter {
 
     /** Writes the group, in the next segment if it does not fit in this one. */
     Place write() throws IOException {
+        int bytes = seal();
+        segment.file().write(blocks, position - written());
+        return advance(bytes);
+    }
+
+    /** As {@link #write}, but does not wait for room on the disk. After false, the group must be begun again. */
+    boolean tryWrite() throws IOException {
+        int bytes = seal();
+        if (!segment.file().tryWrite(blocks, position - written())) {
+            return false;
+        }
+        advance(bytes);
+        return true;
+    }
+
+    /** Leaves the blocks to write in {@link #blocks}, and returns the size of the frame. */
+    private int seal() throws IOException {
         int bytes = Frames.aligned(frame.position());
         if (position + bytes > segmentBytes) {
             segments.seal(segment, nextLsn - 1);
@@ -81,11 +98,15 @@ final class GroupWriter {
             moveToStart();
         }
         Frames.seal(frame, segment.number(), position, run, nextLsn, batches, syncedLsn, crc);
-        int start = written();
-        int end = start + bytes;
+        int end = written() + bytes;
         int blocksEnd = (end + LogFile.BLOCK_BYTES - 1) & -LogFile.BLOCK_BYTES;
         blocks.put(end, ZEROS, 0, blocksEnd - end);
-        segment.file().write(blocks.clear().limit(blocksEnd), position - start);
+        blocks.clear().limit(blocksEnd);
+        return bytes;
+    }
+
+    private Place advance(int bytes) {
+        int end = written() + bytes;
         Place place = new Place(segment.number(), position, bytes);
         position += bytes;
         nextLsn += batches;

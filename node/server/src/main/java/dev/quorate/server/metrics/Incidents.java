@@ -60,11 +60,11 @@ public final class Incidents {
 
     private record Episode(long countBefore, long count, long lastNanos) {}
 
-    private final LoopMetrics metrics;
+    private final NodeMetrics metrics;
     private final Clock clock;
     private final Map<IncidentKind, Episode> episodes = new EnumMap<>(IncidentKind.class);
 
-    Incidents(LoopMetrics metrics, Clock clock) {
+    Incidents(NodeMetrics metrics, Clock clock) {
         this.metrics = metrics;
         this.clock = clock;
     }

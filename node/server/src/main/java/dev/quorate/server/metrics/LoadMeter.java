@@ -1,5 +1,6 @@
 package dev.quorate.server.metrics;
 
+import dev.quorate.core.node.Loops;
 import dev.quorate.core.runtime.Clock;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;
@@ -16,23 +17,24 @@ public final class LoadMeter {
 
     private record MeterReading(long atNanos, LoopHistogram gets, LoopHistogram writes, long errors) {}
 
-    private final LoopMetrics metrics;
+    private final NodeMetrics metrics;
     private final EventLoop loop;
     private final Clock clock;
     private final Incidents incidents;
     private final Metrics.Histogram lag;
     private final ArrayDeque<MeterReading> readings = new ArrayDeque<>();
 
-    public LoadMeter(LoopMetrics metrics, EventLoop loop, Clock clock) {
+    public LoadMeter(NodeMetrics metrics, EventLoop loop, Clock clock) {
         this.metrics = metrics;
         this.loop = loop;
         this.clock = clock;
         this.incidents = new Incidents(metrics, clock);
-        this.lag = metrics.histogram("loop_lag_seconds", "Wait for the event loop, sampled each second");
+        this.lag = metrics.ofLoop(Loops.FIRST)
+                .histogram("loop_lag_seconds", "Wait for the event loop, sampled each second");
     }
 
     public void start() {
-        keepReading();
+        metrics.refresh(this::keepReading);
     }
 
     private void keepReading() {
@@ -44,7 +46,7 @@ public final class LoadMeter {
         long dueNanos = clock.nanos() + INTERVAL.toNanos();
         loop.after(INTERVAL, () -> {
             lag.record(Math.max(0, clock.nanos() - dueNanos));
-            keepReading();
+            metrics.refresh(this::keepReading);
         });
     }
 
@@ -56,7 +58,7 @@ public final class LoadMeter {
                 metrics.value("client_failures_total") + metrics.value("client_calls_refused_total"));
     }
 
-    /** Per second, over the last four to five seconds. */
+    /** Per second, over the last four to five seconds until the last {@link NodeMetrics#refresh}. */
     public Rates rates() {
         MeterReading now = read();
         MeterReading then = readings.isEmpty() ? now : readings.peek();

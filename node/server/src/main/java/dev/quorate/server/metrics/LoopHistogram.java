@@ -51,6 +51,10 @@ final class LoopHistogram {
             byDurations.add(bucket, value);
         }
 
+        Pair plus(Pair other) {
+            return new Pair(byPowers.plus(other.byPowers, 1), byDurations.plus(other.byDurations, 1));
+        }
+
         Pair copy() {
             return new Pair(byPowers.copy(), byDurations.copy());
         }

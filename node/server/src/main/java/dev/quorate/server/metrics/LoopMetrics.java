@@ -61,6 +61,8 @@ public final class LoopMetrics implements Metrics {
 
         record Gauged(String name, String help, long value) implements Value {}
 
+        record ByLoop(String name, String help, List<Double> values) implements Value {}
+
         record Distributed(String name, String help, LoopHistogram.Pair values) implements Value {}
     }
 

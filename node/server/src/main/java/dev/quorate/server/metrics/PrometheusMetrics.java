@@ -5,9 +5,11 @@ import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 
 /**
  * Names and units by the conventions of Prometheus: seconds, bytes and ratios, with the unit last and {@code _total} for counters. The
@@ -39,6 +41,9 @@ final class PrometheusMetrics {
         if (value instanceof Value.Distributed distributed) {
             return histograms(name, value.help(), distributed.values());
         }
+        if (value instanceof Value.ByLoop byLoop) {
+            return List.of(numbers(name, value.help(), byLoop.values(), loop -> Labels.of("loop", "" + loop)));
+        }
         long number = value instanceof Value.Counted counted ? counted.value() : ((Value.Gauged) value).value();
         Renamed renamed = RENAMED.get(name);
         return renamed == null
@@ -67,22 +72,31 @@ final class PrometheusMetrics {
     }
 
     private static MetricSnapshot number(String name, String help, double value) {
+        return numbers(name, help, List.of(value), only -> Labels.EMPTY);
+    }
+
+    private static MetricSnapshot numbers(String name, String help, List<Double> values, IntFunction<Labels> labels) {
         if (name.endsWith(COUNTER_SUFFIX)) {
-            return CounterSnapshot.builder()
+            CounterSnapshot.Builder counter = CounterSnapshot.builder()
                     .name(PREFIX + name.substring(0, name.length() - COUNTER_SUFFIX.length()))
-                    .help(help)
-                    .dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
-                            .value(value)
-                            .build())
-                    .build();
+                    .help(help);
+            for (int i = 0; i < values.size(); i++) {
+                counter.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
+                        .value(values.get(i))
+                        .labels(labels.apply(i))
+                        .build());
+            }
+            return counter.build();
         }
-        return GaugeSnapshot.builder()
-                .name(PREFIX + name)
-                .help(help)
-                .dataPoint(GaugeSnapshot.GaugeDataPointSnapshot.builder()
-                        .value(value)
-                        .build())
-                .build();
+        GaugeSnapshot.Builder gauge =
+                GaugeSnapshot.builder().name(PREFIX + name).help(help);
+        for (int i = 0; i < values.size(); i++) {
+            gauge.dataPoint(GaugeSnapshot.GaugeDataPointSnapshot.builder()
+                    .value(values.get(i))
+                    .labels(labels.apply(i))
+                    .build());
+        }
+        return gauge.build();
     }
 
     private static MetricSnapshot histogram(String name, String help, LoopHistogram values, double divisor) {

@@ -33,7 +33,7 @@ public final class PrometheusText implements AutoCloseable {
     private static final long IDLE_SECONDS = 60;
 
     private final LogRateLimits failures = new LogRateLimits(new SystemClock());
-    private final LoopMetrics metrics;
+    private final NodeMetrics metrics;
     private final EventLoop loop;
     private final ThreadPoolExecutor thread;
 
@@ -46,7 +46,7 @@ public final class PrometheusText implements AutoCloseable {
     private @Nullable JvmGcMetrics collections;
     private List<LoopMetrics.Value> values = List.of();
 
-    public PrometheusText(LoopMetrics metrics, EventLoop loop) {
+    public PrometheusText(NodeMetrics metrics, EventLoop loop) {
         this.metrics = metrics;
         this.loop = loop;
         this.thread = Daemons.pool("quorate-metrics", 1, IDLE_SECONDS, new LinkedBlockingQueue<>());
@@ -68,6 +68,10 @@ public final class PrometheusText implements AutoCloseable {
 
     private void make(CompletableFuture<String> page) {
         making = true;
+        metrics.refresh(() -> write(page));
+    }
+
+    private void write(CompletableFuture<String> page) {
         try {
             List<LoopMetrics.Value> now = metrics.snapshot();
             thread.execute(() -> {

@@ -61,7 +61,7 @@ public final class IdentityFile implements BootSource {
 
     private final Path file;
     private final EventLoop loop;
-    private Identity identity;
+    private volatile Identity identity;
 
     private IdentityFile(Path file, EventLoop loop, Identity identity) {
         this.file = file;

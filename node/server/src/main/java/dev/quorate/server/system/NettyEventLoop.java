@@ -1,6 +1,9 @@
 package dev.quorate.server.system;
 
+import dev.quorate.core.node.LoopRules;
+import dev.quorate.core.node.Loops;
 import dev.quorate.core.runtime.EventLoop;
+import dev.quorate.core.runtime.Metrics;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
@@ -14,18 +17,22 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
-import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.grpc.netty.shaded.io.netty.util.concurrent.FastThreadLocalThread;
 import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The one thread of a node. It is the transport's own event loop: servers and channels share it and call without an executor in
+ * One thread of a node. It is the transport's own event loop: servers and channels share it and call without an executor in
  * between, so a request is decoded, decided, logged and fanned out without a thread hop.
  *
  * <p>If a task throws an exception, the node's state may be wrong, and no caller waits for the outcome. So the exception goes to {@code defects}, which
@@ -35,22 +42,132 @@ public final class NettyEventLoop implements EventLoop {
     private static final Duration QUIET = Duration.ZERO;
     private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
 
+    private final String threadName;
+    private final int index;
     private final MultiThreadIoEventLoopGroup group;
     private final SingleThreadEventLoop loop;
     private final boolean epoll;
     private final Consumer<Throwable> defects;
 
+    // Set before the node serves.
+    private List<NettyEventLoop> siblings = List.of(this);
+    private Loops loops;
+    private Metrics.Histogram waits = nanos -> {};
+
+    // Of the loop: by sibling, the tasks of this pass for it.
+    private final List<List<Runnable>> outgoing = new ArrayList<>();
+    private boolean passScheduled;
+
+    /** Knows its loop, so that a sibling recognises its tasks. */
+    private final class LoopThread extends FastThreadLocalThread {
+        private final NettyEventLoop owner = NettyEventLoop.this;
+
+        LoopThread(Runnable work) {
+            super(work, threadName);
+            setDaemon(false);
+        }
+    }
+
+    /** The first loop of a node. */
     public NettyEventLoop(String threadName, Consumer<Throwable> defects) {
+        this(threadName, Loops.FIRST, defects);
+    }
+
+    private NettyEventLoop(String threadName, int index, Consumer<Throwable> defects) {
+        this.threadName = threadName;
+        this.index = index;
         this.epoll = Epoll.isAvailable();
         this.defects = defects;
         IoHandlerFactory handlers = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-        this.group = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(threadName, false), handlers);
+        ThreadFactory threads = LoopThread::new;
+        this.group = new MultiThreadIoEventLoopGroup(1, threads, handlers);
         this.loop = (SingleThreadEventLoop) group.next();
+        this.loops = new Loops(Loops.FIRST, List.of(this), new LoopRules());
+    }
+
+    /** Call once, on the first loop's object, before the node serves. They stop with it. */
+    public void addSiblings(int count) {
+        List<NettyEventLoop> all = new ArrayList<>(List.of(this));
+        for (int next = 1; next <= count; next++) {
+            all.add(new NettyEventLoop(threadName + "." + next, next, defects));
+        }
+        for (NettyEventLoop each : all) {
+            each.siblings = List.copyOf(all);
+            each.loops = new Loops(each.index, List.copyOf(all), new LoopRules());
+            all.forEach(to -> each.outgoing.add(new ArrayList<>()));
+        }
+    }
+
+    /** Call before the node serves. */
+    public void measureWaits(Metrics metrics) {
+        waits = metrics.histogram("loop_wait_seconds", "Wait of tasks passed between event loops");
+    }
+
+    /** Among its siblings, from 0. */
+    public int index() {
+        return index;
+    }
+
+    /** All loops of the node, this one included. */
+    public List<NettyEventLoop> siblings() {
+        return siblings;
+    }
+
+    /** The way from this loop to its siblings. */
+    public Loops loops() {
+        return loops;
+    }
+
+    /** The tasks of a sibling arrive together at the end of its pass: one by one, each could cost a wake-up. */
+    @Override
+    public void execute(Runnable task) {
+        if (siblings.size() > 1
+                && Thread.currentThread() instanceof LoopThread thread
+                && thread.owner != this
+                && thread.owner.siblings.get(0) == siblings.get(0)) {
+            thread.owner.passTo(index, task);
+        } else {
+            loop.execute(() -> run(task));
+        }
+    }
+
+    private void passTo(int sibling, Runnable task) {
+        outgoing.get(sibling).add(task);
+        if (!passScheduled) {
+            passScheduled = true;
+            loop.execute(this::passAll);
+        }
+    }
+
+    private void passAll() {
+        passScheduled = false;
+        long nowNanos = System.nanoTime();
+        for (NettyEventLoop sibling : siblings) {
+            if (!outgoing.get(sibling.index).isEmpty()) {
+                sibling.take(outgoing.set(sibling.index, new ArrayList<>()), nowNanos);
+            }
+        }
+    }
+
+    private void take(List<Runnable> tasks, long sentNanos) {
+        try {
+            loop.execute(() -> {
+                waits.record(System.nanoTime() - sentNanos);
+                tasks.forEach(this::run);
+            });
+        } catch (RejectedExecutionException stopped) {
+            // The loops of a node stop one after the other.
+        }
     }
 
     @Override
-    public void execute(Runnable task) {
-        loop.execute(() -> run(task));
+    public boolean isCurrent() {
+        return loop.inEventLoop();
+    }
+
+    @Override
+    public boolean isIdle() {
+        return loop.pendingTasks() == 0;
     }
 
     @Override
@@ -70,13 +187,9 @@ public final class NettyEventLoop implements EventLoop {
         loop.execute(() -> loop.execute(() -> run(task)));
     }
 
-    public boolean inLoop() {
-        return loop.inEventLoop();
-    }
-
     /** Runs the task on the loop and waits for its value. For start, stop and operators' threads, never for the path of a request. */
     public <T> T ask(Duration limit, Supplier<T> task) throws TimeoutException, InterruptedException {
-        if (inLoop()) {
+        if (isCurrent()) {
             return task.get();
         }
         CompletableFuture<T> answer = new CompletableFuture<>();
@@ -109,8 +222,14 @@ public final class NettyEventLoop implements EventLoop {
         return epoll ? EpollSocketChannel.class : NioSocketChannel.class;
     }
 
-    /** Runs what is queued and ends the thread. Not to be called on the loop. */
+    /** Runs what is queued and ends the threads of all siblings. Not to be called on one of them. */
     public void stop() throws InterruptedException {
+        for (NettyEventLoop each : siblings) {
+            each.stopThread();
+        }
+    }
+
+    private void stopThread() throws InterruptedException {
         Future<?> stopped = group.shutdownGracefully(QUIET.toMillis(), STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         if (!stopped.await(2 * STOP_LIMIT.toMillis())) {
             defects.accept(

@@ -6,7 +6,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/** A connection to this node, encrypted or not. Confined to the event loop. */
+/** A connection to this node, encrypted or not. Written on its loop, read on the first. */
 final class AcceptedConnection {
     static final Attributes.Key<AcceptedConnection> KEY = Attributes.Key.create("quorate-caller");
 
@@ -15,8 +15,8 @@ final class AcceptedConnection {
 
     final Port port;
     final InetSocketAddress remote;
-    Caller caller;
-    boolean anonymous;
+    volatile Caller caller;
+    volatile boolean anonymous;
 
     AcceptedConnection(@Nullable Channel channel, InetSocketAddress remote, Port port, Caller caller) {
         this.channel = channel;
@@ -32,7 +32,7 @@ final class AcceptedConnection {
     /** At once: gRPC's own close would wait for streams that never end. */
     void close() {
         if (channel != null) {
-            channel.unsafe().close(channel.voidPromise());
+            channel.eventLoop().execute(() -> channel.unsafe().close(channel.voidPromise()));
         }
     }
 }

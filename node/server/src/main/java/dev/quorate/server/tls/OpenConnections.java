@@ -5,19 +5,19 @@ import io.grpc.Grpc;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import java.net.InetSocketAddress;
-import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The accepted connections of a node; {@code limits.connections} bounds those of clients. Confined to the event loop. */
+/** The accepted connections of a node; {@code limits.connections} bounds those of clients. Any loop may call. */
 public final class OpenConnections {
     /** Of one list. */
     private static final int MOST_HOSTS = 100;
 
-    private final Set<AcceptedConnection> open = new LinkedHashSet<>();
+    private final Set<AcceptedConnection> open = ConcurrentHashMap.newKeySet();
 
     OpenConnections() {}
 

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *   <li>once its ring requires TLS: never.
  * </ul>
  *
- * Credentials may be asked for on any thread; the rest is confined to the event loop.
+ * Only the first loop calls {@link #follow}; the rest is for any thread.
  */
 public final class TransportSecurity implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TransportSecurity.class);
@@ -47,12 +48,12 @@ public final class TransportSecurity implements AutoCloseable {
     private final boolean insecure;
     private final EventLoop loop;
     private final OpenConnections connections = new OpenConnections();
-    private final Metrics.Counter refusals;
+    private final LongAdder refusals = new LongAdder();
     private final LogRateLimits refusalLines = new LogRateLimits(new SystemClock());
     private BiConsumer<String, String> audit = (address, reason) -> {};
 
     /** Null before the node has a ring. */
-    private @Nullable Security rule;
+    private volatile @Nullable Security rule;
 
     private List<ClusterLink> links = List.of();
 
@@ -60,7 +61,7 @@ public final class TransportSecurity implements AutoCloseable {
         this.tls = tls;
         this.insecure = insecure;
         this.loop = loop;
-        this.refusals = metrics.counter("tls_connections_refused_total", "Failed handshakes and refused plaintext");
+        metrics.gauge("tls_connections_refused_total", "Failed handshakes and refused plaintext", refusals::sum);
         metrics.gauge(
                 "tls_certificate_expires_seconds",
                 "Until a certificate must be replaced; -1 without TLS",

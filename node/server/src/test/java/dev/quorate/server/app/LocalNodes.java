@@ -36,6 +36,10 @@ final class LocalNodes implements AutoCloseable {
     /** The system may give a port again that no node has taken yet. */
     private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
 
+    /** {@code QUORATE_LOOPS=4} runs all tests with so many loops. */
+    private static final Map<String, String> LOOPS =
+            Map.of("QUORATE_LOOPS", System.getenv().getOrDefault("QUORATE_LOOPS", "1"));
+
     private static final int PORTS = 4_000;
 
     /** Below the ports that the kernel gives out, and apart for the two JVMs of the build: a port is free while its node is down. */
@@ -73,7 +77,7 @@ final class LocalNodes implements AutoCloseable {
     }
 
     NodeProcess startNode(int number) throws Exception {
-        NodeProcess node = startWith(number, yaml(number, "6c3f8a52-0000-4000-8000-00000000c0de", SEED));
+        NodeProcess node = startWith(number, yaml(number));
         running.put(number, node);
         return node;
     }
@@ -84,7 +88,7 @@ final class LocalNodes implements AutoCloseable {
         Path file = directory.resolve("kvnode.yaml");
         Files.writeString(file, yaml);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-        NodeSettings settings = ConfigFile.read(file, Map.of(), fatal::add);
+        NodeSettings settings = ConfigFile.read(file, yaml.contains("loops:") ? Map.of() : LOOPS, fatal::add);
         NodeProcess node =
                 NodeProcess.start(settings, lifecycle, (what, cause) -> fatal.add(what + ": " + cause), named -> {});
         running.put(number, node);
@@ -114,6 +118,10 @@ final class LocalNodes implements AutoCloseable {
                 + "}\nlisten: {client: '"
                 + address(key, 0) + "', peer: '" + address(key, 1) + "', admin: '" + address(key, 2) + "'}\n"
                 + STORAGE + "transfer: {purgeDelay: 1s}\n";
+    }
+
+    String yaml(int number) throws IOException {
+        return yaml(number, "6c3f8a52-0000-4000-8000-00000000c0de", SEED);
     }
 
     String yaml(int number, String clusterId, String seed) throws IOException {

@@ -38,7 +38,7 @@ class MultiCallsTest {
 
     @Test
     void unreadAnswersAreLimitedInBytesAndTime(@TempDir Path folder) throws Exception {
-        try (LocalNodes nodes = LocalNodes.start(folder, 1, BOUNDS)) {
+        try (LocalNodes nodes = LocalNodes.start(folder, 1, "loops: 1\n" + BOUNDS)) {
             KvServiceGrpc.KvServiceBlockingStub kv = nodes.kv(1);
             ByteString value = ByteString.copyFrom(new byte[7_000]);
             for (int i = 0; i < KEYS / 2; i++) {

@@ -35,7 +35,7 @@ class OverloadTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void eachWriteIsStoredOrRefusedAndAfterwardsNoneIsRefused(boolean shortcut, @TempDir Path folder) throws Exception {
-        String limits = "limits: {operations: " + TAKEN_AT_ONCE + ", unaryShortcut: " + shortcut + "}\n";
+        String limits = "loops: 1\nlimits: {operations: " + TAKEN_AT_ONCE + ", unaryShortcut: " + shortcut + "}\n";
         try (LocalNodes nodes = LocalNodes.start(folder, 1, limits)) {
             List<KvServiceFutureStub> clients = Stream.generate(
                             () -> nodes.channel(nodes.node(1).clientAddress()))

@@ -74,7 +74,8 @@ class ClientConnectionsTest {
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .bossEventLoopGroup(loop.group())
                 .workerEventLoopGroup(loop.group())
-                .channelFactory(connections.watching(loop.serverChannel(), 100, 1024))
+                .channelFactory(connections.watching(
+                        new SharedPort().listenerOf(loop), new SharedPort().connections(), 100, 1024))
                 .addTransportFilter(connections)
                 .directExecutor()
                 .addService(ServerInterceptors.intercept(new LargeAnswers(admission), admission))

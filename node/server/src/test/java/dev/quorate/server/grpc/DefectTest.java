@@ -202,7 +202,7 @@ class DefectTest {
                         new MembershipLog(),
                         capacity,
                         LinkTransport.NONE),
-                SafetyRules.production(metrics));
+                SafetyRules.production(metrics, Runnable::run));
         assertThat(core.start().toCompletableFuture()).isCompleted();
         ClientConnections connections = new ClientConnections(capacity, loop, metrics);
         Admission admission =

@@ -69,7 +69,8 @@ class GrpcRefusalsTest {
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .bossEventLoopGroup(loop.group())
                 .workerEventLoopGroup(loop.group())
-                .channelFactory(connections.watching(loop.serverChannel(), 100, 1000))
+                .channelFactory(connections.watching(
+                        new SharedPort().listenerOf(loop), new SharedPort().connections(), 100, 1000))
                 .addTransportFilter(connections)
                 .directExecutor()
                 .addService(

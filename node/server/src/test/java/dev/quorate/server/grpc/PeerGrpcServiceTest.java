@@ -433,7 +433,7 @@ class PeerGrpcServiceTest {
             out.onNext(ExchangeRequest.newBuilder()
                     .setGreeting(PeerFixture.identity(N2).greetingTo(N1))
                     .build());
-            assertThat(next().getGreeting())
+            assertThat(next().getGreeting().toBuilder().clearLoops().build())
                     .isEqualTo(new PeerLimits(MAX_BYTES, MAX_MESSAGE_BYTES)
                             .addTo(PeerFixture.identity(N1).greetingTo(N2)));
         }

@@ -333,6 +333,7 @@ class PeerGrpcTransportTest {
                         assertThat(message.getGreeting().toBuilder()
                                         .clearChallenge()
                                         .clearStream()
+                                        .clearLoops()
                                         .build())
                                 .isEqualTo(LIMITS.addTo(PeerFixture.identity(N1).greetingTo(N2)));
                         observer.onNext(ExchangeResponse.newBuilder()

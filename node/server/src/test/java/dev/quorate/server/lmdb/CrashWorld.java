@@ -84,7 +84,7 @@ final class CrashWorld implements AutoCloseable {
     // The process.
     private LmdbTables tables;
     private ManualLog log;
-    private MemoryTable active = new MemoryTable(0);
+    private MemoryTable active = new MemoryTable();
     private final Deque<MemoryTable> frozen = new ArrayDeque<>();
     private Flusher.@Nullable FlushPlan flush;
     private boolean flushedSome;
@@ -172,7 +172,7 @@ final class CrashWorld implements AutoCloseable {
         }
         active.freeze();
         frozen.addLast(active);
-        active = new MemoryTable(active.generation() + 1);
+        active = new MemoryTable();
         if (mistakes.contains(Mistake.RECYCLE_EARLY)) {
             log.checkpointed(frozen.getLast().lastLsn());
         }
@@ -184,7 +184,7 @@ final class CrashWorld implements AutoCloseable {
             return;
         }
         if (flush == null) {
-            flush = new Flusher.FlushPlan(table, 1 << 20, FLUSH_ENTRIES);
+            flush = new Flusher.FlushPlan(List.of(table), 1 << 20, FLUSH_ENTRIES);
         }
         List<Mutation> changes = flush.next();
         boolean last = !flush.hasNext();
@@ -259,7 +259,7 @@ final class CrashWorld implements AutoCloseable {
             seen.crashesDuringFlush++;
         }
         tables.close(1_000, List.of());
-        active = new MemoryTable(0);
+        active = new MemoryTable();
         frozen.clear();
         flush = null;
         flushedSome = false;

@@ -27,14 +27,14 @@ class FlusherTest {
 
     @Test
     void plansTransactionsByBytesAndEntriesInKeyOrder() {
-        MemoryTable table = new MemoryTable(0);
+        MemoryTable table = new MemoryTable();
         WriteBatch batch = new WriteBatch();
         for (int i = 99; i >= 10; i--) {
             batch.andPut(Table.DATA, Bytes.utf8("k" + i), Bytes.owning(new byte[97]));
         }
         table.apply(1, batch.andDelete(Table.META, Bytes.utf8("gone")));
         table.freeze();
-        Flusher.FlushPlan plan = new Flusher.FlushPlan(table, 1000, 8);
+        Flusher.FlushPlan plan = new Flusher.FlushPlan(List.of(table), 1000, 8);
         List<Mutation> all = new ArrayList<>();
         while (plan.hasNext()) {
             List<Mutation> transaction = plan.next();
@@ -48,7 +48,7 @@ class FlusherTest {
 
     @Test
     void additionsToLeavesAreInTheTransactionOfTheCheckpoint() {
-        MemoryTable table = new MemoryTable(0);
+        MemoryTable table = new MemoryTable();
         for (int i = 0; i < 20; i++) {
             table.apply(
                     i + 1,
@@ -56,7 +56,7 @@ class FlusherTest {
                             .andAdd(new LeafDelta(i % 2, 1L << i, 1)));
         }
         table.freeze();
-        Flusher.FlushPlan plan = new Flusher.FlushPlan(table, 1000, 8);
+        Flusher.FlushPlan plan = new Flusher.FlushPlan(List.of(table), 1000, 8);
         List<Mutation> transaction = List.of();
         while (plan.hasNext()) {
             assertThat(transaction).noneMatch(change -> change.table() == Table.MERKLE);
@@ -71,10 +71,10 @@ class FlusherTest {
     /** Nothing but additions is a table too: the plan is not empty. */
     @Test
     void aTableOfAdditionsAloneIsOneTransaction() {
-        MemoryTable table = new MemoryTable(0);
+        MemoryTable table = new MemoryTable();
         table.apply(1, new WriteBatch().andAdd(new LeafDelta(9, 1, 1)));
         table.freeze();
-        Flusher.FlushPlan plan = Flusher.FlushPlan.of(table);
+        Flusher.FlushPlan plan = Flusher.FlushPlan.of(List.of(table));
         assertThat(plan.next()).hasSize(1);
         assertThat(plan.hasNext()).isFalse();
     }
@@ -88,7 +88,7 @@ class FlusherTest {
         tables.commit(List.of(), 5L);
         assertThat(tables.checkpoint()).isEqualTo(5);
         assertThat(tables.closedCleanly()).isFalse();
-        tables.commitClosedCleanly(6);
+        tables.commitClosedCleanly(List.of(), 6);
         assertThat(tables.closedCleanly()).isTrue();
         tables.startRun(2);
         assertThat(tables.closedCleanly()).isFalse();
@@ -167,7 +167,7 @@ class FlusherTest {
         CompletableFuture<Throwable> failed = new CompletableFuture<>();
         Flusher flusher = new Flusher(tables, new DiskSpace(directory, 0, 0), new Flusher.Events() {
             @Override
-            public void flushed(MemoryTable table) {
+            public void flushed(long lsn) {
                 failed.completeExceptionally(new AssertionError("flushed into a closed environment"));
             }
 
@@ -176,11 +176,11 @@ class FlusherTest {
                 assertThat(failed.complete(cause)).isTrue();
             }
         });
-        MemoryTable table = new MemoryTable(0);
+        MemoryTable table = new MemoryTable();
         table.apply(1, WriteBatch.put(Table.DATA, Bytes.utf8("k"), Bytes.EMPTY));
         table.freeze();
         flusher.start();
-        flusher.flush(table);
+        flusher.flush(List.of(table), 1);
         assertThat(failed.get(30, TimeUnit.SECONDS)).hasMessageContaining("closed");
         flusher.halt();
         assertThat(flusher.room().isUsedUp()).isFalse();

@@ -36,7 +36,20 @@ class LmdbStorageContractTest {
         }
     }
 
-    private static StorageConfig small(Path directory, ReadMode reads) {
+    @Nested
+    class OnTheLastOfFourLoops extends StorageContractTest {
+        @Override
+        protected Host newHost() {
+            return new RealStorageHost(directory -> small(directory, ReadMode.POOL), 4);
+        }
+
+        @Override
+        protected int seeds() {
+            return SEEDS / 3;
+        }
+    }
+
+    static StorageConfig small(Path directory, ReadMode reads) {
         return new StorageConfig(
                 directory,
                 2 << 20,

@@ -25,11 +25,10 @@ class MemoryTableTest {
         forEachSeed(500, seed -> {
             SplittableRandom random = new SplittableRandom(seed);
             Table of = random.nextBoolean() ? Table.DATA : Table.HINTS;
-            MemoryTable table = new MemoryTable(0);
+            MemoryTable table = new MemoryTable();
             for (int generation = 0; generation < 3; generation++) {
                 checkGeneration(table, of, random);
-                table.beginAgain(generation + 1);
-                assertThat(table.generation()).isEqualTo(generation + 1);
+                table.beginAgain();
                 assertThat(table.isEmpty()).isTrue();
                 assertThat(table.bytes()).isZero();
                 assertThat(table.writtenBytes()).isZero();
@@ -65,7 +64,7 @@ class MemoryTableTest {
 
     @Test
     void countsItsEntriesAndAllWrites() {
-        MemoryTable table = new MemoryTable(0);
+        MemoryTable table = new MemoryTable();
         assertThat(table.isEmpty()).isTrue();
         table.apply(7, WriteBatch.put(Table.DATA, Bytes.utf8("key"), Bytes.owning(new byte[100])));
         long first = table.bytes();

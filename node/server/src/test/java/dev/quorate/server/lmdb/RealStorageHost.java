@@ -1,9 +1,11 @@
 package dev.quorate.server.lmdb;
 
 import dev.quorate.core.storage.StorageContractTest;
+import dev.quorate.server.log.FatalErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -17,27 +19,48 @@ import org.jspecify.annotations.Nullable;
 final class RealStorageHost implements StorageContractTest.Host {
     private final Path directory;
     private final StorageConfig config;
-    private final TestLoop loop = new TestLoop();
+    private final List<TestLoop> loops;
+    private final TestLoop loop;
     private final List<Throwable> fatal = new CopyOnWriteArrayList<>();
-    private LmdbStorage storage;
+    private List<LmdbStorage> byLoop;
 
     RealStorageHost(Function<Path, StorageConfig> config) {
+        this(config, 1);
+    }
+
+    /** The last of the loops is the one that tests use. */
+    RealStorageHost(Function<Path, StorageConfig> config, int loopCount) {
+        this.loops = Stream.generate(TestLoop::new).limit(loopCount).toList();
+        this.loop = loops.get(loopCount - 1);
         try {
             this.directory = FastDirectory.create("quorate-storage-");
             this.config = config.apply(directory.resolve("data"));
-            this.storage = open();
+            this.byLoop = open();
         } catch (IOException failure) {
             throw new AssertionError(failure);
         }
     }
 
-    private LmdbStorage open() throws IOException {
-        return LmdbStorage.open(config, loop, new SilentMetrics(), (what, cause) -> fatal.add(cause));
+    private List<LmdbStorage> open() throws IOException {
+        return open(config, loops, (what, cause) -> fatal.add(cause));
+    }
+
+    /** Opens the storage for all these loops, as a node does. */
+    static List<LmdbStorage> open(StorageConfig config, List<TestLoop> loops, FatalErrors fatal) throws IOException {
+        TestLoop first = loops.get(0);
+        LmdbStorage opened = LmdbStorage.open(config, first, new SilentMetrics(), fatal);
+        List<LmdbStorage> all = new ArrayList<>(List.of(opened));
+        loops.stream().skip(1).forEach(other -> all.add(opened.ofAnotherLoop(other, new SilentMetrics())));
+        if (loops.size() > 1) {
+            first.await(first.<CompletionStage<Void>>call(
+                    () -> opened.expectSeveralLoops().thenCompose(marked -> opened.shareWithAllLoops())));
+        }
+        return all;
     }
 
     @Override
     public LmdbStorage storage() {
-        return storage;
+        return byLoop.get(byLoop.size() - 1);
     }
 
     @Override
@@ -58,8 +81,8 @@ final class RealStorageHost implements StorageContractTest.Host {
     @Override
     public void restart() {
         try {
-            storage.close();
-            storage = open();
+            byLoop.get(0).close();
+            byLoop = open();
         } catch (IOException | InterruptedException failure) {
             throw new AssertionError(failure);
         }
@@ -68,8 +91,8 @@ final class RealStorageHost implements StorageContractTest.Host {
     @Override
     public void crash() {
         try {
-            storage.halt();
-            storage = open();
+            byLoop.get(0).halt();
+            byLoop = open();
         } catch (IOException | InterruptedException failure) {
             throw new AssertionError(failure);
         }
@@ -83,8 +106,8 @@ final class RealStorageHost implements StorageContractTest.Host {
     @Override
     public void close() {
         try {
-            storage.close();
-            loop.close();
+            byLoop.get(0).close();
+            loops.forEach(TestLoop::close);
             try (Stream<Path> files = Files.walk(directory)) {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                     Files.delete(file);

@@ -2,6 +2,7 @@ package dev.quorate.server.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.runtime.EventLoop;
@@ -9,8 +10,8 @@ import dev.quorate.core.storage.Storage.Durable;
 import dev.quorate.core.storage.StorageFailedException;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
-import dev.quorate.server.lmdb.SilentMetrics;
 import dev.quorate.server.lmdb.TestLoop;
+import dev.quorate.server.metrics.LoopMetrics;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +31,10 @@ class CommitLogTest {
     private final AtomicInteger tasks = new AtomicInteger();
     private final CompletableFuture<Throwable> fatal = new CompletableFuture<>();
 
+    private final LoopMetrics metrics = new LoopMetrics();
+    private volatile boolean idle;
+    private LogAppender appender;
+
     @AfterEach
     void stopLoop() {
         loop.close();
@@ -42,7 +47,7 @@ class CommitLogTest {
         List<CompletionStage<Durable>> stages = loop.call(() -> {
             List<CompletionStage<Durable>> all = new ArrayList<>();
             for (int i = 0; i < 20; i++) {
-                all.add(log.append(batch(10)));
+                all.add(appender.append(batch(10)));
             }
             return all;
         });
@@ -57,12 +62,97 @@ class CommitLogTest {
     }
 
     @Test
+    void aLoopWithNothingElseToDoSyncsALoneWriterItself() throws IOException, InterruptedException {
+        CommitLog log = start();
+        for (int i = 0; i < 2 * CommitLog.SINGLE_GROUPS; i++) {
+            appendOne(log);
+        }
+        assertThat(syncsOnTheLoop()).as("of a busy loop").isZero();
+
+        long lastLsn = appendUntilTheLoopSyncs(log);
+
+        assertThat(log.close(10_000)).isTrue();
+        assertThat(files.forces()).isGreaterThanOrEqualTo((int) lastLsn);
+        assertThat(log.syncedLsn()).isEqualTo(lastLsn);
+    }
+
+    @Test
+    void theLoopLeavesSyncsToTheThreadOnceBatchesComeTogether() throws IOException, InterruptedException {
+        CommitLog log = start();
+        appendUntilTheLoopSyncs(log);
+        await().until(log::sleeps);
+        loop.await(loop.<CompletionStage<Durable>>call(() -> {
+            ignoringOutcome(appender.append(batch(10)));
+            return appender.append(batch(10));
+        }));
+        long before = syncsOnTheLoop();
+
+        for (int i = 0; i < CommitLog.SINGLE_GROUPS; i++) {
+            appendOne(log);
+        }
+
+        assertThat(syncsOnTheLoop()).isEqualTo(before);
+        assertThat(log.close(10_000)).isTrue();
+    }
+
+    @Test
+    void theLoopNeverWaitsForRoomOnTheDisk() throws IOException, InterruptedException {
+        CommitLog log = start();
+        long before = appendUntilTheLoopSyncs(log);
+        files.refuseWritesThatCannotWait();
+
+        assertThat(appendOne(log)).isEqualTo(before + 1);
+
+        assertThat(syncsOnTheLoop()).isEqualTo(1);
+        assertThat(log.close(10_000)).isTrue();
+        assertThat(ManualLog.open(files, LIMITS.segmentBytes(), before - 1, 2, (lsn, batch) -> {})
+                        .recoveredLsn())
+                .isEqualTo(before + 1);
+    }
+
+    @Test
+    void aFailedSyncOnTheLoopEndsTheProcessToo() throws IOException, InterruptedException {
+        CommitLog log = start();
+        appendUntilTheLoopSyncs(log);
+        files.failForce(new IOException("Input/output error"));
+
+        assertThatThrownBy(() -> appendOne(log)).isInstanceOf(StorageFailedException.class);
+
+        assertThat(loop.await(fatal)).hasRootCauseMessage("Input/output error");
+        assertThat(log.close(10_000)).isTrue();
+    }
+
+    private long appendUntilTheLoopSyncs(CommitLog log) throws IOException {
+        idle = true;
+        long lsn = 0;
+        while (syncsOnTheLoop() == 0) {
+            lsn = appendOne(log);
+            assertThat(lsn).isLessThan(10_000);
+        }
+        return lsn;
+    }
+
+    private long appendOne(CommitLog log) throws IOException {
+        log.checkpointed(log.syncedLsn());
+        log.prepareSegments();
+        while (!log.sleeps()) {
+            Thread.onSpinWait();
+        }
+        return loop.await(loop.<CompletionStage<Durable>>call(() -> appender.append(batch(10))))
+                .lsn();
+    }
+
+    private long syncsOnTheLoop() {
+        return loop.call(() -> metrics.value("log_loop_syncs_total"));
+    }
+
+    @Test
     void closeWritesWhatIsQueued() throws IOException, InterruptedException {
         CommitLog log = start();
         CompletionStage<Durable> last = loop.call(() -> {
-            CompletionStage<Durable> newest = log.append(batch(10));
+            CompletionStage<Durable> newest = appender.append(batch(10));
             for (int i = 0; i < 10; i++) {
-                newest = log.append(batch(10));
+                newest = appender.append(batch(10));
             }
             return newest;
         });
@@ -76,10 +166,10 @@ class CommitLogTest {
     @Test
     void failedSyncEndsTheProcessAndLeavesTheOutcomeUnknown() throws IOException, InterruptedException {
         CommitLog log = start();
-        loop.await(loop.<CompletionStage<Durable>>call(() -> log.append(batch(10))));
+        loop.await(loop.<CompletionStage<Durable>>call(() -> appender.append(batch(10))));
         files.failForce(new IOException("Input/output error"));
         List<CompletionStage<Durable>> stages =
-                loop.call(() -> List.of(log.append(batch(10)), log.append(batch(10)), log.barrier()));
+                loop.call(() -> List.of(appender.append(batch(10)), appender.append(batch(10)), appender.barrier()));
         for (CompletionStage<Durable> stage : stages) {
             assertThatThrownBy(() -> loop.await(stage))
                     .isInstanceOf(StorageFailedException.class)
@@ -88,9 +178,9 @@ class CommitLogTest {
         }
         assertThat(loop.await(fatal)).hasRootCauseMessage("Input/output error");
         int forces = files.forces();
-        assertThatThrownBy(() -> loop.await(loop.<CompletionStage<Durable>>call(() -> log.append(batch(10)))))
+        assertThatThrownBy(() -> loop.await(loop.<CompletionStage<Durable>>call(() -> appender.append(batch(10)))))
                 .isInstanceOf(StorageFailedException.class);
-        assertThatThrownBy(() -> loop.await(loop.<CompletionStage<Durable>>call(log::barrier)))
+        assertThatThrownBy(() -> loop.await(loop.<CompletionStage<Durable>>call(appender::barrier)))
                 .isInstanceOf(StorageFailedException.class);
         assertThat(log.syncedLsn()).isEqualTo(1);
         assertThat(log.close(10_000)).isTrue();
@@ -104,9 +194,9 @@ class CommitLogTest {
         // The worst that admission lets through at once: a full queue, and then the largest batch.
         CompletionStage<Durable> last = loop.call(() -> {
             while (log.hasSpace() && log.queuePercent() < 100) {
-                ignoringOutcome(log.append(batch(300)));
+                ignoringOutcome(appender.append(batch(300)));
             }
-            return log.append(batch(4500));
+            return appender.append(batch(4500));
         });
         assertThat(loop.await(last).lsn()).isPositive();
         assertThat(loop.<Boolean>call(log::hasSpace)).isFalse();
@@ -124,7 +214,7 @@ class CommitLogTest {
         CommitLog log = start();
         for (int group = 0; group < 4; group++) {
             log.prepareSegments();
-            loop.await(loop.<CompletionStage<Durable>>call(() -> log.append(batch(4500))));
+            loop.await(loop.<CompletionStage<Durable>>call(() -> appender.append(batch(4500))));
         }
         List<String> before = files.names();
         log.checkpointed(log.syncedLsn());
@@ -158,9 +248,16 @@ class CommitLogTest {
             public Timer after(Duration delay, Runnable task) {
                 return loop.after(delay, task);
             }
+
+            @Override
+            public boolean isIdle() {
+                return idle;
+            }
         };
-        return CommitLog.recover(files, LIMITS, 0, false, false, () -> {}, (lsn, batch) -> {})
-                .start(1L << 32, counting, new SilentMetrics(), (what, cause) -> fatal.complete(cause));
+        CommitLog log = CommitLog.recover(files, LIMITS, 0, false, false, () -> {}, (lsn, batch) -> {})
+                .start(1L << 32, (what, cause) -> fatal.complete(cause));
+        appender = log.appender(counting, metrics);
+        return log;
     }
 
     /** For appends whose fate the test learns from a later one. */

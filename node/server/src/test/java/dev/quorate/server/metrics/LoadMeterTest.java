@@ -18,7 +18,7 @@ class LoadMeterTest {
 
     private final ManualTime time = new ManualTime();
     private final LoopMetrics metrics = new LoopMetrics();
-    private final LoadMeter meter = new LoadMeter(metrics, time, time);
+    private final LoadMeter meter = new LoadMeter(OneLoop.of(metrics, time), time, time);
 
     @BeforeEach
     void start() {

@@ -50,7 +50,7 @@ class PrometheusTextTest {
         histogram.record(3);
         histogram.record(4);
         histogram.record(5);
-        try (PrometheusText text = new PrometheusText(metrics, new InlineLoop())) {
+        try (PrometheusText text = new PrometheusText(OneLoop.of(metrics, new InlineLoop()), new InlineLoop())) {
             assertThat(page(text))
                     .contains("quorate_reads_total 42.0\n")
                     .contains("# HELP quorate_reads_total Reads\n")
@@ -77,7 +77,7 @@ class PrometheusTextTest {
         histogram.record(20_000_000_000L);
         metrics.gauge("load_share_served_percent", "Served", () -> 25);
         metrics.gauge("log_lines_lost", "Lost", () -> 3);
-        try (PrometheusText text = new PrometheusText(metrics, new InlineLoop())) {
+        try (PrometheusText text = new PrometheusText(OneLoop.of(metrics, new InlineLoop()), new InlineLoop())) {
             String page = page(text);
             assertThat(page)
                     .contains("quorate_get_seconds_bucket{le=\"1.0E-4\"} 1\n")
@@ -96,7 +96,7 @@ class PrometheusTextTest {
     @Test
     void allConcurrentRequestsGetAPage() throws Exception {
         NettyEventLoop loop = new NettyEventLoop("test", thrown -> {});
-        try (PrometheusText text = new PrometheusText(metrics, loop)) {
+        try (PrometheusText text = new PrometheusText(OneLoop.of(metrics, loop), loop)) {
             List<CompletableFuture<String>> pages = loop.ask(
                     Duration.ofSeconds(20),
                     () -> IntStream.range(0, 100)
@@ -124,7 +124,7 @@ class PrometheusTextTest {
         Metrics.Histogram histogram = metrics.histogram("huge", "Huge");
         histogram.record(Long.MAX_VALUE);
         histogram.record(0);
-        try (PrometheusText text = new PrometheusText(metrics, new InlineLoop())) {
+        try (PrometheusText text = new PrometheusText(OneLoop.of(metrics, new InlineLoop()), new InlineLoop())) {
             assertThat(page(text)).contains("quorate_huge_bucket{le=\"+Inf\"} 2\n");
         }
     }
@@ -133,7 +133,7 @@ class PrometheusTextTest {
     void scrapersMayComeOverHttp() throws Exception {
         metrics.counter("x_total", "X").increment();
         NettyEventLoop loop = new NettyEventLoop("test", thrown -> {});
-        try (PrometheusText text = new PrometheusText(metrics, loop);
+        try (PrometheusText text = new PrometheusText(OneLoop.of(metrics, loop), loop);
                 MetricsListener listener =
                         new MetricsListener(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), loop)) {
             String root = "http://127.0.0.1:" + listener.port();
@@ -157,7 +157,7 @@ class PrometheusTextTest {
     void scrapersThatStopInTheMiddleDelayNoOthers() throws Exception {
         NettyEventLoop loop = new NettyEventLoop("test", thrown -> {});
         List<Socket> stuck = new ArrayList<>();
-        try (PrometheusText text = new PrometheusText(metrics, loop);
+        try (PrometheusText text = new PrometheusText(OneLoop.of(metrics, loop), loop);
                 MetricsListener listener =
                         new MetricsListener(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), loop)) {
             serve(listener, text, loop);

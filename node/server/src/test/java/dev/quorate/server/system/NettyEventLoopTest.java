@@ -30,7 +30,7 @@ class NettyEventLoopTest {
         List<Integer> order = new ArrayList<>();
         for (int i = 0; i < 1000; i++) {
             int number = i;
-            loop.execute(() -> order.add(loop.inLoop() ? number : -1));
+            loop.execute(() -> order.add(loop.isCurrent() ? number : -1));
         }
 
         assertThat(loop.ask(LIMIT, () -> List.copyOf(order)))

@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,8 +62,8 @@ public final class ClusterPoll {
     }
 
     /** For the poll of another node. */
-    public PeerReply report() {
-        return new PeerReply.LoadReported(Bytes.owning(own.now().toByteArray()));
+    public void report(Consumer<PeerReply> answer) {
+        own.now(load -> answer.accept(new PeerReply.LoadReported(Bytes.owning(load.toByteArray()))));
     }
 
     public CompletionStage<GetLoadResponse> load() {
@@ -117,6 +118,12 @@ public final class ClusterPoll {
                         failure -> ended.complete(null));
             }
         }
+        CompletableFuture<@Nullable Void> reported = new CompletableFuture<>();
+        calls.add(reported);
+        own.now(load -> {
+            reports.put(self, load);
+            reported.complete(null);
+        });
         return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> picture(reports));
     }
@@ -132,7 +139,6 @@ public final class ClusterPoll {
     }
 
     private GetLoadResponse picture(SortedMap<NodeId, NodeLoad> reports) {
-        reports.put(self, own.now());
         RingState ring = core.whole().ring().state();
         SortedMap<NodeId, MemberView> gossip = new TreeMap<>();
         core.whole().membership().members().forEach(view -> gossip.put(view.node(), view));

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** The busiest keys and slots among the operations that clients send to this node. Confined to the event loop. */
+/** The busiest keys and slots among the operations that clients send to one loop of this node. Confined to the event loop. */
 public final class HotKeys {
     private static final int LISTED = 100;
 
@@ -56,10 +56,15 @@ public final class HotKeys {
         sampler.note(bucket, key, write);
     }
 
-    public GetHotKeysResponse report() {
+    public List<Sample> samples() {
+        return sampler.samples();
+    }
+
+    /** @param ofLoops the {@link #samples} of each loop */
+    public GetHotKeysResponse report(List<List<Sample>> ofLoops) {
         Map<NamedKey, Placement> places = new HashMap<>();
         List<Sample> samples = new ArrayList<>();
-        for (Sample sample : sampler.samples()) {
+        for (Sample sample : ofLoops.stream().flatMap(List::stream).toList()) {
             // Else the node has refused the operation, or the bucket was dropped since.
             if (shard.placement(sample.bucket(), sample.key()) instanceof Result.Answered<Placement> placed) {
                 places.put(NamedKey.of(sample), placed.answer());

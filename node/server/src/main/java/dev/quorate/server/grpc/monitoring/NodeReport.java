@@ -3,6 +3,7 @@ package dev.quorate.server.grpc.monitoring;
 import com.google.protobuf.util.Durations;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeState;
+import dev.quorate.core.hints.HintDelivery.HintStatus;
 import dev.quorate.core.link.LinkStatus;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.NodeEntry;
@@ -12,8 +13,10 @@ import dev.quorate.proto.admin.v1.NodeLoad;
 import dev.quorate.proto.admin.v1.Problem;
 import dev.quorate.server.metrics.Incidents.Incident;
 import dev.quorate.server.metrics.LoadMeter;
-import dev.quorate.server.metrics.LoopMetrics;
+import dev.quorate.server.metrics.NodeMetrics;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
 
 /** What this node tells about itself while an operator watches. The limits are those of deploy/monitoring/alerts.yaml. Confined to the event loop. */
 public final class NodeReport {
@@ -23,17 +26,27 @@ public final class NodeReport {
 
     private final NodeId self;
     private final NodeCore core;
-    private final LoopMetrics metrics;
+    private final NodeMetrics metrics;
     private final LoadMeter meter;
 
-    public NodeReport(NodeId self, NodeCore core, LoopMetrics metrics, LoadMeter meter) {
+    public NodeReport(NodeId self, NodeCore core, NodeMetrics metrics, LoadMeter meter) {
         this.self = self;
         this.core = core;
         this.metrics = metrics;
         this.meter = meter;
     }
 
-    public NodeLoad now() {
+    /** Calls back when all loops have answered. */
+    public void now(Consumer<NodeLoad> then) {
+        core.ask(
+                shard -> shard.hints().status(),
+                hints -> core.ask(
+                        shard -> shard.links().status(),
+                        links -> metrics.refresh(
+                                () -> then.accept(load(HintStatus.sum(hints), LinkStatus.sum(links))))));
+    }
+
+    private NodeLoad load(List<HintStatus> backlogs, List<LinkStatus> links) {
         LoadMeter.Rates rates = meter.rates();
         boolean recovering = core.state() == NodeState.READY && metrics.value("recovering_slots") > 0;
         NodeLoad.Builder load = NodeLoad.newBuilder()
@@ -46,16 +59,13 @@ public final class NodeReport {
         if (rates.p99Nanos() > 0) {
             load.setP99(Durations.fromNanos(rates.p99Nanos()));
         }
-        core.shard()
-                .hints()
-                .status()
-                .forEach(hints -> load.putHints(hints.owner().toString(), hints.keys()));
+        backlogs.forEach(hints -> load.putHints(hints.owner().toString(), hints.keys()));
         for (NodeEntry member : core.whole().ring().state().active()) {
             if (!member.id().equals(self) && !core.router().peers().reachable(member.id())) {
                 load.addUnreachable(member.id().toString());
             }
         }
-        core.shard().links().status().forEach(link -> load.addLinks(link(link)));
+        links.forEach(link -> load.addLinks(link(link)));
         addConditions(load, recovering);
         meter.incidents().recent().forEach(incident -> load.addProblems(problem(incident)));
         return load.build();

@@ -55,7 +55,7 @@ public final class SlowRequests {
             secondBegunNanos = clock.nanos();
             lines = 0;
         }
-        if (++lines > LINES_PER_SECOND) {
+        if (++lines > shard.replica().range().share(LINES_PER_SECOND)) {
             leftOut++;
             return;
         }

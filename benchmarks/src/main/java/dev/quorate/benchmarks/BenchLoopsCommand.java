@@ -1,0 +1,205 @@
+package dev.quorate.benchmarks;
+
+import static dev.quorate.benchmarks.Text.format;
+import static dev.quorate.cli.terminal.CommandFailure.require;
+
+import com.google.gson.JsonObject;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Json;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Clusters that differ only in their number of event loops, by turns. */
+@Command(
+        name = "loops",
+        description = "Measure what several event loops cost and give, and compute what larger machines would do.",
+        footer = {
+            "",
+            "Half reads and half writes of 100 B through the Java SDK, with 64 in flight for each loop. Ratios are to the first"
+                    + " number of loops. Linux only.",
+            "",
+            "Example, for a machine with 16 cores:",
+            "  kvctl bench loops --nodes 1 --loops 1,4,7 --heap 3g"
+        })
+final class BenchLoopsCommand extends OwnNodesCommand {
+    private static final int VALUE_SIZE = 100;
+    private static final int IN_FLIGHT = 64;
+    private static final int MOST_LOOPS = 15;
+    private static final Duration SETTLE = Duration.ofMillis(200);
+    private static final Duration TURN = Duration.ofMillis(1300);
+    private static final Duration HALF_LOAD = Duration.ofSeconds(5);
+
+    @Option(names = "--loops", split = ",", paramLabel = "NUMBER", description = "Of each node. Default: 1,2,4.")
+    private List<Integer> loopCounts = List.of(1, 2, 4);
+
+    @Option(names = "--nodes", paramLabel = "NUMBER", description = "Of each cluster. Default: ${DEFAULT-VALUE}.")
+    private int nodes = 3;
+
+    @Option(names = "--rounds", paramLabel = "NUMBER", description = "Turns of each. Default: ${DEFAULT-VALUE}.")
+    private int rounds = 12;
+
+    @Option(names = "--warm-up", paramLabel = "NUMBER", description = "Turns before them. Default: ${DEFAULT-VALUE}.")
+    private int warmUpRounds = 25;
+
+    private int startingLoops;
+
+    /** One cluster, and what was measured on it. */
+    private static final class LoopTrial {
+        final int loops;
+        final RunningCluster cluster;
+        final Target target;
+        final List<Measurement> turns = new ArrayList<>();
+        ThreadTimes perOperation = ThreadTimes.NONE;
+        double passedShare;
+        double waitedShare;
+
+        LoopTrial(int loops, RunningCluster cluster, Target target) {
+            this.loops = loops;
+            this.cluster = cluster;
+            this.target = target;
+        }
+
+        Measurement turn() throws InterruptedException {
+            Load load = Loads.uniform(target, IN_FLIGHT * loops, Mix.HALF, SuiteTargets.KEYS);
+            return Loads.measured(load, cluster.processes(), SETTLE, TURN);
+        }
+    }
+
+    @Override
+    Map<String, String> overrides() {
+        return Map.of("QUORATE_LOOPS", Integer.toString(startingLoops));
+    }
+
+    @Override
+    protected ExitCode run() throws Exception {
+        require(
+                loopCounts.stream().allMatch(loops -> loops >= 1 && loops <= MOST_LOOPS),
+                "--loops must be 1 to " + MOST_LOOPS + ", not " + loopCounts);
+        require(
+                rounds >= 1 && nodes >= 1 && warmUpRounds >= 0,
+                "--rounds and --nodes must be at least 1, --warm-up at least 0");
+        List<LoopTrial> trials = new ArrayList<>();
+        try {
+            for (int loops : loopCounts) {
+                startingLoops = loops;
+                RunningCluster cluster = start(directory("loops").resolve("c" + trials.size()), nodes);
+                LoopTrial trial = new LoopTrial(loops, cluster, pipeline(cluster, VALUE_SIZE, true));
+                trials.add(trial);
+                fill(trial.target, SuiteTargets.KEYS);
+            }
+            measure(trials);
+            return report(json(trials), text(trials));
+        } finally {
+            for (LoopTrial trial : trials) {
+                trial.target.close();
+                trial.cluster.close();
+            }
+        }
+    }
+
+    private void measure(List<LoopTrial> trials) throws IOException, InterruptedException {
+        say("warming up");
+        for (int turn = 0; turn < warmUpRounds * trials.size(); turn++) {
+            trials.get(turn % trials.size()).turn();
+        }
+        List<NodeMetrics> metricsBefore = new ArrayList<>();
+        List<ThreadTimes> timesBefore = new ArrayList<>();
+        for (LoopTrial trial : trials) {
+            metricsBefore.add(trial.cluster.metrics());
+            timesBefore.add(ThreadTimes.of(trial.cluster.processes()));
+        }
+        for (int round = 1; round <= rounds; round++) {
+            say("round " + round + "/" + rounds);
+            for (LoopTrial trial : trials) {
+                trial.turns.add(trial.turn());
+            }
+        }
+        for (int i = 0; i < trials.size(); i++) {
+            LoopTrial trial = trials.get(i);
+            ThreadTimes used = ThreadTimes.of(trial.cluster.processes()).plus(timesBefore.get(i), -1);
+            NodeMetrics after = trial.cluster.metrics();
+            double operations = growth(metricsBefore.get(i), after, "loop_operations_total");
+            trial.perOperation = used.dividedBy(operations * nodes);
+            trial.passedShare = growth(metricsBefore.get(i), after, "operations_passed_total") / operations;
+        }
+        for (LoopTrial trial : trials) {
+            trial.waitedShare = trial.loops == 1 ? 0 : waitedAtHalfLoad(trial);
+        }
+    }
+
+    /** The share of the batches between loops that waited for more than a millisecond. */
+    private static double waitedAtHalfLoad(LoopTrial trial) throws InterruptedException {
+        NodeMetrics before = trial.cluster.metrics();
+        double rate = Spread.median(trial.turns, Measurement::throughput) / 2;
+        Work work = Work.random(Mix.HALF, KeyDistribution.uniform.over(SuiteTargets.KEYS), 1);
+        trial.cluster.measure(new OpenLoop(trial.target, work, rate), HALF_LOAD);
+        NodeMetrics after = trial.cluster.metrics();
+        double all = growth(before, after, "loop_wait_seconds_count");
+        return all == 0 ? 0 : 1 - growth(before, after, "loop_wait_seconds_bucket{le=\"0.001\"}") / all;
+    }
+
+    private static double growth(NodeMetrics before, NodeMetrics after, String name) {
+        return after.sum(name) - before.sum(name);
+    }
+
+    private static Ratio ratio(LoopTrial trial, LoopTrial first, ToDoubleFunction<Measurement> figure) {
+        return Ratio.of(IntStream.range(0, trial.turns.size())
+                .mapToObj(turn -> Math.max(1, figure.applyAsDouble(trial.turns.get(turn)))
+                        / Math.max(1, figure.applyAsDouble(first.turns.get(turn))))
+                .toList());
+    }
+
+    private static String text(List<LoopTrial> trials) {
+        LoopTrial first = trials.get(0);
+        StringBuilder text = new StringBuilder(
+                "|Loops|Operations/s|Ratio|Nodes' CPU us|Ratio|Passed on|Waits over 1 ms at half load|Failed|\n"
+                        + "|---".repeat(8) + "|\n");
+        for (LoopTrial trial : trials) {
+            text.append(format(
+                    "|%d|%,.0f|%s|%.1f|%s|%.2f %%|%.1f %%|%d|\n",
+                    trial.loops,
+                    Spread.median(trial.turns, Measurement::throughput),
+                    ratio(trial, first, Measurement::throughput).text(),
+                    Spread.median(trial.turns, Measurement::serverCpuMicros),
+                    ratio(trial, first, Measurement::serverCpuMicros).text(),
+                    100 * trial.passedShare,
+                    100 * trial.waitedShare,
+                    trial.turns.stream().mapToLong(Measurement::failed).sum()));
+        }
+        ThreadTimes each = trials.get(trials.size() - 1).perOperation;
+        text.append(format(
+                "\nComputed, not measured, for nodes on machines of their own. For an operation each needs %.1f us: its loops %.1f, the log %.1f,"
+                        + " the flush %.1f.\n\n|Cores|Operations/s|To one loop|Full first|\n|---|---|---|---|\n",
+                each.all(), each.loops(), each.log(), each.flush()));
+        for (int cores : List.of(4, 8, 16)) {
+            ThreadTimes.Ceiling ceiling = each.ceiling(cores - 1, cores);
+            double times =
+                    ceiling.throughput() / first.perOperation.ceiling(1, cores).throughput();
+            text.append(format("|%d|%,.0f|%.1f|%s|\n", cores, ceiling.throughput(), times, ceiling.fullFirst()));
+        }
+        return text.toString();
+    }
+
+    private static JsonObject json(List<LoopTrial> trials) {
+        JsonObject json = document();
+        json.add("clusters", Json.array(trials, trial -> {
+            JsonObject cluster = new JsonObject();
+            cluster.addProperty("loops", trial.loops);
+            cluster.addProperty("passedShare", trial.passedShare);
+            cluster.addProperty("waitedShare", trial.waitedShare);
+            cluster.addProperty("loopMicros", trial.perOperation.loops());
+            cluster.addProperty("logMicros", trial.perOperation.log());
+            cluster.addProperty("flushMicros", trial.perOperation.flush());
+            cluster.add("turns", Json.array(trial.turns, Measurement::json));
+            return cluster;
+        }));
+        return json;
+    }
+}

@@ -1,0 +1,219 @@
+package dev.quorate.server.lmdb;
+
+import dev.quorate.core.model.Check;
+import dev.quorate.core.storage.StorageFailedException;
+import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.server.log.CommitLog;
+import dev.quorate.server.log.DiskLogFiles;
+import dev.quorate.server.log.FatalErrors;
+import dev.quorate.server.log.LogFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the event loops of a node share of its storage: the directory, the log and LMDB, with their threads. Opening it recovers what an earlier
+ * process acknowledged, whatever number of loops that had.
+ */
+final class SharedStorage {
+    private static final Logger LOG = LoggerFactory.getLogger(LmdbStorage.class);
+
+    private static final long LEAST_MAP_BYTES = 1L << 30;
+    private static final long MOST_MAP_BYTES = 1L << 40;
+
+    /** With more than this many segments to replay, the start waits until they are flushed, or crashes in a loop would fill the disk. */
+    private static final int MOST_SEGMENTS_AT_START = 8;
+
+    /** Replay flushes after this many full tables. Only a node that crashed again and again leaves more. */
+    private static final int REPLAYED_TABLES = 4;
+
+    // For the loops.
+    final StorageConfig config;
+    final DiskSpace disk;
+    final Headroom room;
+    final LmdbTables tables;
+    final CommitLog log;
+    final Flusher flusher;
+    final Reads reads;
+    final Checkpoints checkpoints;
+    final List<LmdbStorage> loops = new CopyOnWriteArrayList<>();
+
+    /** Those of the first loop, with what was replayed. */
+    final MemoryTables replayed;
+
+    private final FatalErrors fatalErrors;
+    private final DirectoryLock lock;
+    private final DiskWatcher diskWatcher;
+    private final AtomicBoolean failed = new AtomicBoolean();
+
+    SharedStorage(StorageConfig config, FatalErrors fatalErrors, DirectoryLock lock, DiskLogFiles logFiles)
+            throws IOException {
+        this.config = config;
+        this.fatalErrors = fatalErrors;
+        this.lock = lock;
+        this.disk = new DiskSpace(config.directory(), config.diskReserveBytes(), config.diskReservePercent());
+        Path lmdbDirectory = DataDirectory.create(config.directory().resolve("lmdb"));
+        this.replayed = new MemoryTables(config.memoryTableBytes());
+        this.diskWatcher = new DiskWatcher(logFiles, disk, this::fatal);
+        // The first segment of a new log takes the disk a while: meanwhile LMDB is loaded and opened.
+        boolean isNew = logFiles.names().isEmpty() && !Files.exists(lmdbDirectory.resolve(LmdbFile.NAME));
+        CompletableFuture<CommitLog.Recovery> newLog = isNew ? createLog(logFiles) : null;
+        try {
+            this.tables = LmdbTables.open(lmdbDirectory, mapBytes(), config.reads());
+        } catch (IOException | RuntimeException failure) {
+            if (newLog != null) {
+                // Its writes must end before the directory is released.
+                newLog.handle((created, alsoFailed) -> true).join();
+            }
+            throw failure;
+        }
+        try {
+            this.flusher = new Flusher(tables, disk, new FlushEvents());
+            this.room = flusher.room();
+            CommitLog.Recovery recovery = newLog == null
+                    ? recover(logFiles, tables.checkpoint(), tables.run() != 0, tables.closedCleanly())
+                    : result(newLog);
+            if (recovery.lacksSegment()) {
+                // What LMDB takes over, the log can write over.
+                flushReplayed();
+                recovery.checkpointed(tables.checkpoint());
+            }
+            long run = nextRun(Math.max(tables.run() >>> 32, recovery.highestRun() >>> 32));
+            flusher.startRun(run);
+            this.log = recovery.start(run, this::fatal);
+            this.reads = new Reads(config, tables, this::fatal);
+            LOG.info(
+                    "opened storage {}: checkpoint {}, replayed to LSN {} from {} segments, {} bytes in LMDB",
+                    config.directory(),
+                    tables.checkpoint(),
+                    recovery.lastLsn(),
+                    recovery.neededSegments(),
+                    tables.usedBytes());
+            if (recovery.neededSegments() > MOST_SEGMENTS_AT_START) {
+                flushReplayed();
+            }
+            this.checkpoints = new Checkpoints(log, tables.checkpoint(), flusher::flush);
+            log.checkpointed(tables.checkpoint());
+            flusher.setFirstSpaceAside();
+            room.look();
+            flusher.start();
+            diskWatcher.start(tables, reads, log, room, () -> loops.forEach(LmdbStorage::roomIsShort));
+        } catch (IOException | RuntimeException failure) {
+            tables.close(0, List.of());
+            throw failure;
+        }
+    }
+
+    private CommitLog.Recovery recover(LogFiles files, long checkpoint, boolean ranBefore, boolean closedCleanly)
+            throws IOException {
+        return CommitLog.recover(
+                files, config.logLimits(), checkpoint, ranBefore, closedCleanly, diskWatcher::soon, this::replay);
+    }
+
+    private CompletableFuture<CommitLog.Recovery> createLog(LogFiles files) {
+        CompletableFuture<CommitLog.Recovery> created = new CompletableFuture<>();
+        Runnable create = () -> {
+            try {
+                created.complete(recover(files, 0, false, false));
+            } catch (IOException | RuntimeException | Error failure) {
+                created.completeExceptionally(failure);
+            }
+        };
+        new Thread(create, "quorate-new-log").start();
+        return created;
+    }
+
+    private static CommitLog.Recovery result(CompletableFuture<CommitLog.Recovery> newLog) throws IOException {
+        try {
+            return newLog.join();
+        } catch (CompletionException failed) {
+            if (failed.getCause() instanceof IOException cause) {
+                throw cause;
+            }
+            throw new IllegalStateException(failed.getCause());
+        }
+    }
+
+    private void replay(long lsn, WriteBatch batch) throws IOException {
+        replayed.apply(lsn, batch);
+        if (replayed.active().bytes() >= REPLAYED_TABLES * replayed.tableBytes()) {
+            flushReplayed();
+        }
+    }
+
+    /** What was replayed is on the disk, so it may go to LMDB. */
+    private void flushReplayed() throws IOException {
+        if (!replayed.active().isEmpty()) {
+            long lsn = replayed.active().lastLsn();
+            flusher.flushBeforeStart(replayed.freeze(lsn));
+            replayed.flushedUpTo(lsn);
+        }
+    }
+
+    private final class FlushEvents implements Flusher.Events {
+        @Override
+        public void flushed(long lsn) {
+            Check.state(lsn <= log.syncedLsn(), "LMDB holds LSN %d before the log", lsn);
+            log.checkpointed(lsn);
+            diskWatcher.segmentFreed();
+            checkpoints.stored();
+            loops.forEach(loop -> loop.flushedUpTo(lsn));
+        }
+
+        @Override
+        public void failed(Throwable cause) {
+            fatal("flush to LMDB", cause);
+        }
+    }
+
+    /** Ends the threads, and releases the directory if they end in time. */
+    void close(long timeoutMillis) throws IOException, InterruptedException {
+        diskWatcher.close();
+        flusher.halt();
+        boolean logClosed = log.close(timeoutMillis);
+        boolean readersGone = tables.close(timeoutMillis, reads.close());
+        if (logClosed && readersGone) {
+            lock.close();
+        } else {
+            // The lock stays until the process ends: what still runs may still write.
+            LOG.error(
+                    "{} could not be closed in time (log closed: {}, reads ended: {})",
+                    config.directory(),
+                    logClosed,
+                    readersGone);
+        }
+    }
+
+    private void fatal(String what, Throwable cause) {
+        if (!failed.compareAndSet(false, true)) {
+            return;
+        }
+        LOG.error("the storage in {} has to stop: {} failed", config.directory(), what, cause);
+        StorageFailedException failure = new StorageFailedException(what + " failed: " + cause.getMessage(), cause);
+        try {
+            loops.forEach(loop -> loop.failed(failure));
+        } finally {
+            fatalErrors.stopProcess(what, cause);
+        }
+    }
+
+    private long mapBytes() throws IOException {
+        if (config.mapBytes() != 0) {
+            return config.mapBytes();
+        }
+        // Address space costs nothing, but a map beyond the disk would only move the error from LMDB to the disk.
+        return Math.min(MOST_MAP_BYTES, Math.max(LEAST_MAP_BYTES, disk.totalBytes()));
+    }
+
+    private static long nextRun(long highestStart) {
+        return (highestStart + 1) << 32 | new SecureRandom().nextInt() & 0xffffffffL;
+    }
+}

@@ -1,0 +1,126 @@
+package dev.quorate.server.app;
+
+import static dev.quorate.server.app.SingleNodeFixture.get;
+import static dev.quorate.server.app.SingleNodeFixture.put;
+import static dev.quorate.server.app.SingleNodeFixture.values;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.quorate.proto.admin.v1.GetHotKeysRequest;
+import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
+import dev.quorate.proto.admin.v1.GetRepairStatusRequest;
+import dev.quorate.proto.admin.v1.MonitoringServiceGrpc;
+import dev.quorate.proto.admin.v1.NodeServiceGrpc;
+import dev.quorate.proto.admin.v1.RepairServiceGrpc;
+import dev.quorate.proto.kv.v1.KvServiceGrpc;
+import dev.quorate.proto.kv.v1.PipelineResponse;
+import dev.quorate.server.system.SourcePorts;
+import io.grpc.Attributes;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import java.net.SocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What clients and operators see of nodes with several event loops. */
+class SeveralLoopsTest {
+    private static final Duration SOON = Duration.ofSeconds(60);
+    private static final int KEYS = 200;
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void theSourcePortChoosesTheLoopAndEachLoopServesAllKeys() throws Exception {
+        try (LocalNodes nodes = LocalNodes.start(folder, 1, "loops: 3\n")) {
+            for (int loop = 0; loop < 3; loop++) {
+                ManagedChannel channel = toLoop(nodes.node(1), loop, 3);
+                try {
+                    var pipeline = KvServiceGrpc.newBlockingV2Stub(channel).pipeline();
+                    PipelineResponse.Greeting greeting = pipeline.read().getGreeting();
+                    pipeline.cancel("done", null);
+                    assertThat(greeting.getLoops()).isEqualTo(3);
+                    assertThat(greeting.getLoop()).isEqualTo(loop);
+
+                    for (int key = 0; key < 20; key++) {
+                        KvServiceGrpc.newBlockingStub(channel)
+                                .put(put(loop + "-" + key, "v").build());
+                    }
+                } finally {
+                    channel.shutdownNow();
+                }
+                assertThat(nodes.metric(1, "quorate_loop_operations_total{loop=\"" + loop + "\"}"))
+                        .isEqualTo(20);
+            }
+
+            assertThat(nodes.metric(1, "quorate_client_write_seconds_count")).isEqualTo(60);
+            assertThat(nodes.metric(1, "quorate_operations_passed_total")).isBetween(20.0, 59.0);
+            assertThat(MonitoringServiceGrpc.newBlockingStub(nodes.admin(1))
+                            .getHotKeys(GetHotKeysRequest.getDefaultInstance())
+                            .getOperations())
+                    .isEqualTo(60);
+            assertThat(NodeServiceGrpc.newBlockingStub(nodes.admin(1))
+                            .getNodeStatus(GetNodeStatusRequest.getDefaultInstance())
+                            .getLoopBusyPercentList())
+                    .hasSize(3);
+            assertThat(nodes.metric(1, "quorate_load_served_ratio")).isEqualTo(1);
+            assertThat(nodes.fatal).isEmpty();
+        }
+    }
+
+    @Test
+    void peersWithEqualLoopsPassNothingOnAndUnequalOnesWorkToo() throws Exception {
+        try (LocalNodes nodes = LocalNodes.start(folder, 2, "replicas: 2\nloops: 4\n")) {
+            awaitStreams(nodes, 4, 4);
+            double passed = nodes.metric(2, "quorate_operations_passed_total");
+            IntStream.range(0, KEYS)
+                    .forEach(key -> nodes.kv(1).put(put("k" + key, "v").build()));
+
+            assertThat(nodes.metric(2, "quorate_operations_passed_total")).isEqualTo(passed);
+            assertThat(nodes.metric(1, "quorate_peers_reachable")).isEqualTo(1);
+            assertThat(RepairServiceGrpc.newBlockingStub(nodes.admin(1))
+                            .getRepairStatus(GetRepairStatusRequest.getDefaultInstance())
+                            .getPeersList())
+                    .singleElement()
+                    .satisfies(peer -> assertThat(peer.getSharedSlots()).isEqualTo(64));
+
+            nodes.stop(2);
+            nodes.startWith(2, nodes.yaml(2).replace("loops: 4", "loops: 3"));
+            awaitStreams(nodes, 8, 3);
+            for (int key = 0; key < KEYS; key++) {
+                assertThat(values(nodes.kv(1 + key % 2).get(get("k" + key)))).containsExactly("v");
+            }
+            assertThat(nodes.fatal).isEmpty();
+        }
+    }
+
+    private static void awaitStreams(LocalNodes nodes, int ofFirst, int ofSecond) {
+        await().atMost(SOON)
+                .ignoreExceptions()
+                .until(() -> nodes.metric(1, "quorate_peer_links_established_total") >= ofFirst
+                        && nodes.metric(2, "quorate_peer_links_established_total") >= ofSecond
+                        && nodes.metric(1, "quorate_recovering_slots") + nodes.metric(2, "quorate_recovering_slots")
+                                == 0
+                        && IntStream.range(0, 40)
+                                .allMatch(key -> nodes.kv(1 + key % 2)
+                                        .get(get("probe" + key))
+                                        .hasReport()));
+    }
+
+    private static ManagedChannel toLoop(NodeProcess node, int loop, int loops) {
+        return NettyChannelBuilder.forAddress(node.clientAddress().resolve())
+                .usePlaintext()
+                .localSocketPicker(new NettyChannelBuilder.LocalSocketPicker() {
+                    @Override
+                    public @Nullable SocketAddress createSocketAddress(SocketAddress remote, Attributes attributes) {
+                        return SourcePorts.leadingTo(
+                                loop, loops, node.clientAddress().port());
+                    }
+                })
+                .build();
+    }
+}
