@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Half reads and half writes of 100 B, 64 in flight. Cassandra has its defaults, so it answers before its log is synced;"
-                    + " Quorate does not. It needs Linux, Java 17 and 10 GB of memory.",
+                    + " Quorate does not. Cassandra is paused during Quorate's turns. It needs Linux, Java 17 and 10 GB of memory.",
             "",
             "Start it in a checkout, with the script that fetches Cassandra:",
             "  benchmarks/cassandra/compare"
@@ -34,6 +34,8 @@ final class BenchCassandraCommand extends OwnNodesCommand {
 
     /** Quorate is near its speed by then; Cassandra keeps getting faster for minutes. */
     private static final Duration OWN_WARM_UP = Duration.ofSeconds(30);
+
+    private static final Duration AFTER_A_PAUSE = Duration.ofSeconds(2);
 
     @Option(names = "--rounds", paramLabel = "NUMBER", description = "Turns of each. Default: ${DEFAULT-VALUE}.")
     private int rounds = 5;
@@ -88,17 +90,27 @@ final class BenchCassandraCommand extends OwnNodesCommand {
                     new Contender("Quorate, Java SDK", sdk, quorate.processes()),
                     new Contender("Quorate, unary calls", unary, quorate.processes()));
             fill(driver, SuiteTargets.KEYS);
+            say("warming up " + theirs.name);
+            theirs.measure(warmUp);
+            cassandra.pause();
             fill(sdk, SuiteTargets.KEYS);
-            for (Contender each : all) {
+            List<Contender> ours = all.subList(1, all.size());
+            for (Contender each : ours) {
                 say("warming up " + each.name);
-                each.measure(each.equals(theirs) ? warmUp : OWN_WARM_UP);
+                each.measure(OWN_WARM_UP);
             }
             for (int round = 1; round <= rounds; round++) {
                 say("round " + round + "/" + rounds);
-                for (Contender each : all) {
+                quorate.awaitFlush();
+                cassandra.resume();
+                theirs.measure(AFTER_A_PAUSE);
+                theirs.turns.add(theirs.measure(duration));
+                cassandra.pause();
+                for (Contender each : ours) {
                     each.turns.add(each.measure(duration));
                 }
             }
+            cassandra.resume();
             return report(json(all), text(all, theirs));
         }
     }

@@ -174,6 +174,24 @@ final class CassandraCluster implements AutoCloseable {
         return "127.0.0." + node;
     }
 
+    /** For minutes after a load, its compilers would take the cores from whatever is measured next. It does not take a pause of all nodes for a failure. */
+    void pause() throws InterruptedException {
+        signal("-STOP");
+    }
+
+    void resume() throws InterruptedException {
+        signal("-CONT");
+    }
+
+    private void signal(String name) throws InterruptedException {
+        List<String> command = new ArrayList<>(List.of("kill", name));
+        processes.forEach(process -> command.add(Long.toString(process.pid())));
+        if (Programs.output(folder, command.toArray(String[]::new)).isEmpty()) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE, String.join(" ", command) + " failed", "install the program kill");
+        }
+    }
+
     InetSocketAddress contactPoint() {
         return new InetSocketAddress(host(1), clientPort);
     }

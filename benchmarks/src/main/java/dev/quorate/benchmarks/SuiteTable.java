@@ -22,22 +22,22 @@ final class SuiteTable {
     private record Goal(SuiteCase what, Function<Summary, Spread> figure, String row) {}
 
     private static final List<Goal> GOALS = List.of(
-            ratio(Subject.ONE_UNARY, Mix.READS, "| GET, unary / echo | %.2f | 0.80 | 0.95 |"),
-            ratio(Subject.ONE_UNARY, Mix.WRITES, "| PUT, unary / echo | %.2f | 0.45 | 0.65 |"),
-            ratio(Subject.ONE_UNARY, Mix.HALF, "| 50/50, unary / echo | %.2f | 0.60 | 0.80 |"),
-            ratio(Subject.ONE_PIPELINE, Mix.READS, "| GET over Pipeline / unary echo | %.2f | 2.0 | 4 |"),
-            ratio(Subject.ONE_PIPELINE, Mix.WRITES, "| PUT over Pipeline / unary echo | %.2f | 1.0 | 2 |"),
-            ratio(Subject.THREE_UNARY, Mix.HALF, "| three nodes R=W=2, 50/50, unary / echo | %.2f | 0.25 | 0.40 |"),
+            ratio(Subject.ONE_UNARY, Mix.READS, "| GET, unary / echo | %.2f | 0.95 | 1.1 |"),
+            ratio(Subject.ONE_UNARY, Mix.WRITES, "| PUT, unary / echo | %.2f | 0.55 | 0.75 |"),
+            ratio(Subject.ONE_UNARY, Mix.HALF, "| 50/50, unary / echo | %.2f | 0.65 | 0.80 |"),
+            ratio(Subject.ONE_PIPELINE, Mix.READS, "| GET over Pipeline / unary echo | %.2f | 2.5 | 4 |"),
+            ratio(Subject.ONE_PIPELINE, Mix.WRITES, "| PUT over Pipeline / unary echo | %.2f | 1.0 | 1.3 |"),
+            ratio(Subject.THREE_UNARY, Mix.HALF, "| three nodes R=W=2, 50/50, unary / echo | %.2f | 0.25 | 0.30 |"),
             ratio(
                     Subject.THREE_PIPELINE,
                     Mix.HALF,
-                    "| three nodes R=W=2, 50/50, pipeline / unary echo | %.2f | 0.25 | 0.40 |"),
-            cpu(Subject.THREE_UNARY, "unary"),
-            cpu(Subject.THREE_PIPELINE, "pipeline"),
+                    "| three nodes R=W=2, 50/50, pipeline / unary echo | %.2f | 0.35 | 0.40 |"),
+            cpu(Subject.THREE_UNARY, "unary, us | %.0f | 65 | 55 |"),
+            cpu(Subject.THREE_PIPELINE, "pipeline, us | %.0f | 50 | 42 |"),
             new Goal(
                     new SuiteCase(Subject.ONE_UNARY, Mix.WRITES, TARGET_SIZE, 1),
                     Summary::p50Micros,
-                    "| PUT, 1 in flight, p50, us | %.0f | 300 | 220 |"));
+                    "| PUT, 1 in flight, p50, us | %.0f | 260 | 220 |"));
 
     private SuiteTable() {}
 
@@ -45,8 +45,8 @@ final class SuiteTable {
         return new Goal(new SuiteCase(subject, mix, TARGET_SIZE, TARGET_USERS), Summary::ratio, row);
     }
 
-    private static Goal cpu(Subject subject, String transport) {
-        String row = "| three nodes R=W=2, server CPU per operation, 50/50, " + transport + ", us | %.0f | 60 | 30 |";
+    private static Goal cpu(Subject subject, String restOfRow) {
+        String row = "| three nodes R=W=2, server CPU per operation, 50/50, " + restOfRow;
         return new Goal(new SuiteCase(subject, Mix.HALF, TARGET_SIZE, TARGET_USERS), Summary::serverCpuMicros, row);
     }
 
@@ -83,13 +83,13 @@ final class SuiteTable {
                 }
             }
         }
-        line(text, "| start to ready, one node, s | %.2f | 1.0 | 0.5 |", startToReady.toMillis() / 1e3);
+        line(text, "| start to ready, one node, s | %.2f | 1.0 | 0.7 |", startToReady.toMillis() / 1e3);
         ServerProcesses.Memory idle = memory.get(IDLE);
         ServerProcesses.Memory loaded = memory.get(loadedWith(TARGET_SIZE));
         if (idle != null && loaded != null) {
             line(
                     text,
-                    "| resident memory, three nodes idle / loaded, GB | %.2f / %.2f | 0.5 / 1.5 | 0.3 / 0.8 |",
+                    "| resident memory, three nodes idle / loaded, GB | %.2f / %.2f | 0.5 / 1.0 | 0.3 / 0.8 |",
                     idle.bytes() / 1e9,
                     loaded.bytes() / 1e9);
         }

@@ -43,6 +43,9 @@ final class LoopsIT {
             for (int loops : List.of(4, 1, 3, 2)) {
                 start(cluster, loops);
                 assertThat(node.metric("loops")).isEqualTo(loops);
+                if (loops == 4) {
+                    cluster.upgrade();
+                }
                 writer.checkAll();
                 writer.writeUntilKilled(node);
             }

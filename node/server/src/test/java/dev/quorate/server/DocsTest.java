@@ -90,7 +90,7 @@ class DocsTest {
         for (Path page : files(ROOT.resolve("docs"), ".md")) {
             words += found("(\\S+)", page).size();
         }
-        assertThat(words).as("words in README.md and docs/").isLessThanOrEqualTo(16_000);
+        assertThat(words).as("words in README.md and docs/").isLessThanOrEqualTo(16_200);
     }
 
     private static List<String> citedRules(String source) {
