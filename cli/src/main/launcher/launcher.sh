@@ -359,13 +359,13 @@ loop_flags() {
         --config=* | *=--config=*)
             # A pipe can be read only once.
             [ -n "$loops" ] || [ ! -f "${argument#--config=}" ] ||
-                loops=$(sed -n "s/^loops:[ \"']*\([0-9]*\).*/\1/p" "${argument#--config=}" 2>/dev/null) || true ;;
+                loops=$(sed -n "s/^loops:[ \"']*\([0-9a-zA-Z]*\).*/\1/p" "${argument#--config=}" 2>/dev/null) || true ;;
         esac
         previous=$argument
     done
     case $loops in
     [1-9] | 1[0-5]) ;;
-    *)
+    [Aa][Uu][Tt][Oo])
         loops=$(($(cores) - 1))
         [ "$loops" -le 15 ] || loops=15
         if [ "$loops" -gt 1 ] && [ -z "${KVNODE_HEAP-}" ]; then
@@ -374,6 +374,7 @@ loop_flags() {
             [ "$loops" -le "$room" ] || loops=$room
         fi
         ;;
+    *) return 0 ;;
     esac
     if [ -n "${KVNODE_HEAP-}" ] && [ "$loops" -gt $(((mebibytes - 512) / 256)) ]; then
         loops=$(((mebibytes - 512) / 256))

@@ -96,11 +96,12 @@ class LauncherTest {
 
     @ParameterizedTest
     @CsvSource({
-        "2, 64000, , , ''",
-        "8, 64000, , , -Xmx2304m -Xms640m -Xmn448m -XX:MaxDirectMemorySize=448m",
-        "64, 64000, , , -Xmx4352m -Xms1152m -Xmn960m -XX:MaxDirectMemorySize=704m",
-        "8, 2048, , , ''",
-        "8, 64000, 1g, , -Xmx1024m -Xms320m -Xmn128m -XX:MaxDirectMemorySize=288m",
+        "8, 64000, , , ''",
+        "2, 64000, , 'loops: auto', ''",
+        "8, 64000, , 'loops: auto', -Xmx2304m -Xms640m -Xmn448m -XX:MaxDirectMemorySize=448m",
+        "64, 64000, , 'loops: auto', -Xmx4352m -Xms1152m -Xmn960m -XX:MaxDirectMemorySize=704m",
+        "8, 2048, , 'loops: auto', ''",
+        "8, 64000, 1g, 'loops: auto', -Xmx1024m -Xms320m -Xmn128m -XX:MaxDirectMemorySize=288m",
         "8, 64000, , 'loops: 1', ''",
         "2, 64000, , 'loops: \"3\" # three', -Xmx1280m -Xms384m -Xmn192m -XX:MaxDirectMemorySize=320m"
     })

@@ -112,7 +112,7 @@ public final class ConfigText {
               bytesPerSecond: 16MiB
 
             # Event loops, which divide the keys among them. auto: one for each core but one.
-            loops: auto
+            loops: 1
 
             limits:
               operations: 16384
