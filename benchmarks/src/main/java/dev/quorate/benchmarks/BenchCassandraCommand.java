@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -37,16 +36,25 @@ final class BenchCassandraCommand extends OwnNodesCommand {
 
     private static final Duration AFTER_A_PAUSE = Duration.ofSeconds(2);
 
-    @Option(names = "--rounds", paramLabel = "NUMBER", description = "Turns of each. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--rounds",
+            paramLabel = "NUMBER",
+            description = "Measured turns of each store. Default: ${DEFAULT-VALUE}.")
     private int rounds = 5;
 
-    @Option(names = "--duration", paramLabel = "DURATION", description = "Of a turn. Default: 5s.")
+    @Option(names = "--duration", paramLabel = "DURATION", description = "Length of a turn. Default: 5s.")
     private Duration duration = Duration.ofSeconds(5);
 
-    @Option(names = "--warm-up", paramLabel = "DURATION", description = "Of Cassandra. Default: 3m.")
+    @Option(
+            names = "--warm-up",
+            paramLabel = "DURATION",
+            description = "Load on Cassandra before the first turn. Default: 3m.")
     private Duration warmUp = Duration.ofMinutes(3);
 
-    @Option(names = "--cassandra-heap", paramLabel = "SIZE", description = "Of each node. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--cassandra-heap",
+            paramLabel = "SIZE",
+            description = "Heap of each Cassandra node. Default: ${DEFAULT-VALUE}.")
     private String cassandraHeap = "2g";
 
     /** One store with one client, and its turns. */
@@ -60,10 +68,7 @@ final class BenchCassandraCommand extends OwnNodesCommand {
         }
 
         Ratio to(Contender other, ToDoubleFunction<Measurement> figure) {
-            return Ratio.of(IntStream.range(0, turns.size())
-                    .mapToObj(
-                            turn -> figure.applyAsDouble(turns.get(turn)) / figure.applyAsDouble(other.turns.get(turn)))
-                    .toList());
+            return Ratio.byTurns(turns, other.turns, figure);
         }
     }
 

@@ -11,8 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.ToDoubleFunction;
-import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -36,16 +34,26 @@ final class BenchLoopsCommand extends OwnNodesCommand {
     private static final Duration TURN = Duration.ofMillis(1300);
     private static final Duration HALF_LOAD = Duration.ofSeconds(5);
 
-    @Option(names = "--loops", split = ",", paramLabel = "NUMBER", description = "Of each node. Default: 1,2,4.")
+    @Option(
+            names = "--loops",
+            split = ",",
+            paramLabel = "NUMBER",
+            description = "Event loops per node, one cluster for each number. Default: 1,2,4.")
     private List<Integer> loopCounts = List.of(1, 2, 4);
 
-    @Option(names = "--nodes", paramLabel = "NUMBER", description = "Of each cluster. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--nodes", paramLabel = "NUMBER", description = "Nodes of each cluster. Default: ${DEFAULT-VALUE}.")
     private int nodes = 3;
 
-    @Option(names = "--rounds", paramLabel = "NUMBER", description = "Turns of each. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--rounds",
+            paramLabel = "NUMBER",
+            description = "Measured turns of each cluster. Default: ${DEFAULT-VALUE}.")
     private int rounds = 12;
 
-    @Option(names = "--warm-up", paramLabel = "NUMBER", description = "Turns before them. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--warm-up",
+            paramLabel = "NUMBER",
+            description = "Unmeasured turns of each cluster. Default: ${DEFAULT-VALUE}.")
     private int warmUpRounds = 25;
 
     private int startingLoops;
@@ -149,13 +157,6 @@ final class BenchLoopsCommand extends OwnNodesCommand {
         return after.sum(name) - before.sum(name);
     }
 
-    private static Ratio ratio(LoopTrial trial, LoopTrial first, ToDoubleFunction<Measurement> figure) {
-        return Ratio.of(IntStream.range(0, trial.turns.size())
-                .mapToObj(turn -> Math.max(1, figure.applyAsDouble(trial.turns.get(turn)))
-                        / Math.max(1, figure.applyAsDouble(first.turns.get(turn))))
-                .toList());
-    }
-
     private static String text(List<LoopTrial> trials) {
         LoopTrial first = trials.get(0);
         StringBuilder text = new StringBuilder(
@@ -166,9 +167,11 @@ final class BenchLoopsCommand extends OwnNodesCommand {
                     "|%d|%,.0f|%s|%.1f|%s|%.2f %%|%.1f %%|%d|\n",
                     trial.loops,
                     Spread.median(trial.turns, Measurement::throughput),
-                    ratio(trial, first, Measurement::throughput).text(),
+                    Ratio.byTurns(trial.turns, first.turns, Measurement::throughput)
+                            .text(),
                     Spread.median(trial.turns, Measurement::serverCpuMicros),
-                    ratio(trial, first, Measurement::serverCpuMicros).text(),
+                    Ratio.byTurns(trial.turns, first.turns, Measurement::serverCpuMicros)
+                            .text(),
                     100 * trial.passedShare,
                     100 * trial.waitedShare,
                     trial.turns.stream().mapToLong(Measurement::failed).sum()));

@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -71,10 +70,7 @@ final class BenchTlsCommand extends OwnNodesCommand {
 
     private record Pair(String client, Side plaintext, Side tls) {
         Ratio ratio() {
-            return Ratio.of(IntStream.range(0, tls.rounds.size())
-                    .mapToObj(i -> Math.max(1, tls.rounds.get(i).throughput())
-                            / Math.max(1, plaintext.rounds.get(i).throughput()))
-                    .toList());
+            return Ratio.byTurns(tls.rounds, plaintext.rounds, Measurement::throughput);
         }
 
         long failed() {

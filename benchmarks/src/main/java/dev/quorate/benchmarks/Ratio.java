@@ -3,6 +3,8 @@ package dev.quorate.benchmarks;
 import static dev.quorate.benchmarks.Text.format;
 
 import java.util.List;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
 
 /**
  * The geometric mean of several ratios.
@@ -17,6 +19,14 @@ record Ratio(double mean, double error) {
                 .sum();
         int count = ratios.size();
         return new Ratio(Math.exp(mean), count < 2 ? 0 : 2 * Math.sqrt(squares / (count - 1) / count));
+    }
+
+    /** Divides the figure of each turn by that of the same turn of the other side. A figure of 0 counts as 1, which keeps the mean finite. */
+    static Ratio byTurns(List<Measurement> turns, List<Measurement> others, ToDoubleFunction<Measurement> figure) {
+        return of(IntStream.range(0, turns.size())
+                .mapToObj(turn -> Math.max(1, figure.applyAsDouble(turns.get(turn)))
+                        / Math.max(1, figure.applyAsDouble(others.get(turn))))
+                .toList());
     }
 
     String text() {

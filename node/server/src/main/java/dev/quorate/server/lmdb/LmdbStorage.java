@@ -3,6 +3,7 @@ package dev.quorate.server.lmdb;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.StorageFailedException;
 import dev.quorate.core.storage.Table;
@@ -434,7 +435,11 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
             frozenUpToLsn = checkpoint.lsn();
             checkpoints.frozen(checkpoint, memory.freeze(checkpoint.lsn()));
             // Only what the log has synced may reach LMDB; a failed barrier means that the process ends.
-            appender.barrier().thenRun(() -> checkpoints.synced(checkpoint));
+            Watched.whenComplete(appender.barrier(), loop, (durable, failure) -> {
+                if (failure == null) {
+                    checkpoints.synced(checkpoint);
+                }
+            });
         }
     }
 

@@ -136,6 +136,7 @@ public final class LogAppender {
             bytes += pending.bytes;
         }
         queuedBytes -= bytes;
+        Check.state((completedLsn >= appendedLsn) == (queuedBytes == 0), "the queue of the log and its size disagree");
         log.completed(bytes);
         bytesSynced.add(bytes);
         if (group.counter == this) {
