@@ -1,5 +1,7 @@
 package dev.quorate.cli.dev;
 
+import java.util.function.BooleanSupplier;
+import dev.quorate.cli.local.ProcStat;
 import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -108,9 +110,28 @@ final class DetachedProcess {
         }
     }
 
+    /** Waits for the effect: a process takes a signal only when it next gets a processor. */
+    static void pause(ProcessIdentity process, Duration patience) throws IOException, InterruptedException {
+        signal("STOP", process);
+        await(() -> !runs(process), patience);
+    }
+
+    private static boolean runs(ProcessIdentity process) {
+        try {
+            return process.alive() && !ProcStat.of(process.pid()).stopped();
+        } catch (IOException e) {
+            // The process has just ended, or the system has no /proc.
+            return false;
+        }
+    }
+
     static boolean awaitEnd(ProcessIdentity process, Duration patience) throws InterruptedException {
+        return await(() -> !process.alive(), patience);
+    }
+
+    private static boolean await(BooleanSupplier condition, Duration patience) throws InterruptedException {
         long giveUpAtNanos = System.nanoTime() + patience.toNanos();
-        while (process.alive()) {
+        while (!condition.getAsBoolean()) {
             if (System.nanoTime() > giveUpAtNanos) {
                 return false;
             }

@@ -378,7 +378,7 @@ public final class LocalCluster implements ProxiedNetwork {
 
     /** The process keeps its connections and does not answer, like a machine that swaps or a very long garbage collection. */
     public void pause(ClusterFile.Node node) throws IOException, InterruptedException {
-        DetachedProcess.signal("STOP", requireProcess(node));
+        DetachedProcess.pause(requireProcess(node), GRACE);
     }
 
     /** Kills the node and deletes its data, like a lost disk. */
@@ -407,11 +407,9 @@ public final class LocalCluster implements ProxiedNetwork {
         for (ClusterFile.Node node : nodes) {
             ProcessIdentity process = node.process();
             if (process != null && process.alive()) {
-                // A paused process handles the signal only after it continues.
-                if (paused(node)) {
-                    DetachedProcess.signal("CONT", process);
-                }
                 DetachedProcess.signal("TERM", process);
+                // A paused process handles the signal only after it continues. One that is about to pause still looks as if it ran.
+                DetachedProcess.signal("CONT", process);
                 running.add(process);
             }
         }
