@@ -1,6 +1,5 @@
 package dev.quorate.cli.dev;
 
-import java.util.function.BooleanSupplier;
 import dev.quorate.cli.local.ProcStat;
 import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -14,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /** Processes that outlive the command that started them. */
 final class DetachedProcess {

@@ -408,7 +408,8 @@ public final class LocalCluster implements ProxiedNetwork {
             ProcessIdentity process = node.process();
             if (process != null && process.alive()) {
                 DetachedProcess.signal("TERM", process);
-                // A paused process handles the signal only after it continues. One that is about to pause still looks as if it ran.
+                // A paused process handles the signal only after it continues. One that is about to pause still looks
+                // as if it ran.
                 DetachedProcess.signal("CONT", process);
                 running.add(process);
             }

@@ -40,12 +40,15 @@ public final class History {
     /** Writes of one key that a client has seen: the test's counterpart of a context. */
     public static final class Seen {
         /** For a client that has read nothing. */
-        public static final Seen NOTHING = new Seen(new BitSet());
+        public static final Seen NOTHING = new Seen(new BitSet(), new BitSet());
 
         private final BitSet writes;
+        /** Those of them that are known only through a partial answer, whose context covers just the values in it. */
+        private final BitSet uncovered;
 
-        private Seen(BitSet writes) {
+        private Seen(BitSet writes, BitSet uncovered) {
             this.writes = writes;
+            this.uncovered = uncovered;
         }
 
         boolean includes(Write write) {
@@ -75,6 +78,9 @@ public final class History {
         final Intent intent;
         final long invoked;
         private final BitSet past;
+        /** The part of its past that may stay beside it: see {@link Seen#uncovered}. */
+        private final BitSet uncovered;
+
         private long returned = Long.MAX_VALUE;
         private Outcome outcome = Outcome.UNKNOWN;
         private List<String> acknowledgedBy = List.of();
@@ -98,6 +104,7 @@ public final class History {
             this.invoked = invoked;
             Seen seen = intent.seen();
             this.past = seen == null ? new BitSet() : (BitSet) seen.writes.clone();
+            this.uncovered = seen == null ? new BitSet() : (BitSet) seen.uncovered.clone();
             this.pastKnown = seen != null || evidence == Evidence.WHITE_BOX;
             this.byOwners = intent.w();
             this.required = intent.w();
@@ -139,6 +146,7 @@ public final class History {
         void coordinatorHeld(BitSet writes) {
             synchronized (key.history) {
                 past.or(writes);
+                writes.stream().forEach(held -> uncovered.or(key.writes.get(held).uncovered));
             }
         }
 
@@ -201,6 +209,11 @@ public final class History {
             return past.get(other.index);
         }
 
+        /** Whether no replica may hold the other beside this one. */
+        boolean supersedes(Write other) {
+            return isAfter(other) && !uncovered.get(other.index);
+        }
+
         @Override
         public String toString() {
             return (isDelete() ? "delete " : "") + value() + (intent.seen() == null ? " (no context)" : "") + " by "
@@ -226,6 +239,8 @@ public final class History {
         BitSet covered;
         /** Whether it is the answer of a single replica, after all had become equal. */
         boolean settled;
+        /** Whether it leaves out some siblings. */
+        boolean partial;
         /** The datacenter whose owners answered it as a local quorum; otherwise empty. */
         String localQuorumIn = "";
 
@@ -255,11 +270,14 @@ public final class History {
         /** What a client with this answer has seen. */
         public Seen seen() {
             BitSet writes = new BitSet();
+            BitSet uncovered = new BitSet();
             for (Write value : values) {
                 writes.set(value.index);
                 writes.or(value.past);
+                uncovered.or(partial ? value.past : value.uncovered);
             }
-            return new Seen(writes);
+            values.forEach(value -> uncovered.clear(value.index));
+            return new Seen(writes, uncovered);
         }
 
         @Override

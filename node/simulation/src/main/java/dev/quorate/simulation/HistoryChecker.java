@@ -126,7 +126,7 @@ public final class HistoryChecker {
         private void valuesAreConcurrent(Answer answer) {
             for (Write older : answer.values) {
                 for (Write newer : answer.values) {
-                    if (newer.isAfter(older)) {
+                    if (newer.supersedes(older)) {
                         violated("I3", "false siblings: " + newer + " superseded " + older + ": " + answer);
                     }
                 }
@@ -184,7 +184,7 @@ public final class HistoryChecker {
                 if (earlier.intent.client().equals(write.intent.client())
                         && earlier.index < write.index
                         && earlier.outcome() == Outcome.OK
-                        && !write.isAfter(earlier)) {
+                        && !write.supersedes(earlier)) {
                     return false;
                 }
             }
@@ -196,7 +196,8 @@ public final class HistoryChecker {
             for (Write newer : answer.values) {
                 BitSet before = newer.sessionPast();
                 for (Write older : answer.values) {
-                    if (before != null && before.get(older.index)) {
+                    boolean excused = newer.isAfter(older) && !newer.supersedes(older);
+                    if (before != null && before.get(older.index) && !excused) {
                         violated("I6", newer + " is a sibling of " + older + ", which its session had seen: " + answer);
                     }
                 }
@@ -279,7 +280,7 @@ public final class HistoryChecker {
                 }
                 if (write.isDelete()) {
                     for (Write value : answer.values) {
-                        if (write.isAfter(value)) {
+                        if (write.supersedes(value)) {
                             violated("I12", value + " came back after " + write + ": " + answer);
                         }
                     }
@@ -384,7 +385,8 @@ public final class HistoryChecker {
             }
             for (Write write : key.writes) {
                 boolean expected = effective.get(write.index) && !superseded.get(write.index) && !write.isDelete();
-                if (found.get(write.index) && superseded.get(write.index)) {
+                if (found.get(write.index)
+                        && effective.stream().anyMatch(i -> key.writes.get(i).supersedes(write))) {
                     violated("I1", write + " was superseded, but is there at the end: " + last);
                 }
                 if (expected

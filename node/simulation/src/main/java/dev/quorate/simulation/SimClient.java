@@ -261,6 +261,7 @@ final class SimClient {
                 answer.localQuorumIn =
                         received.report().strict() && cluster.ring().stayedInItsDatacenters(of) ? datacenter : "";
             }
+            answer.partial = received.partial();
             answer.settled = occasion == Occasion.SETTLED && !received.partial();
             if (received.partial()) {
                 situations.happened(Situation.PARTIAL_ANSWER);
@@ -487,6 +488,7 @@ final class SimClient {
             Answer answer = returnSiblings
                     ? history.siblings(key.bytes().utf8(), name(), asked.invoked, world.now(), values(received))
                     : history.ownContext(acknowledged, world.now());
+            answer.partial = received.partial();
             answer.covered = witness.dots().covered(key, context);
             world.note(lane(), 4_000_037L + acknowledged.index);
             lastWrite.put(operation.key(), remember(operation.key(), received.contextToken(), answer));

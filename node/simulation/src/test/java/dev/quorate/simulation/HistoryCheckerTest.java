@@ -92,6 +92,20 @@ class HistoryCheckerTest {
     }
 
     @Test
+    void aPartialAnswerCoversItsValuesButNotTheirPast() {
+        Write a = put("c1", Seen.NOTHING);
+        Write b = put("c1", read(2, a));
+        History.Answer some = history.siblings("key", "c2", ++now, ++now, List.of(b.value()));
+        some.partial = true;
+        Write c = put("c2", some.seen());
+        history.siblings("key", "c3", ++now, ++now, List.of(a.value(), c.value()));
+        assertThat(check()).isEmpty();
+
+        history.siblings("key", "c3", ++now, ++now, List.of(b.value(), c.value()));
+        assertThat(check()).containsExactly("I3");
+    }
+
+    @Test
     void seesAValueThatWasNeverWritten() {
         history.read("key", "c1", 2, ++now, ++now, false, List.of("made up"));
         history.read("key", "c1", 2, ++now, ++now, false, List.of("key#7"));

@@ -248,6 +248,14 @@ class RegressionSimulationTest {
                 .isEmpty();
     }
 
+    /** A stale replica kept a write that the values of a partial answer had replaced. The checker took the context to cover it. */
+    @Test
+    void aWriteAfterAPartialAnswerMayStandBesideAnOlderOne() {
+        assertThat(Simulation.run(PlanGenerator.plan(6_201_876, 4), new Subject())
+                        .violations())
+                .isEmpty();
+    }
+
     /** The checker expected the latest write from a sloppy read whose only owner was replaced and cut off. No fallback tells it so. */
     @Test
     void aSloppyReadOfAReplacedNodeMayBeStale() {
