@@ -23,6 +23,8 @@ import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.PreferenceList;
 import dev.quorate.core.ring.RingEdit;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.storage.MerkleTree;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.transfer.TransferStatus;
@@ -32,6 +34,7 @@ import dev.quorate.core.version.VersionedObject;
 import dev.quorate.simulation.SimMessage;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -365,6 +368,26 @@ class TransferTest {
             cluster.allAdoptTheRing();
         }
         assertThat(cluster.committedRing().moves()).isEmpty();
+    }
+
+    @Test
+    void receiversWithFullDisksDoNotTakeAllTurns() {
+        cluster = new ManualCluster(RingState.of(SlotTable.of(
+                1, 4, CoreNode.members(10), Collections.nCopies(16, List.of(new NodeId(1), new NodeId(2))))));
+        NodeId healthy = new NodeId(10);
+        cluster.commit(edit -> {
+            for (int each = 0; each < 14; each++) {
+                NodeId full = new NodeId(3 + each % 7);
+                node(full).storage.fill(true);
+                edit.plan(Move.MoveKind.MOVE, each, 0, new NodeId(1), full);
+            }
+            return edit.plan(Move.MoveKind.MOVE, 15, 0, new NodeId(1), healthy);
+        });
+        cluster.allAdoptTheRing();
+        cluster.pass(Duration.ofSeconds(30));
+
+        assertThat(cluster.committedRing().table().owners(15)).contains(healthy);
+        assertThat(cluster.committedRing().moves()).hasSize(14);
     }
 
     @Test

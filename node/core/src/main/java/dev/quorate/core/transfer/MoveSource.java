@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -91,6 +92,7 @@ final class MoveSource {
     // Answers to earlier rounds are ignored.
     private int round;
     private long nextAtNanos;
+    private OptionalLong setbackAtNanos = OptionalLong.empty();
     private long heardAtNanos;
     private long keysBefore;
     private long bytesBefore;
@@ -169,8 +171,9 @@ final class MoveSource {
     }
 
     /** Whether the move waits after a refusal or a failure. */
-    boolean backsOff() {
-        return phase == MovePhase.WAITING && nextAtNanos - node.clock().nanos() > 0;
+    /** The greatest value if the move never had to begin again. */
+    long nanosSinceSetback() {
+        return setbackAtNanos.isEmpty() ? Long.MAX_VALUE : node.clock().nanos() - setbackAtNanos.getAsLong();
     }
 
     /** Whether the move may begin now, if there is room for it. */
@@ -347,6 +350,7 @@ final class MoveSource {
         round++;
         endCopy();
         problem = why;
+        setbackAtNanos = OptionalLong.of(node.clock().nanos());
         nextAtNanos = node.clock().nanos() + config.retry().toNanos();
         enter(MovePhase.WAITING);
     }

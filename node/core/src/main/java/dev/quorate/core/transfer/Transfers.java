@@ -28,9 +28,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -419,34 +417,35 @@ public final class Transfers implements ChangeForwarder {
         return local.whole().oldestRingInUse() >= version.packed();
     }
 
-    /** Moves begin in the order of the plan. Those to a receiver that has just refused one come last, or a full disk would hold up all others. */
     private void beginNext(RingState ring) {
         int copying = copying();
         if (copying >= config.outgoing() || copying + count(MoveSource::waitsForRing) >= mostRunning) {
             return;
         }
-        SortedSet<NodeId> refusing = new TreeSet<>();
-        sources.values().stream()
-                .filter(MoveSource::backsOff)
-                .forEach(source -> refusing.add(source.move().to()));
-        MoveSource next = firstDue(ring, to -> !refusing.contains(to));
-        if (next == null && !refusing.isEmpty()) {
-            next = firstDue(ring, refusing::contains);
-        }
+        MoveSource next = nextDue(ring);
         if (next != null && permits.take(copying)) {
             movePace.began();
             next.begin();
         }
     }
 
-    private @Nullable MoveSource firstDue(RingState ring, Predicate<NodeId> receiver) {
+    /** The first in the plan of the moves to the receiver whose last setback is oldest: receivers with full disks must not take all turns. */
+    private @Nullable MoveSource nextDue(RingState ring) {
+        SortedMap<NodeId, Long> nanosSinceSetback = new TreeMap<>();
+        for (MoveSource source : sources.values()) {
+            nanosSinceSetback.merge(source.move().to(), source.nanosSinceSetback(), Math::min);
+        }
+        MoveSource next = null;
+        long longest = -1;
         for (Move move : ring.moves()) {
             MoveSource source = sources.get(move.slot());
-            if (source != null && receiver.test(move.to()) && source.move().equals(move) && source.isDue()) {
-                return source;
+            long since = nanosSinceSetback.getOrDefault(move.to(), -1L);
+            if (source != null && since > longest && source.move().equals(move) && source.isDue()) {
+                next = source;
+                longest = since;
             }
         }
-        return null;
+        return next;
     }
 
     private void purge(int slot, boolean toReceive) {
