@@ -185,7 +185,9 @@ final class LifecycleIT {
     private void aScanGivesEachKeyOnceWhileANodeJoinsAndOneLeaves() throws IOException {
         long beganNanos = System.nanoTime();
         assertThat(scan(1000)).isEmpty();
-        System.out.printf("%s: a scan of an empty bucket took %.2f s%n", TEST, secondsSince(beganNanos));
+        double emptySeconds = secondsSince(beganNanos);
+        System.out.printf("%s: a scan of an empty bucket took %.2f s%n", TEST, emptySeconds);
+        assertThat(emptySeconds).isLessThan(FULL ? 1 : 30);
         List<String> keys = Filling.write(TEST, cluster, FULL ? 1_000_000 : 2_000, VALUE).stream()
                 .sorted()
                 .toList();
@@ -196,6 +198,9 @@ final class LifecycleIT {
         cluster.join(1, TOKEN);
         Changes changes = new Changes(TEST, cluster);
         changes.commit(changes.plan(List.of(Changes.leave(cluster.node(3)))));
+        assertThat(!FULL || cluster.node(1).cluster().getMoves() > 0)
+                .as("slots move when the scans begin")
+                .isTrue();
         int scans = 0;
         do {
             assertThat(scan(FULL ? 1000 : 100).equals(keys))

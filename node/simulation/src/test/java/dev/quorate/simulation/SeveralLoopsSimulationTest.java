@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.LoopRules;
+import dev.quorate.core.operation.Failure;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.ShardRange;
@@ -165,6 +166,22 @@ class SeveralLoopsSimulationTest {
                 "boot_renewals_total")) {
             assertThat(counters.get(name)).as(name).isPositive();
         }
+    }
+
+    /** This happens while one loop knows a bucket that was dropped, and another one its successor. */
+    @Test
+    void aLoopRefusesAKeyOfAnotherLoop() {
+        Story story = Story.ofOneNodeWithLoops(loops(new LoopRules() {
+            @Override
+            public int loopOf(KeyHash hash, ShardRange own, SlotTable now) {
+                return (own.loopOf(hash) + 1) % own.loops();
+            }
+        }));
+
+        assertThat(List.of(story.put(1, "v"), story.get(1)))
+                .allSatisfy(reply ->
+                        assertThat(reply.failure()).extracting(Failure::kind).isEqualTo(Failure.Kind.OVERLOADED));
+        assertThat(story.holders()).isEmpty();
     }
 
     @Test

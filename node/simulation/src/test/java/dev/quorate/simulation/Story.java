@@ -43,26 +43,40 @@ final class Story {
     private final int w;
     private Mode mode = Mode.STRICT;
 
-    private Story(Setup setup) {
+    private Story(Setup setup, int mostLoops, Subject subject) {
         this.world = new SimWorld(setup.seed());
         this.r = setup.r();
         this.w = setup.w();
         History history = new History(History.Evidence.BLACK_BOX, setup.n());
+        Plan plan = new Plan(setup, List.of(), List.of());
         this.cluster = new SimCluster(
-                world, new Plan(setup, List.of(), List.of()), new Subject(), history, metrics, new Situations());
+                world,
+                mostLoops == 1 ? plan : PlanGenerator.withLoops(plan, mostLoops),
+                subject,
+                history,
+                metrics,
+                new Situations());
         cluster.startAll();
         settle(1_000);
     }
 
     /** Writes without a context become siblings, so that values are only replaced by writes with a context. */
     static Story of(int nodes, int n, int quorum) {
-        return new Story(new Setup(
+        return new Story(setup(nodes, n, quorum, 0), 1, new Subject());
+    }
+
+    static Story ofOneNodeWithLoops(Subject subject) {
+        return new Story(setup(1, 1, 1, 2), SimLoops.MAX, subject);
+    }
+
+    private static Setup setup(int nodes, int n, int quorum, int log2Slots) {
+        return new Setup(
                 1,
                 nodes,
                 n,
                 quorum,
                 quorum,
-                0,
+                log2Slots,
                 1,
                 1,
                 Bucket.BlindWrites.SIBLING,
@@ -83,7 +97,7 @@ final class Story {
                 Mode.STRICT,
                 Bucket.Repair.ASYNC,
                 1 << 20,
-                nodes));
+                nodes);
     }
 
     /** From now on reads and writes use this mode. */

@@ -91,6 +91,9 @@ public final class Coordinator {
         }
         Key key = command.key();
         KeyHash hash = local.keyspace().hash(key);
+        if (refusesForeign(hash, done)) {
+            return;
+        }
         Consumer<Result<GetAnswer>> answer = result ->
                 done.accept(result.match(answered -> gate.answer(key, hash, answered), Result::<ClientAnswer>failed));
         List<NodeId> owners = ownership.owners(key, hash);
@@ -124,6 +127,17 @@ public final class Coordinator {
         scans.scan(scan, own, timeout, done);
     }
 
+    /** The loop that passed the request on may still know a former bucket of that name, whose keys have other hashes (rules.md C1). */
+    private boolean refusesForeign(KeyHash hash, Consumer<Result<ClientAnswer>> done) {
+        boolean foreign = !local.range().contains(hash);
+        if (foreign) {
+            done.accept(Result.failed(Failure.of(Failure.Kind.OVERLOADED)
+                    .with("node", node.self())
+                    .with("cause", "an event loop is behind with the buckets")));
+        }
+        return foreign;
+    }
+
     /** Nothing was done, for a reason that applies to all owners. */
     private static boolean noOwnerCan(Result<?> result) {
         Failure failure = result.match(answered -> null, failed -> failed);
@@ -142,6 +156,9 @@ public final class Coordinator {
             command = gate.check(write, hash, key);
         } catch (ClientGate.RefusedException refused) {
             done.accept(Result.failed(refused.failure()));
+            return;
+        }
+        if (refusesForeign(hash, done)) {
             return;
         }
         Key key = command.key();

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 
 /** Reads pages of this replica for scans, at a pace that leaves the loop and the disk to other requests. Confined to the event loop. */
 public final class ScanPages {
-    /** For all scans of a node together. */
+    /** For all scans together. Not divided among the loops of a node, since a scan is at one of them at a time. */
     private static final int RECORDS_PER_SECOND = 50_000;
 
     private static final int MAX_WAITING = 256;
@@ -87,7 +87,7 @@ public final class ScanPages {
             if (page != null && !refuses(request, answer)) {
                 recordsRead.add(page.entries().size());
                 freeAtNanos = Math.max(freeAtNanos, node.clock().nanos())
-                        + page.entries().size() * 1_000_000_000L / local.range().share(RECORDS_PER_SECOND);
+                        + page.entries().size() * 1_000_000_000L / RECORDS_PER_SECOND;
                 answer.accept(matching(request, page));
             }
         });
