@@ -91,8 +91,20 @@ final class ClusterSettingsLoader {
     ClusterSettings obtain(NettyEventLoop loop, TransportSecurity security, NodeAccess access)
             throws IOException, IdentityException, InterruptedException {
         if (known.isEmpty() && settings.origin() instanceof NodeSettings.Joining joining) {
-            known = Optional.of(new JoinClient(settings, joining, NodeProcess.version(), loop, security)
-                    .join(JOIN_PATIENCE, access::guard));
+            try {
+                known = Optional.of(new JoinClient(settings, joining, NodeProcess.version(), loop, security)
+                        .join(JOIN_PATIENCE, access::guard));
+            } catch (JoinClient.RefusedException refused) {
+                // An earlier process was admitted, ended before it stored the answer, and was taken out of the ring.
+                boolean neverServed = !Files.exists(directory.resolve(IdentityFile.NAME));
+                if (!refused.isAsGone()
+                        || !joining.again()
+                        || !neverServed
+                        || !Files.deleteIfExists(directory.resolve(JoinedFile.UUID_NAME))) {
+                    throw refused;
+                }
+                return obtain(loop, security, access);
+            }
         }
         return known.get();
     }

@@ -49,6 +49,7 @@ import dev.quorate.server.tls.TransportSecurity;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -132,7 +133,9 @@ public final class NodeProcess implements AutoCloseable {
                 "node-" + settings.label(),
                 thrown -> fatal.stopProcess("a task of the event loop threw an exception", thrown));
         try {
-            FormerData.complete(settings.storage().directory());
+            Path directory = settings.storage().directory();
+            FormerData.complete(directory);
+            FormerData.makeRoom(directory, directory.toFile().getUsableSpace());
             return new NodeProcess(settings, lifecycle, loop, fatal, named);
         } catch (FormerMember former) {
             loop.stop();
@@ -224,6 +227,14 @@ public final class NodeProcess implements AutoCloseable {
             Optional<String> joinToken = loader.joinToken(cluster);
             listen(peers, undo, index -> servers.get(index).listenForPeers(joinToken, health.service(index)));
             connectAndServe(cluster);
+            // No peer may have been reached so far. Only a start can set the data aside.
+            runOnLoop(() -> network.whenNeverWelcome(() -> {
+                if (joinsAgain(core.whole().ring().state())) {
+                    fatal.stopProcess(
+                            self + " is no longer a member. Next: start the node again; it joins as a new one",
+                            new IdentityException(network.goneBecause()));
+                }
+            }));
 
             listen(clients, undo, index -> servers.get(index).listenForClients(health.service(index)));
             this.admin = listeners.admin(adminServices(cluster, addressBook));
@@ -339,9 +350,7 @@ public final class NodeProcess implements AutoCloseable {
     private void requireWelcome(ClusterSettings cluster) throws FormerMember, IdentityException, InterruptedException {
         RingState ring = onLoop(core.whole().ring()::state);
         Optional<NodeStatus> gone = onLoop(() -> Optional.ofNullable(network.goneAs()));
-        if (gone.isPresent()
-                && ring.allows(Feature.DISKS)
-                && settings.origin().match(founding -> false, NodeSettings.Joining::again)) {
+        if (gone.isPresent() && joinsAgain(ring)) {
             throw new FormerMember(self, gone.get());
         }
         ClusterSettingsLoader.requireMember(cluster, ring);
@@ -349,6 +358,10 @@ public final class NodeProcess implements AutoCloseable {
         if (!refused.isEmpty()) {
             throw new IdentityException(refused);
         }
+    }
+
+    private boolean joinsAgain(RingState ring) {
+        return ring.allows(Feature.DISKS) && settings.origin().match(founding -> false, NodeSettings.Joining::again);
     }
 
     private boolean serves() {

@@ -34,6 +34,8 @@ final class PeerNetwork {
     private List<LoopPeers> byLoop = List.of();
     private String goneBecause = "";
     private @Nullable NodeStatus goneAs;
+    private boolean welcomed;
+    private Runnable onNeverWelcome = () -> {};
 
     PeerNetwork(NodeId self, LoopAdapters ofFirstLoop, AddressBook addressBook, NodeCore core) {
         this.self = self;
@@ -127,7 +129,20 @@ final class PeerNetwork {
         endStreamsOf(node, node + " is no longer a member of the cluster.");
     }
 
+    /** Runs the task if the first peer that answers says that this node has left or was removed; at once if that has happened. */
+    void whenNeverWelcome(Runnable task) {
+        onNeverWelcome = task;
+        reportIfNeverWelcome();
+    }
+
+    private void reportIfNeverWelcome() {
+        if (goneAs != null && !welcomed) {
+            onNeverWelcome.run();
+        }
+    }
+
     void onRingVersion(NodeId peer, long packedVersion) {
+        welcomed = true;
         if (packedVersion > 0) {
             core.whole().topology().heardOf(peer, RingVersion.ofPacked(packedVersion));
         }
@@ -146,6 +161,7 @@ final class PeerNetwork {
             goneAs = status;
         }
         stopServing(words);
+        reportIfNeverWelcome();
     }
 
     private void stopServing(String words) {

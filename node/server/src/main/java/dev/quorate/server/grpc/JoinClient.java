@@ -40,6 +40,12 @@ public final class JoinClient {
         RefusedException(String message, Throwable cause) {
             super(message, cause);
         }
+
+        /** Whether the cluster knows the request as that of a node that has left or was removed. */
+        public boolean isAsGone() {
+            return getCause() instanceof StatusRuntimeException failure
+                    && StatusMapping.reasonOf(failure).equals("NODE_REMOVED");
+        }
     }
 
     private final NodeSettings settings;

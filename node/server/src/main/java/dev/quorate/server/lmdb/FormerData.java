@@ -30,6 +30,8 @@ public final class FormerData {
     /** Names the folder while files move, so that a start after a crash completes the move. */
     private static final String MARK = "moving-aside";
 
+    private static final String LEAVERS = "left-n[0-9]*";
+
     private static final String OWN_FILES = "{log,lmdb,bucket-*.zdict," + IdentityFile.NAME + "," + JoinedFile.UUID_NAME
             + "," + JoinedFile.SETTINGS.fileName() + "," + JoinedFile.VOTES.fileName() + "}";
 
@@ -67,10 +69,23 @@ public final class FormerData {
         }
     }
 
+    /** Deletes the data of a node that left at once if its successor could not hold as much beside it, and so might never get a slot. */
+    public static void makeRoom(Path directory, long freeBytes) throws IOException {
+        long bytes = 0;
+        for (Path folder : Files.isDirectory(directory) ? list(directory, LEAVERS) : List.<Path>of()) {
+            try (Stream<Path> files = Files.walk(folder)) {
+                bytes += files.mapToLong(file -> file.toFile().length()).sum();
+            }
+        }
+        if (bytes > freeBytes) {
+            deleteThatOfLeavers(directory);
+        }
+    }
+
     /** A node that left had handed over all its data. That of a removed one may hold writes that exist nowhere else, and stays. */
     public static void deleteThatOfLeavers(Path directory) {
         try {
-            for (Path folder : list(directory, "left-n[0-9]*")) {
+            for (Path folder : list(directory, LEAVERS)) {
                 try (Stream<Path> files = Files.walk(folder)) {
                     for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                         Files.delete(file);

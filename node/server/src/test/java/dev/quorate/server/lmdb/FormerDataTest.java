@@ -41,6 +41,21 @@ class FormerDataTest {
     }
 
     @Test
+    void theDataOfANodeThatLeftGoesAtOnceIfItsSuccessorNeedsTheRoom() throws IOException {
+        FormerData.moveAside(directory, NODE, NodeStatus.REMOVED);
+        fill();
+        FormerData.moveAside(directory, NODE, NodeStatus.LEFT);
+        long bytes = "records".length() + "settings".length();
+
+        FormerData.makeRoom(directory, 1 << 20);
+        assertThat(directory.resolve("left-n4")).exists();
+
+        FormerData.makeRoom(directory, bytes - 1);
+        assertThat(directory.resolve("left-n4")).doesNotExist();
+        assertThat(directory.resolve("removed-n4/lmdb/data.mdb")).hasContent("records");
+    }
+
+    @Test
     void aStartCompletesAMoveThatACrashInterrupted() throws IOException {
         Files.writeString(directory.resolve("moving-aside"), "removed-n4");
         Files.move(
