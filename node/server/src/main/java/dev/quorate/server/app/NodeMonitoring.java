@@ -107,8 +107,17 @@ final class NodeMonitoring {
                 () -> onLoop(poll.json(writer).thenApply(HttpAnswer::json)),
                 "/metrics",
                 () -> metricsText.page().thenApply(HttpAnswer::metrics),
+                MetricsListener.LIVENESS,
+                () -> probe(() -> true),
                 MetricsListener.READINESS,
-                () -> CompletableFuture.completedFuture(HttpAnswer.probe(ready.getAsBoolean()))));
+                () -> probe(ready)));
+    }
+
+    /** Gets no answer while any loop hangs, so that the node is restarted. */
+    private CompletionStage<HttpAnswer> probe(BooleanSupplier passes) {
+        CompletableFuture<HttpAnswer> answer = new CompletableFuture<>();
+        context.loop().loops().ask(loop -> true, all -> answer.complete(HttpAnswer.probe(passes.getAsBoolean())));
+        return answer;
     }
 
     private CompletionStage<HttpAnswer> page() {

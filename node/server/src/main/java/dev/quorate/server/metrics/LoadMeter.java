@@ -30,7 +30,7 @@ public final class LoadMeter {
         this.clock = clock;
         this.incidents = new Incidents(metrics, clock);
         this.lag = metrics.ofLoop(Loops.FIRST)
-                .histogram("loop_lag_seconds", "Wait for the event loop, sampled each second");
+                .histogram("loop_lag_seconds", "Wait for the slowest event loop, sampled each second");
     }
 
     public void start() {
@@ -44,10 +44,12 @@ public final class LoadMeter {
         readings.add(read());
         incidents.look();
         long dueNanos = clock.nanos() + INTERVAL.toNanos();
-        loop.after(INTERVAL, () -> {
-            lag.record(Math.max(0, clock.nanos() - dueNanos));
-            metrics.refresh(this::keepReading);
-        });
+        loop.after(
+                INTERVAL,
+                () -> metrics.refresh(() -> {
+                    lag.record(Math.max(0, clock.nanos() - dueNanos));
+                    keepReading();
+                }));
     }
 
     private MeterReading read() {

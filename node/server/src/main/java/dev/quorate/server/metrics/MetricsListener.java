@@ -51,7 +51,7 @@ public final class MetricsListener implements AutoCloseable {
     static final int CONNECTIONS = 64;
 
     /** Answered before the node serves, which may wait for its cluster to be founded. Else a liveness probe would restart it. */
-    private static final String LIVENESS = "/healthz";
+    public static final String LIVENESS = "/healthz";
 
     /** Like {@link #LIVENESS} it takes any method: load balancers also send HEAD and OPTIONS. */
     public static final String READINESS = "/readyz";
@@ -158,13 +158,13 @@ public final class MetricsListener implements AutoCloseable {
         private CompletionStage<HttpAnswer> answerTo(HttpMethod method, String path) {
             Supplier<CompletionStage<HttpAnswer>> source = paths == null ? null : paths.get(path);
             HttpAnswer own;
-            if (path.equals(LIVENESS)) {
+            if (path.equals(LIVENESS) && source == null) {
                 own = HttpAnswer.probe(true);
             } else if (paths == null) {
                 own = HttpAnswer.text(503, "not ready: the node starts, or waits for its cluster\n");
             } else if (source == null) {
                 own = HttpAnswer.text(404, "GET one of " + new TreeSet<>(paths.keySet()) + "\n");
-            } else if (method.equals(HttpMethod.GET) || path.equals(READINESS)) {
+            } else if (method.equals(HttpMethod.GET) || path.equals(LIVENESS) || path.equals(READINESS)) {
                 return source.get();
             } else {
                 own = HttpAnswer.text(405, "GET " + path + "\n");

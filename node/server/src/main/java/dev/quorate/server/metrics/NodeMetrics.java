@@ -19,13 +19,12 @@ public final class NodeMetrics {
             "link_lag_seconds",
             "links_down",
             "loop_lag_micros",
-            "peers_reachable",
             "peers_silent",
             "sweep_running",
             "tombstones_waiting_seconds",
             "transfers_paced");
 
-    private static final String LOWEST = "load_share_served_percent";
+    private static final Set<String> LOWEST = Set.of("load_share_served_percent", "peers_reachable");
 
     private final Loops loops;
     private final List<LoopMetrics> byLoop = new ArrayList<>();
@@ -132,6 +131,6 @@ public final class NodeMetrics {
         if (HIGHEST.contains(gauge)) {
             return Math.max(one, other);
         }
-        return gauge.equals(LOWEST) ? Math.min(one, other) : one + other;
+        return LOWEST.contains(gauge) ? Math.min(one, other) : one + other;
     }
 }

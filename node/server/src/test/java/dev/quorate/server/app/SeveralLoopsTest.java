@@ -4,8 +4,12 @@ import static dev.quorate.server.app.SingleNodeFixture.get;
 import static dev.quorate.server.app.SingleNodeFixture.put;
 import static dev.quorate.server.app.SingleNodeFixture.values;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.spi.FilterReply;
 import dev.quorate.proto.admin.v1.GetHotKeysRequest;
 import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
 import dev.quorate.proto.admin.v1.GetRepairStatusRequest;
@@ -14,13 +18,24 @@ import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.proto.admin.v1.RepairServiceGrpc;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PipelineResponse;
+import dev.quorate.server.grpc.monitoring.SlowRequests;
+import dev.quorate.server.system.CapturedLog;
 import dev.quorate.server.system.SourcePorts;
 import io.grpc.Attributes;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.net.SocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -96,6 +111,44 @@ class SeveralLoopsTest {
             }
             assertThat(nodes.fatal).isEmpty();
         }
+    }
+
+    @Test
+    void probesGetNoAnswerWhileAnyLoopHangs() throws Exception {
+        CountDownLatch hangs = new CountDownLatch(1);
+        CompletableFuture<Void> goOn = new CompletableFuture<>();
+        String yaml = "loops: 2\nmetrics: {listen: '127.0.0.1:0'}\nlogging: {slow: 0s}\n";
+        try (LocalNodes nodes = LocalNodes.start(folder, 1, yaml);
+                CapturedLog log = new CapturedLog(SlowRequests.class)) {
+            log.addFilter(new Filter<>() {
+                @Override
+                public FilterReply decide(ILoggingEvent slowLine) {
+                    hangs.countDown();
+                    goOn.join();
+                    return FilterReply.NEUTRAL;
+                }
+            });
+            ManagedChannel channel = toLoop(nodes.node(1), 1, 2);
+            try {
+                var unused = KvServiceGrpc.newFutureStub(channel).get(get("k"));
+                assertThat(hangs.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+                for (String path : List.of("/healthz", "/readyz")) {
+                    assertThatThrownBy(() -> probe(nodes, path, Duration.ofMillis(500)))
+                            .isInstanceOf(HttpTimeoutException.class);
+                }
+            } finally {
+                goOn.complete(null);
+                channel.shutdownNow();
+            }
+            assertThat(probe(nodes, "/healthz", SOON)).isEqualTo(200);
+        }
+    }
+
+    private static int probe(LocalNodes nodes, String path, Duration patience) throws Exception {
+        URI uri = URI.create("http://" + nodes.node(1).monitoringAddress().orElseThrow() + path);
+        return HttpClient.newHttpClient()
+                .send(HttpRequest.newBuilder(uri).timeout(patience).build(), HttpResponse.BodyHandlers.discarding())
+                .statusCode();
     }
 
     private static void awaitStreams(LocalNodes nodes, int ofFirst, int ofSecond) {

@@ -3,9 +3,11 @@ package dev.quorate.server.grpc.monitoring;
 import com.google.protobuf.util.Durations;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeState;
+import dev.quorate.core.Shard;
 import dev.quorate.core.hints.HintDelivery.HintStatus;
 import dev.quorate.core.link.LinkStatus;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.proto.admin.v1.LinkLoad;
 import dev.quorate.proto.admin.v1.LinkState;
@@ -38,15 +40,26 @@ public final class NodeReport {
 
     /** Calls back when all loops have answered. */
     public void now(Consumer<NodeLoad> then) {
-        core.ask(
-                shard -> shard.hints().status(),
-                hints -> core.ask(
-                        shard -> shard.links().status(),
-                        links -> metrics.refresh(
-                                () -> then.accept(load(HintStatus.sum(hints), LinkStatus.sum(links))))));
+        core.ask(this::ofLoop, all -> metrics.refresh(() -> then.accept(load(all))));
     }
 
-    private NodeLoad load(List<HintStatus> backlogs, List<LinkStatus> links) {
+    /** Each loop has its own connections to the members. */
+    private record OfLoop(List<HintStatus> hints, List<LinkStatus> links, List<NodeId> unreachable) {}
+
+    private OfLoop ofLoop(Shard shard) {
+        NodeContext node = shard.replica().node();
+        List<NodeId> unreachable = node.ring().state().active().stream()
+                .map(NodeEntry::id)
+                .filter(member -> !member.equals(self) && !node.peers().reachable(member))
+                .toList();
+        return new OfLoop(shard.hints().status(), shard.links().status(), unreachable);
+    }
+
+    private NodeLoad load(List<OfLoop> loops) {
+        List<HintStatus> backlogs =
+                HintStatus.sum(loops.stream().map(OfLoop::hints).toList());
+        List<LinkStatus> links =
+                LinkStatus.sum(loops.stream().map(OfLoop::links).toList());
         LoadMeter.Rates rates = meter.rates();
         boolean recovering = core.state() == NodeState.READY && metrics.value("recovering_slots") > 0;
         NodeLoad.Builder load = NodeLoad.newBuilder()
@@ -60,11 +73,11 @@ public final class NodeReport {
             load.setP99(Durations.fromNanos(rates.p99Nanos()));
         }
         backlogs.forEach(hints -> load.putHints(hints.owner().toString(), hints.keys()));
-        for (NodeEntry member : core.whole().ring().state().active()) {
-            if (!member.id().equals(self) && !core.router().peers().reachable(member.id())) {
-                load.addUnreachable(member.id().toString());
-            }
-        }
+        loops.stream()
+                .flatMap(loop -> loop.unreachable().stream())
+                .distinct()
+                .sorted()
+                .forEach(member -> load.addUnreachable(member.toString()));
         links.forEach(link -> load.addLinks(link(link)));
         addConditions(load, recovering);
         meter.incidents().recent().forEach(incident -> load.addProblems(problem(incident)));
