@@ -256,6 +256,14 @@ class RegressionSimulationTest {
                 .isEmpty();
     }
 
+    /** The client's answer came after a replica's disk was restored. The checker held the new disk to the promise of the former one. */
+    @Test
+    void aLateAnswerPromisesNothingForARestoredDisk() {
+        assertThat(Simulation.run(PlanGenerator.plan(7_102_606, 4), new Subject())
+                        .violations())
+                .isEmpty();
+    }
+
     /** The checker expected the latest write from a sloppy read whose only owner was replaced and cut off. No fallback tells it so. */
     @Test
     void aSloppyReadOfAReplacedNodeMayBeStale() {
