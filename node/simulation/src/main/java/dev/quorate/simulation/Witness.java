@@ -459,7 +459,8 @@ final class Witness {
             Cleared cleared = machines[node.number()].cleared.get(storageKey(key));
             if (record != null && record.object().context().covers(dot)) {
                 boolean asOwner = record.hints().isEmpty() || ring.owners(key).contains(node);
-                // The acknowledgement may be that of a former disk, and the copy a new one that is not synced yet. Those
+                // The acknowledgement may be that of a former disk, and the copy a new one that is not synced yet.
+                // Those
                 // that a replica sends are noted when it sends them.
                 if (node.number() == dot.actor().node() || !wasDestroyed(name, node)) {
                     acknowledged(node.number(), key, own, asOwner);
