@@ -40,26 +40,26 @@ public final class NodeReport {
 
     /** Calls back when all loops have answered. */
     public void now(Consumer<NodeLoad> then) {
-        core.ask(this::ofLoop, all -> metrics.refresh(() -> then.accept(load(all))));
+        core.ask(this::findings, all -> metrics.refresh(() -> then.accept(load(all))));
     }
 
     /** Each loop has its own connections to the members. */
-    private record OfLoop(List<HintStatus> hints, List<LinkStatus> links, List<NodeId> unreachable) {}
+    private record LoopFindings(List<HintStatus> hints, List<LinkStatus> links, List<NodeId> unreachable) {}
 
-    private OfLoop ofLoop(Shard shard) {
+    private LoopFindings findings(Shard shard) {
         NodeContext node = shard.replica().node();
         List<NodeId> unreachable = node.ring().state().active().stream()
                 .map(NodeEntry::id)
                 .filter(member -> !member.equals(self) && !node.peers().reachable(member))
                 .toList();
-        return new OfLoop(shard.hints().status(), shard.links().status(), unreachable);
+        return new LoopFindings(shard.hints().status(), shard.links().status(), unreachable);
     }
 
-    private NodeLoad load(List<OfLoop> loops) {
+    private NodeLoad load(List<LoopFindings> loops) {
         List<HintStatus> backlogs =
-                HintStatus.sum(loops.stream().map(OfLoop::hints).toList());
+                HintStatus.sum(loops.stream().map(LoopFindings::hints).toList());
         List<LinkStatus> links =
-                LinkStatus.sum(loops.stream().map(OfLoop::links).toList());
+                LinkStatus.sum(loops.stream().map(LoopFindings::links).toList());
         LoadMeter.Rates rates = meter.rates();
         boolean recovering = core.state() == NodeState.READY && metrics.value("recovering_slots") > 0;
         NodeLoad.Builder load = NodeLoad.newBuilder()
