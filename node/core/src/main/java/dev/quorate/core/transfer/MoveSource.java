@@ -170,7 +170,6 @@ final class MoveSource {
         return phase.isUncertain() && local.rules().transfers().proxiesReads();
     }
 
-    /** Whether the move waits after a refusal or a failure. */
     /** The greatest value if the move never had to begin again. */
     long nanosSinceSetback() {
         return setbackAtNanos.isEmpty() ? Long.MAX_VALUE : node.clock().nanos() - setbackAtNanos.getAsLong();
