@@ -26,6 +26,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -50,6 +51,9 @@ public final class MetricsListener implements AutoCloseable {
     /** One more closes the oldest. */
     static final int CONNECTIONS = 64;
 
+    /** For one path. A request stays in memory until it is answered, also if its client has gone, so a loop that hangs would collect them. */
+    static final int MOST_UNANSWERED = 2 * CONNECTIONS;
+
     /** Answered before the node serves, which may wait for its cluster to be founded. Else a liveness probe would restart it. */
     public static final String LIVENESS = "/healthz";
 
@@ -63,6 +67,9 @@ public final class MetricsListener implements AutoCloseable {
     private @Nullable Map<String, Supplier<CompletionStage<HttpAnswer>>> paths;
     /** Of the loop, the oldest first. */
     private final Set<Channel> open = new LinkedHashSet<>();
+
+    /** Of the loop, by path. */
+    private final Map<String, Integer> unanswered = new HashMap<>();
 
     public MetricsListener(InetSocketAddress address, NettyEventLoop loop) throws IOException {
         this.loop = loop;
@@ -100,6 +107,16 @@ public final class MetricsListener implements AutoCloseable {
     public void close() {
         var unused = server.close().awaitUninterruptibly();
         loop.execute(() -> new ArrayList<>(open).forEach(MetricsListener::end));
+    }
+
+    private CompletionStage<HttpAnswer> ask(String path, Supplier<CompletionStage<HttpAnswer>> source) {
+        if (unanswered.getOrDefault(path, 0) >= MOST_UNANSWERED) {
+            return CompletableFuture.completedFuture(HttpAnswer.text(
+                    503, MOST_UNANSWERED + " earlier requests have no answer yet: an event loop may hang\n"));
+        }
+        CompletionStage<HttpAnswer> answer = source.get();
+        unanswered.merge(path, 1, Integer::sum);
+        return answer.whenComplete((given, thrown) -> unanswered.merge(path, -1, Integer::sum));
     }
 
     private static void end(Channel connection) {
@@ -165,7 +182,7 @@ public final class MetricsListener implements AutoCloseable {
             } else if (source == null) {
                 own = HttpAnswer.text(404, "GET one of " + new TreeSet<>(paths.keySet()) + "\n");
             } else if (method.equals(HttpMethod.GET) || path.equals(LIVENESS) || path.equals(READINESS)) {
-                return source.get();
+                return ask(path, source);
             } else {
                 own = HttpAnswer.text(405, "GET " + path + "\n");
             }

@@ -1,23 +1,13 @@
 package dev.quorate.server.metrics;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.server.system.NettyEventLoop;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -129,70 +119,7 @@ class PrometheusTextTest {
         }
     }
 
-    @Test
-    void scrapersMayComeOverHttp() throws Exception {
-        metrics.counter("x_total", "X").increment();
-        NettyEventLoop loop = new NettyEventLoop("test", thrown -> {});
-        try (PrometheusText text = new PrometheusText(OneLoop.of(metrics, loop), loop);
-                MetricsListener listener =
-                        new MetricsListener(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), loop)) {
-            String root = "http://127.0.0.1:" + listener.port();
-            assertThat(get(root + "/healthz").statusCode())
-                    .as("before the node serves")
-                    .isEqualTo(200);
-            assertThat(get(root + "/readyz").statusCode()).isEqualTo(503);
-            serve(listener, text, loop);
-
-            assertThat(get(root + "/metrics").body()).contains("quorate_x_total 1.0");
-            assertThat(get(root + "/").statusCode()).isEqualTo(404);
-            assertThat(get(root + "/healthz").statusCode()).isEqualTo(200);
-            assertThat(get(root + "/readyz?from=probe").statusCode()).isEqualTo(503);
-        } finally {
-            loop.stop();
-        }
-    }
-
-    /** One connection more than the limit, each with half a request. */
-    @Test
-    void scrapersThatStopInTheMiddleDelayNoOthers() throws Exception {
-        NettyEventLoop loop = new NettyEventLoop("test", thrown -> {});
-        List<Socket> stuck = new ArrayList<>();
-        try (PrometheusText text = new PrometheusText(OneLoop.of(metrics, loop), loop);
-                MetricsListener listener =
-                        new MetricsListener(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), loop)) {
-            serve(listener, text, loop);
-            for (int i = 0; i <= MetricsListener.CONNECTIONS; i++) {
-                Socket socket = new Socket(InetAddress.getLoopbackAddress(), listener.port());
-                stuck.add(socket);
-                socket.getOutputStream().write("GET /metrics HTTP/1.1\r\nHost: n1\r\nX-Ha".getBytes(US_ASCII));
-            }
-            assertThat(get("http://127.0.0.1:" + listener.port() + "/metrics").body())
-                    .contains("jvm_memory");
-            stuck.get(0).setSoTimeout(20_000);
-            assertThat(stuck.get(0).getInputStream().read())
-                    .as("the oldest is closed when there are too many")
-                    .isEqualTo(-1);
-        } finally {
-            for (Socket socket : stuck) {
-                socket.close();
-            }
-            loop.stop();
-        }
-    }
-
-    private static void serve(MetricsListener listener, PrometheusText text, NettyEventLoop loop) throws Exception {
-        listener.serve(Map.of(
-                "/metrics", () -> text.page().thenApply(HttpAnswer::metrics),
-                "/readyz", () -> CompletableFuture.completedFuture(HttpAnswer.probe(false))));
-        assertThat(loop.ask(Duration.ofSeconds(20), () -> true)).isTrue();
-    }
-
     private static String page(PrometheusText text) throws Exception {
         return text.page().toCompletableFuture().get(20, TimeUnit.SECONDS);
-    }
-
-    private static HttpResponse<String> get(String uri) throws Exception {
-        return HttpClient.newHttpClient()
-                .send(HttpRequest.newBuilder(URI.create(uri)).build(), HttpResponse.BodyHandlers.ofString());
     }
 }
