@@ -489,6 +489,11 @@ public final class NodeProcess implements AutoCloseable {
         });
     }
 
+    /** For tests, which cannot wait for the slow timers of core. */
+    void withCore(Consumer<NodeCore> task) throws InterruptedException {
+        runOnLoop(() -> task.accept(core));
+    }
+
     private void runOnLoop(Runnable task) throws InterruptedException {
         onLoop(() -> {
             task.run();

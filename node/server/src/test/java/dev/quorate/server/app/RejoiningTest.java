@@ -72,6 +72,20 @@ class RejoiningTest {
     }
 
     @Test
+    void aNodeThatTheRingHasForgottenJoinsAsANewOne() throws Exception {
+        nodes.node(1).withCore(core -> core.whole().topology().forgetLeftNodesAfter(Duration.ofMillis(240)));
+        var cluster = ClusterServiceGrpc.newBlockingStub(nodes.admin(1));
+        await().atMost(SOON)
+                .until(() -> cluster.getCluster(GetClusterRequest.getDefaultInstance())
+                                .getMembersCount()
+                        == 1);
+
+        assertThat(nodes.startWith(2, yaml).node()).hasToString("n3");
+        assertThat(folder.resolve("n2/data/left-n2")).isDirectory();
+        assertThat(nodes.fatal).isEmpty();
+    }
+
+    @Test
     void aNodeThatReachesNoPeerAtItsStartEndsWhenOneRefusesIt() throws Exception {
         nodes.stop(1);
         assertThat(nodes.startWith(2, yaml).node()).hasToString("n2");
