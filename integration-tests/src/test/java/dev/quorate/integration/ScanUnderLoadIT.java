@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -43,13 +45,16 @@ final class ScanUnderLoadIT {
     private static final Duration PERIOD = Duration.ofSeconds(Integer.getInteger("seconds", 20));
     private static final Duration TURN = PERIOD.dividedBy(4);
     private static final int IN_FLIGHT_AT_MAXIMUM = 64;
-    private static final int MOST_IN_FLIGHT = 10_000;
+
+    /** Below the SDK's limit, at which it would refuse what has become due during a pause of the machine. */
+    private static final int MOST_IN_FLIGHT = 4_000;
+
     private static final String VALUE = "v".repeat(100);
 
     private record Round(double scanSeconds, double p99Ratio) {}
 
     private final Random random = new Random(Trial.SEED);
-    private final AtomicLong failed = new AtomicLong();
+    private final Map<String, Long> failuresByMessage = new ConcurrentHashMap<>();
     private volatile Queue<Long> latencyNanos = new ConcurrentLinkedQueue<>();
     private long sent;
 
@@ -79,7 +84,7 @@ final class ScanUnderLoadIT {
                 rounds.add(scanByTurns(scanning, round));
             }
             assertThat(load.cancel(false)).as("the load ran to the end").isTrue();
-            assertThat(failed).as("failed requests").hasValue(0);
+            assertThat(failuresByMessage).as("failed requests").isEmpty();
             System.out.printf(
                     "%s: medians: %.1f s, p99 times %.2f; other programs used %.0f %% of the machine%n",
                     TEST,
@@ -159,9 +164,15 @@ final class ScanUnderLoadIT {
         CompletableFuture<?> operation = random.nextBoolean() ? bucket.getAsync(key) : bucket.putAsync(key, VALUE);
         var unused = operation.whenComplete((answer, failure) -> {
             turn.add(System.nanoTime() - dueNanos);
-            failed.addAndGet(failure == null ? 0 : 1);
+            if (failure != null) {
+                failuresByMessage.merge(withoutNumbers(failure), 1L, Long::sum);
+            }
             room.release();
         });
+    }
+
+    private static String withoutNumbers(Throwable failure) {
+        return failure.toString().replaceAll("\\d+", "#");
     }
 
     private static double p99Millis(Queue<Long> measured) {
