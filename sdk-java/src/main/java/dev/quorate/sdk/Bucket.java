@@ -409,8 +409,7 @@ public final class Bucket<T> {
         waiting.refuseLoopThread();
         Map<String, CompletableFuture<Versioned<T>>> pending = new LinkedHashMap<>();
         // Where one has waited in vain for room and no other call has started meanwhile, the client is stuck: ten
-        // thousand
-        // others must not wait one after the other.
+        // thousand others must not wait one after the other.
         boolean wait = true;
         for (String key : keys) {
             if (!pending.containsKey(key)) {

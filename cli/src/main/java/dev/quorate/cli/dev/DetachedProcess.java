@@ -1,6 +1,5 @@
 package dev.quorate.cli.dev;
 
-import dev.quorate.cli.local.ProcStat;
 import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -113,16 +112,7 @@ final class DetachedProcess {
     /** Waits for the effect: a process takes a signal only when it next gets a processor. */
     static void pause(ProcessIdentity process, Duration patience) throws IOException, InterruptedException {
         signal("STOP", process);
-        await(() -> !runs(process), patience);
-    }
-
-    private static boolean runs(ProcessIdentity process) {
-        try {
-            return process.alive() && !ProcStat.of(process.pid()).stopped();
-        } catch (IOException e) {
-            // The process has just ended, or the system has no /proc.
-            return false;
-        }
+        await(() -> process.paused().orElse(true), patience);
     }
 
     static boolean awaitEnd(ProcessIdentity process, Duration patience) throws InterruptedException {

@@ -3,7 +3,6 @@ package dev.quorate.cli.dev;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
-import dev.quorate.cli.local.ProcStat;
 import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.cli.local.SecretFile;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -358,15 +357,7 @@ public final class LocalCluster implements ProxiedNetwork {
 
     public static boolean paused(ClusterFile.Node node) {
         ProcessIdentity process = node.process();
-        if (process == null || !node.alive()) {
-            return false;
-        }
-        try {
-            return ProcStat.of(process.pid()).stopped();
-        } catch (IOException e) {
-            // The process has just ended, or the system has no /proc.
-            return false;
-        }
+        return process != null && node.alive() && process.paused().orElse(false);
     }
 
     /** Like a crash: the node flushes nothing and informs no peer. */

@@ -25,6 +25,15 @@ public record ProcessIdentity(long pid, String start) {
         return of(pid).map(ProcessIdentity::start).filter(start::equals).isPresent();
     }
 
+    /** Whether a signal has stopped the process; empty if it has ended, or the system has no {@code /proc}. */
+    public Optional<Boolean> paused() {
+        try {
+            return alive() ? Optional.of(ProcStat.of(pid).stopped()) : Optional.empty();
+        } catch (IOException unknown) {
+            return Optional.empty();
+        }
+    }
+
     /**
      * Whether the process belongs to that folder: it is its working directory, also after a rename. A copy of a cluster's folder names the processes of the
      * original. If the folder was removed, its process still counts, so that it can be stopped.

@@ -12,16 +12,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Defects that seeds have found, each with the smallest plan that showed it. */
 class RegressionSimulationTest {
+    private static final long MILLI = 1_000_000;
+
     @Test
     void aRetryIsAnsweredWithAllThatItsWriteSuperseded() {
         // The answer's context covered only the write. So an owner without that write kept the values that it had
         // superseded (I3).
-        assertThat(Simulation.run(PlanGenerator.firstPlan(513890), new Subject())
-                        .violations())
-                .isEmpty();
-        assertThat(Simulation.run(PlanGenerator.firstPlan(514840), new Subject())
-                        .violations())
-                .isEmpty();
+        assertHolds(PlanGenerator.firstPlan(513890));
+        assertHolds(PlanGenerator.firstPlan(514840));
     }
 
     /**
@@ -30,13 +28,13 @@ class RegressionSimulationTest {
      */
     @Test
     void aFirstAttemptThatComesLastIsTheAnswer() {
-        assertThat(run(40981).violations()).isEmpty();
+        assertHolds(PlanGenerator.basePlan(40981));
     }
 
     /** A read showed a value that its only replica had not synced yet, and a power loss removed it. */
     @Test
     void valuesShownAfterABlockingRepairSurviveAPowerLoss() {
-        assertThat(run(741).violations()).isEmpty();
+        assertHolds(PlanGenerator.basePlan(741));
     }
 
     /**
@@ -45,7 +43,7 @@ class RegressionSimulationTest {
      */
     @Test
     void aVoterRemembersWhileVotersAreBeingChanged() {
-        assertThat(run(451).violations()).isEmpty();
+        assertHolds(PlanGenerator.basePlan(451));
     }
 
     /**
@@ -55,13 +53,13 @@ class RegressionSimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {2_000_185, 2_001_730, 2_002_363, 2_003_548})
     void noVoterIsRemovedWhileTheOthersNeedIt(long seed) {
-        assertThat(run(seed).violations()).isEmpty();
+        assertHolds(PlanGenerator.basePlan(seed));
     }
 
     /** A sloppy read asked for the fallbacks of an owner that had left while the read was under way. */
     @Test
     void thereIsNoFallbackForAnOwnerThatHasLeft() {
-        assertThat(run(2_000_101).violations()).isEmpty();
+        assertHolds(PlanGenerator.basePlan(2_000_101));
     }
 
     /**
@@ -70,7 +68,7 @@ class RegressionSimulationTest {
      */
     @Test
     void anUnknownShutdownAnnouncementIsNoticedWithTheSameHeartbeatToo() {
-        assertThat(run(3_008_133).violations()).isEmpty();
+        assertHolds(PlanGenerator.basePlan(3_008_133));
     }
 
     /**
@@ -80,7 +78,7 @@ class RegressionSimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {3_002_436, 3_007_467})
     void writesAcknowledgedOnlyByARemovedNodeAreNotGuaranteed(long seed) {
-        assertThat(run(seed).violations()).isEmpty();
+        assertHolds(PlanGenerator.basePlan(seed));
     }
 
     /**
@@ -89,7 +87,7 @@ class RegressionSimulationTest {
      */
     @Test
     void aRestoredImageDoesNotKnowThatTheNodeIsRecovering() {
-        assertThat(run(20_216).violations()).isEmpty();
+        assertHolds(PlanGenerator.basePlan(20_216));
     }
 
     /**
@@ -98,7 +96,7 @@ class RegressionSimulationTest {
      */
     @Test
     void aWriteAfterAReadInPartsReplacesEarlierValuesEverywhere() {
-        assertThat(run(921_542).violations()).isEmpty();
+        assertHolds(PlanGenerator.basePlan(921_542));
     }
 
     /**
@@ -108,7 +106,7 @@ class RegressionSimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {920_785, 921_566, 922_466, 922_773, 922_905})
     void membersThatMoveTogetherFindEachOther(long seed) {
-        assertThat(run(seed).violations()).isEmpty();
+        assertHolds(PlanGenerator.basePlan(seed));
     }
 
     /**
@@ -117,10 +115,8 @@ class RegressionSimulationTest {
      */
     @Test
     void membersThatMoveWhileVotersAreBeingChangedFindEachOther() {
-        assertThat(run(931_171).violations()).isEmpty();
+        assertHolds(PlanGenerator.basePlan(931_171));
     }
-
-    private static final long MILLI = 1_000_000;
 
     /**
      * A node with its old identity file refused every write with a context, because contexts covered dots that this
@@ -165,8 +161,66 @@ class RegressionSimulationTest {
         assertThat(report.situations().count(Situation.RETRY_DRIVEN_AGAIN)).isPositive();
     }
 
-    private static RunReport run(long seed) {
-        return Simulation.run(PlanGenerator.basePlan(seed), new Subject());
+    /**
+     * A change had been forwarded to the next owner, and was deleted here before it was acknowledged: the checker
+     * required the copy on this node.
+     */
+    @ParameterizedTest
+    @ValueSource(longs = {9_005_970, 11_002_353})
+    void anAnswerAfterClearingASlotDependsOnTheNextOwner(long seed) {
+        assertHolds(PlanGenerator.basePlan(seed));
+    }
+
+    /** The checker counted a lost voter, whose connection was still open, towards the majority that announces new addresses. */
+    @Test
+    void membersThatMovedNeedAnOperatorWhileMostVotersAreCutOff() {
+        assertHolds(PlanGenerator.basePlan(1_500_041));
+    }
+
+    /** The voters were changing; one of the new three was lost and one abstained. The checker asked only the former ones. */
+    @Test
+    void membersThatMovedNeedAnOperatorWhileMostNewVotersAreMissing() {
+        assertHolds(PlanGenerator.plan(5_100_008, 4));
+    }
+
+    /** A stale replica kept a write that the values of a partial answer had replaced. The checker took the context to cover it. */
+    @Test
+    void aWriteAfterAPartialAnswerMayStandBesideAnOlderOne() {
+        assertHolds(PlanGenerator.plan(6_201_876, 4));
+    }
+
+    /** The client's answer came after a replica's disk was restored. The checker held the new disk to the promise of the former one. */
+    @Test
+    void aLateAnswerPromisesNothingForARestoredDisk() {
+        assertHolds(PlanGenerator.plan(7_102_606, 4));
+    }
+
+    /** The checker expected the latest write from a sloppy read whose only owner was replaced and cut off. No fallback tells it so. */
+    @Test
+    void aSloppyReadOfAReplacedNodeMayBeStale() {
+        assertHolds(PlanGenerator.plan(2_700_945, 1));
+    }
+
+    /** The checker took the repeated report of a node whose leave had been withdrawn for a new one. */
+    @Test
+    void aNodeThatStaysAfterAllHasRecordsAgain() {
+        assertHolds(PlanGenerator.plan(2_804_002, 4));
+    }
+
+    /** The only voter could not leave, since its successor had abstained once and was never asked again. */
+    @Test
+    void aNodeThatAbstainedOnceBecomesAVoterLater() {
+        assertHolds(PlanGenerator.plan(1_704_303, 1));
+    }
+
+    /** A member at a new address was connected, but got no requests until the pause after its last probe was over. */
+    @Test
+    void aMemberIsProbedAsSoonAsItIsConnected() {
+        assertHolds(PlanGenerator.plan(1_700_935, 1));
+    }
+
+    private static void assertHolds(Plan plan) {
+        assertThat(Simulation.run(plan, new Subject()).violations()).isEmpty();
     }
 
     private static ClientOp blindPut(int number, long atNanos, long timeoutNanos) {
@@ -222,77 +276,5 @@ class RegressionSimulationTest {
                 Bucket.Repair.ASYNC,
                 1 << 20,
                 3);
-    }
-
-    /**
-     * A change had been forwarded to the next owner, and was deleted here before it was acknowledged: the checker
-     * required the copy on this node.
-     */
-    @ParameterizedTest
-    @ValueSource(longs = {9_005_970, 11_002_353})
-    void anAnswerAfterClearingASlotDependsOnTheNextOwner(long seed) {
-        assertThat(run(seed).violations()).isEmpty();
-    }
-
-    /** The checker counted a lost voter, whose connection was still open, towards the majority that announces new addresses. */
-    @Test
-    void membersThatMovedNeedAnOperatorWhileMostVotersAreCutOff() {
-        assertThat(run(1_500_041).violations()).isEmpty();
-    }
-
-    /** The voters were changing; one of the new three was lost and one abstained. The checker asked only the former ones. */
-    @Test
-    void membersThatMovedNeedAnOperatorWhileMostNewVotersAreMissing() {
-        assertThat(Simulation.run(PlanGenerator.plan(5_100_008, 4), new Subject())
-                        .violations())
-                .isEmpty();
-    }
-
-    /** A stale replica kept a write that the values of a partial answer had replaced. The checker took the context to cover it. */
-    @Test
-    void aWriteAfterAPartialAnswerMayStandBesideAnOlderOne() {
-        assertThat(Simulation.run(PlanGenerator.plan(6_201_876, 4), new Subject())
-                        .violations())
-                .isEmpty();
-    }
-
-    /** The client's answer came after a replica's disk was restored. The checker held the new disk to the promise of the former one. */
-    @Test
-    void aLateAnswerPromisesNothingForARestoredDisk() {
-        assertThat(Simulation.run(PlanGenerator.plan(7_102_606, 4), new Subject())
-                        .violations())
-                .isEmpty();
-    }
-
-    /** The checker expected the latest write from a sloppy read whose only owner was replaced and cut off. No fallback tells it so. */
-    @Test
-    void aSloppyReadOfAReplacedNodeMayBeStale() {
-        assertThat(Simulation.run(PlanGenerator.plan(2_700_945, 1), new Subject())
-                        .violations())
-                .isEmpty();
-    }
-
-    /** The checker took the repeated report of a node whose leave had been withdrawn for a new one. */
-    @Test
-    void aNodeThatStaysAfterAllHasRecordsAgain() {
-        assertThat(Simulation.run(PlanGenerator.plan(2_804_002, 4), new Subject())
-                        .violations())
-                .isEmpty();
-    }
-
-    /** The only voter could not leave, since its successor had abstained once and was never asked again. */
-    @Test
-    void aNodeThatAbstainedOnceBecomesAVoterLater() {
-        assertThat(Simulation.run(PlanGenerator.plan(1_704_303, 1), new Subject())
-                        .violations())
-                .isEmpty();
-    }
-
-    /** A member at a new address was connected, but got no requests until the pause after its last probe was over. */
-    @Test
-    void aMemberIsProbedAsSoonAsItIsConnected() {
-        assertThat(Simulation.run(PlanGenerator.plan(1_700_935, 1), new Subject())
-                        .violations())
-                .isEmpty();
     }
 }

@@ -88,9 +88,8 @@ class VersionRulesTest {
         assertThat(third.own()).isEqualTo(new OwnInterval(1, 9));
         assertThat(values(third.object())).containsExactly("x1", "x3");
         assertThat(values(rules.merge(third.object(), atB.object()))).containsExactly("x1", "x2", "x3");
-        // One set of dots has one form, so the two intervals that the design page lists apart are written with a gap
-        // between
-        // them exactly where a dot is missing: here 8.
+        // One set of dots has one form, so two intervals are written with a gap
+        // between them exactly where a dot is missing: here 8.
         assertThat(third.object().context()).hasToString("[0.3.1:[7-7], 0.3.1:[9-9]]");
     }
 

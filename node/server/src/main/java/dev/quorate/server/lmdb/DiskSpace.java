@@ -56,8 +56,7 @@ final class DiskSpace {
         int code = failure instanceof LmdbNativeException error ? error.getResultCode() : 0;
         if (code == EIO || code == EROFS) {
             // LMDB reports this for a broken disk, which may have become read-only, and also if only a part of a write
-            // had
-            // room.
+            // had room.
             return DiskLogFiles.refusedWrite(directory);
         }
         return code == ENOSPC || EDQUOT.contains(code) ? failure : null;

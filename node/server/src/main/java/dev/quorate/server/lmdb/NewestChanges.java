@@ -52,8 +52,7 @@ final class NewestChanges {
     private static final int KEY_AT = 10;
 
     // A place of the index: 0 while free, else a part of the hash above one more than the address. An address is the
-    // number
-    // of a chunk above the position in it: only the first entry of a chunk may be longer than CHUNK_BYTES.
+    // number of a chunk above the position in it: only the first entry of a chunk may be longer than CHUNK_BYTES.
     private static final int ADDRESS_BITS = 40;
     private static final long ADDRESS = (1L << ADDRESS_BITS) - 1;
     private static final long NONE = -1;

@@ -182,8 +182,7 @@ public final class NettyEventLoop implements EventLoop {
      */
     public void atEndOfPass(Runnable task) {
         // Behind what is queued, and behind what that queues. A task of netty's for the end of an iteration comes after
-        // the phase in which the
-        // transport flushes: what it wrote would wait for all that is ready by then.
+        // the phase in which the transport flushes: what it wrote would wait for all that is ready by then.
         loop.execute(() -> loop.execute(() -> run(task)));
     }
 

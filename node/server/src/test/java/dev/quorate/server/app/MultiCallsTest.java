@@ -88,8 +88,7 @@ class MultiCallsTest {
                         PipelineRequest.Operation.newBuilder().setId(id).setGet(get));
             }
             // What the connection itself takes in, and then what nobody takes: how many of a batch are refused because
-            // the others fill
-            // the bound for a moment is up to the scheduler.
+            // the others fill the bound for a moment is up to the scheduler.
             await().until(() -> {
                 stream.sendMessage(batch.build());
                 return nodes.metric(1, OPERATIONS) >= 1 << 20;
