@@ -10,26 +10,20 @@ import dev.quorate.sdk.transport.NodeConnection;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The inside of a client: starts calls, carries out what {@link RetryPolicy} decides and keeps deadlines. Confined to the client's loop,
+ * The inside of a client: starts calls, and carries out what {@link RetryPolicy} decides. Confined to the client's loop,
  * except what stands under "any thread".
  */
 final class Engine implements Cluster.Listener {
-    private static final Logger LOG = LoggerFactory.getLogger(QuorateClient.class);
     private static final int MAX_ROUNDS = 8;
-    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final ClientSettings settings;
     private final ClientLoop loop;
@@ -38,14 +32,14 @@ final class Engine implements Cluster.Listener {
     private final TopologyCheck topologyCheck;
     private final WriteLanes lanes;
     private final RetryBudget budget;
+    private final CallObserver observer;
+    private final LiveCalls live;
+    private final CallExpiry expiry;
 
     private final long requestIdHigh;
     private final AtomicLong requestIdLow;
 
     private volatile boolean closed;
-    private final List<Call<?>> live = new ArrayList<>();
-    private boolean ticking;
-    private long nextTickNanos = TICK_NANOS;
     private long requests;
     private long retries;
 
@@ -62,6 +56,9 @@ final class Engine implements Cluster.Listener {
                 loop, settings.limits().carriedContexts(), settings.limits().carriedContextBytes());
         budget = new RetryBudget(settings.limits().retryReserve());
         cluster = new Cluster(settings, loop, this);
+        observer = new CallObserver(settings.listener());
+        live = new LiveCalls(loop, this::tick);
+        expiry = new CallExpiry(cluster, settings.seeds(), observer);
         topologyCheck = new TopologyCheck(cluster.fetcher(), this::dispatch);
         // Waits, since this loads most of gRPC: in the first call, that would take time from its deadline.
         try {
@@ -150,8 +147,7 @@ final class Engine implements Cluster.Listener {
         }
         closed = true;
         loop.execute(() -> {
-            while (!live.isEmpty()) {
-                Call<?> call = live.get(live.size() - 1);
+            for (Call<?> call = live.last(); call != null; call = live.last()) {
                 boolean unknown = call.isWrite() && (call.uncertain != null || call.wasSent());
                 if (call.node != null) {
                     call.node.connection.forget(call);
@@ -207,9 +203,7 @@ final class Engine implements Cluster.Listener {
         }
         requests++;
         budget.requestStarted();
-        call.liveIndex = live.size();
         live.add(call);
-        keepTicking();
         if (call.laneKey != null) {
             call.stage = Call.Stage.LANE;
             WriteLanes.Lane lane = lanes.lane(call.laneKey);
@@ -269,14 +263,14 @@ final class Engine implements Cluster.Listener {
 
     <A> void succeed(Call<A> call, A answer) {
         if (end(call)) {
-            observeEnd(call, null);
+            observer.ended(call, null);
             call.result.complete(answer);
         }
     }
 
     void fail(Call<?> call, QuorateException failure) {
         if (end(call)) {
-            observeEnd(call, failure);
+            observer.ended(call, failure);
             call.result.completeExceptionally(failure);
         }
     }
@@ -290,11 +284,7 @@ final class Engine implements Cluster.Listener {
             lanes.withdraw(call.lane, call.laneTicket);
         }
         call.stage = Call.Stage.DONE;
-        Call<?> last = live.remove(live.size() - 1);
-        if (last != call) {
-            live.set(call.liveIndex, last);
-            last.liveIndex = call.liveIndex;
-        }
+        live.remove(call);
         if (call.leavesLane && inLane && call.lane != null) {
             lanes.leave(call.lane);
         }
@@ -333,7 +323,7 @@ final class Engine implements Cluster.Listener {
         Node node = call.node;
         call.remember(failure);
         boolean possiblyApplied = call.isWrite() && RetryPolicy.possiblyApplied(failure);
-        recordAttempt(
+        observer.attemptFailed(
                 call, new QuorateException.Attempt(failure.node(), failure.address(), failure.text(), possiblyApplied));
         if (possiblyApplied && call.uncertain == null) {
             call.uncertain = failure;
@@ -419,7 +409,7 @@ final class Engine implements Cluster.Listener {
         } else if (node.connection.boot() == call.pinnedBoot) {
             send(call, node);
         } else {
-            recordAttempt(
+            observer.attemptFailed(
                     call,
                     new QuorateException.Attempt(
                             node.idOrGreeted(),
@@ -440,69 +430,11 @@ final class Engine implements Cluster.Listener {
                 && write.dropCarriedContext();
     }
 
-    private void recordAttempt(Call<?> call, QuorateException.Attempt attempt) {
-        call.addAttempt(attempt);
-        RequestListener listener = settings.listener();
-        if (listener != null && call.isObserved()) {
-            try {
-                listener.attemptFailed(request(call), attempt);
-            } catch (RuntimeException | Error thrown) { // the call must end, whatever its listener does
-                LOG.warn("a request listener threw", thrown);
-            }
-        }
-    }
-
-    private void observeEnd(Call<?> call, @Nullable QuorateException failure) {
-        RequestListener listener = settings.listener();
-        if (listener != null && call.isObserved()) {
-            try {
-                listener.completed(
-                        request(call),
-                        Duration.ofNanos(System.nanoTime() - call.startNanos),
-                        call.attemptsMade,
-                        failure);
-            } catch (RuntimeException | Error thrown) { // the call must end, whatever its listener does
-                LOG.warn("a request listener threw", thrown);
-            }
-        }
-    }
-
-    private static RequestListener.Request request(Call<?> call) {
-        return new RequestListener.Request(call.operation(), call.bucket, call.key.toStringUtf8());
-    }
-
     // ---- Time ----
-
-    private void keepTicking() {
-        if (!ticking) {
-            ticking = true;
-            schedule(this::tick, nextTickNanos);
-        }
-    }
-
-    // One sweep over all calls every 10 ms costs less than a timer per call, which would be set and cancelled
-    // hundreds of thousands of times a second.
-    private void tick() {
-        ticking = false;
-        long nowNanos = System.nanoTime();
-        try {
-            for (int i = live.size() - 1; i >= 0; i--) {
-                if (i < live.size()) { // ending one call may end others
-                    tick(live.get(i), nowNanos);
-                }
-            }
-        } finally {
-            nextTickNanos =
-                    Math.max(TICK_NANOS, 10 * (System.nanoTime() - nowNanos)); // a tenth of the time at the most
-            if (!live.isEmpty()) {
-                keepTicking();
-            }
-        }
-    }
 
     private void tick(Call<?> call, long nowNanos) {
         if (nowNanos - call.deadlineNanos >= 0) {
-            expire(call, nowNanos);
+            fail(call, expiry.expire(call, nowNanos));
         } else if (call.stage == Call.Stage.DELAY && nowNanos - call.resumeAtNanos >= 0) {
             resume(call);
         } else if (call.stage == Call.Stage.NODE && nowNanos - call.overdueAtNanos >= 0) {
@@ -548,7 +480,7 @@ final class Engine implements Cluster.Listener {
                     text,
                     null);
         }
-        recordAttempt(
+        observer.attemptFailed(
                 call,
                 new QuorateException.Attempt(
                         node.idOrGreeted(), node.connection.address(), text, sent && call.isWrite()));
@@ -577,80 +509,11 @@ final class Engine implements Cluster.Listener {
         return settings.timeouts().attempt().toNanos() << call.rounds;
     }
 
-    private void expire(Call<?> call, long nowNanos) {
-        String after = "%s ms".formatted((nowNanos - call.startNanos) / 1_000_000);
-        boolean sent = call.wasSent();
-        Node node = call.node;
-        String where = "";
-        switch (call.stage) {
-            case NODE -> {
-                if (node != null) {
-                    node.connection.forget(call);
-                    if (node.connection.lastReceivedNanos() - call.attemptStartNanos < 0) {
-                        cluster.nodes().suspect(node);
-                    }
-                    recordAttempt(
-                            call,
-                            new QuorateException.Attempt(
-                                    node.idOrGreeted(),
-                                    node.connection.address(),
-                                    (sent ? "no answer after %s ms" : "no connection after %s ms")
-                                            .formatted((nowNanos - call.attemptStartNanos) / 1_000_000),
-                                    sent && call.isWrite()));
-                }
-            }
-            case LANE -> where = ", spent waiting for earlier writes of this key";
-            case TOPOLOGY -> {
-                where = ", and no seed has returned the topology yet";
-                cluster.seedFailures().forEach(call::addFailure);
-                for (String seed : settings.seeds()) {
-                    if (call.attempts.stream()
-                            .noneMatch(attempt -> attempt.address().equals(seed))) {
-                        call.addAttempt(new QuorateException.Attempt("", seed, "no answer", false));
-                    }
-                }
-            }
-            case REFRESH -> where = ", spent waiting for the present topology";
-            case RECONNECT -> {
-                if (call.pinnedNode != null) {
-                    call.pinnedNode.awaitingReturn.remove(call);
-                }
-                where = ", spent waiting for the coordinator to come back";
-            }
-            case DELAY -> where = ", spent waiting to try again";
-            case HARM -> where = ", spent waiting for the function of the update";
-            case NEW, DONE -> throw new IllegalStateException("a call in stage " + call.stage + " has no deadline");
-        }
-        Failure told = call.decisiveFailure();
-        boolean leavesMoreOpen = sent && call.isWrite() && call.uncertain == null;
-        if (told != null && told.kind() == Failure.Kind.ANSWERED && !leavesMoreOpen) {
-            // What a node said about the call tells more than that the time ran out over trying again.
-            fail(call, call.failure());
-            return;
-        }
-        fail(
-                call,
-                new QuorateException(
-                        QuorateException.Reason.DEADLINE,
-                        "no result within " + after + where,
-                        true,
-                        call.isWrite() && (sent || call.uncertain != null),
-                        call.attempts,
-                        Map.of(),
-                        null));
-    }
-
-    private void schedule(Runnable task, long delayNanos) {
-        if (!closed) {
-            var unused = loop.schedule(task, delayNanos);
-        }
-    }
-
     // ---- News of the cluster ----
 
     @Override
     public void topologyKnown() {
-        for (Call<?> call : List.copyOf(live)) {
+        for (Call<?> call : live.copy()) {
             if (call.stage == Call.Stage.TOPOLOGY) {
                 dispatch(call);
             }
@@ -659,7 +522,7 @@ final class Engine implements Cluster.Listener {
 
     @Override
     public void topologyUnavailable(List<Failure> seedFailures) {
-        for (Call<?> call : List.copyOf(live)) {
+        for (Call<?> call : live.copy()) {
             if (call.stage == Call.Stage.TOPOLOGY) {
                 seedFailures.forEach(call::addFailure);
                 fail(call, call.failure());
@@ -675,7 +538,8 @@ final class Engine implements Cluster.Listener {
     @Override
     public void nodeDidNotReturn(List<Call<?>> waiting, Failure failure) {
         for (Call<?> call : waiting) {
-            recordAttempt(call, new QuorateException.Attempt(failure.node(), failure.address(), failure.text(), false));
+            observer.attemptFailed(
+                    call, new QuorateException.Attempt(failure.node(), failure.address(), failure.text(), false));
             fail(call, call.failure());
         }
     }

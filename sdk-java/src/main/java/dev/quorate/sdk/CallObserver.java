@@ -1,0 +1,43 @@
+package dev.quorate.sdk;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Notes the failed attempts of a call, and tells the program's {@link RequestListener} about them and about its end. Confined to the client's loop. */
+final class CallObserver {
+    private static final Logger LOG = LoggerFactory.getLogger(QuorateClient.class);
+
+    private final @Nullable RequestListener listener;
+
+    CallObserver(@Nullable RequestListener listener) {
+        this.listener = listener;
+    }
+
+    void attemptFailed(Call<?> call, QuorateException.Attempt attempt) {
+        call.addAttempt(attempt);
+        if (listener != null && call.isObserved()) {
+            tell(() -> listener.attemptFailed(request(call), attempt));
+        }
+    }
+
+    void ended(Call<?> call, @Nullable QuorateException failure) {
+        if (listener != null && call.isObserved()) {
+            Duration took = Duration.ofNanos(System.nanoTime() - call.startNanos);
+            tell(() -> listener.completed(request(call), took, call.attemptsMade, failure));
+        }
+    }
+
+    private static void tell(Runnable listening) {
+        try {
+            listening.run();
+        } catch (RuntimeException | Error thrown) { // the call must end, whatever its listener does
+            LOG.warn("a request listener threw", thrown);
+        }
+    }
+
+    private static RequestListener.Request request(Call<?> call) {
+        return new RequestListener.Request(call.operation(), call.bucket, call.key.toStringUtf8());
+    }
+}
