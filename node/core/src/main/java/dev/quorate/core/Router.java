@@ -22,6 +22,7 @@ import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ShardRange;
+import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.storage.LeafSums;
 import java.time.Duration;
@@ -44,6 +45,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Failures that clients can see are {@link Failure} values; a stage that completes exceptionally is a defect.
  */
 public final class Router {
+    /** Smaller answers are not counted on their way between loops: that takes another task. */
+    private static final int COUNTED_BYTES = 1024;
 
     private final WholeNode whole;
     private final List<Shard> shards;
@@ -55,6 +58,9 @@ public final class Router {
     private final MemberPoll members;
     private final Metrics.Counter passed;
     private final Metrics.Counter notPassed;
+    private Consumer<RuntimeException> onDefect = defect -> {
+        throw defect;
+    };
 
     Router(WholeNode whole, List<Shard> shards, Shard own, Loops loops) {
         this.whole = whole;
@@ -68,6 +74,11 @@ public final class Router {
         this.passed = node.metrics().counter("operations_passed_total", "Requests passed to another event loop");
         this.notPassed =
                 node.metrics().counter("operations_not_passed_total", "Requests refused: too many wait for a loop");
+    }
+
+    /** Receives, on this loop, what another one throws when it begins a peer's request. On the own loop, the caller gets such an exception. */
+    public void onDefect(Consumer<RuntimeException> listener) {
+        onDefect = listener;
     }
 
     /** The calls of this loop to peers. The transport gives it their answers. */
@@ -88,7 +99,8 @@ public final class Router {
         int loop = loopOf(get.bucket(), get.key());
         return loop == range.loop()
                 ? own.get(get, timeout)
-                : pass(loop, timeout, (shard, left) -> shard.get(get, left));
+                : passCounted(loop, timeout, (shard, left) -> shard.get(get, left))
+                        .thenApply(this::unlessExhausted);
     }
 
     /** @param timeout null for the default; shortened to the maximum */
@@ -96,7 +108,7 @@ public final class Router {
         int loop = loopOf(write.bucket(), write.key());
         return loop == range.loop()
                 ? own.write(write, timeout)
-                : pass(loop, timeout, (shard, left) -> shard.write(write, left));
+                : passCounted(loop, timeout, (shard, left) -> shard.write(write, left));
     }
 
     /** One page. This loop coordinates it, whichever shards have its keys. */
@@ -123,7 +135,7 @@ public final class Router {
             answer.accept(PeerReply.Pong.INSTANCE);
         } else if (request instanceof PeerRequest.OfTopology || request instanceof PeerRequest.OfMembership) {
             Consumer<PeerReply> here = loops.answerFrom(Loops.FIRST, answer);
-            if (!offer(Loops.FIRST, () -> whole.onPeerRequest(from, request, here))) {
+            if (!offer(Loops.FIRST, guarded(Loops.FIRST, () -> whole.onPeerRequest(from, request, here)))) {
                 answer.accept(PeerReply.Refused.OVERLOADED);
             }
         } else if (request instanceof PeerRequest.CompareRoots roots
@@ -222,21 +234,70 @@ public final class Router {
             long hybridTime = shard.replica().hybridClock().last();
             loops.back(loop, () -> {
                         own.replica().hybridClock().startAt(hybridTime);
-                        answer.accept(reply);
+                        answer.accept(Shard.readsValues(request) ? own.unlessExhausted(reply) : reply);
                     })
                     .run();
         };
-        boolean taken = offer(loop, () -> {
+        Runnable begin = () -> {
             Duration left = shard.replica().node().timeUntil(deadlineNanos);
             if (left.isZero()) {
                 here.accept(PeerReply.Refused.OVERLOADED);
             } else {
                 shard.onPeerRequest(from, request, left, here);
             }
-        });
-        if (!taken) {
+        };
+        if (!offer(loop, guarded(loop, begin))) {
             answer.accept(PeerReply.Refused.OVERLOADED);
         }
+    }
+
+    /** As a bare task of that loop, a request that throws would end the process. */
+    private Runnable guarded(int loop, Runnable request) {
+        if (loop == range.loop()) {
+            return request;
+        }
+        return () -> {
+            try {
+                request.run();
+            } catch (RuntimeException defect) {
+                loops.back(loop, () -> onDefect.accept(defect)).run();
+            }
+        };
+    }
+
+    /** The values of an answer count on the loop of their key until this one has them. */
+    private CompletionStage<Result<ClientAnswer>> passCounted(
+            int loop,
+            @Nullable Duration timeout,
+            BiFunction<Shard, Duration, CompletionStage<Result<ClientAnswer>>> operation) {
+        Capacity there = shards.get(loop).capacity();
+        CompletionStage<Result<ClientAnswer>> arrived = pass(
+                loop,
+                timeout,
+                (shard, left) -> operation.apply(shard, left).thenApply(result -> {
+                    there.hold(countedBytes(result));
+                    return result;
+                }));
+        return arrived.thenApply(result -> {
+            long bytes = countedBytes(result);
+            if (bytes > 0) {
+                loops.send(loop, () -> there.hold(-bytes));
+            }
+            return result;
+        });
+    }
+
+    /** The answer will wait for its client on this loop, which admitted the request without knowing its size. */
+    private Result<ClientAnswer> unlessExhausted(Result<ClientAnswer> result) {
+        long bytes = countedBytes(result);
+        return bytes == 0 || own.capacity().hasRoomFor(bytes, 0) ? result : Result.failed(own.overloaded());
+    }
+
+    private static long countedBytes(Result<ClientAnswer> result) {
+        long bytes = result instanceof Result.Answered<ClientAnswer> answered
+                ? answered.answer().valueBytes()
+                : 0;
+        return bytes < COUNTED_BYTES ? 0 : bytes;
     }
 
     private <A> CompletionStage<Result<A>> pass(
@@ -245,7 +306,11 @@ public final class Router {
         long deadlineNanos = node.clock().nanos() + own.bounded(timeout).toNanos();
         Supplier<CompletionStage<Result<A>>> unlessLate = () -> {
             Duration left = shard.replica().node().timeUntil(deadlineNanos);
-            return left.isZero() ? overloaded(loop) : operation.apply(shard, left);
+            try {
+                return left.isZero() ? overloaded(loop) : operation.apply(shard, left);
+            } catch (RuntimeException defect) {
+                return CompletableFuture.failedFuture(defect);
+            }
         };
         CompletableFuture<Result<A>> result = new CompletableFuture<>();
         return offer(loop, loops.completing(loop, unlessLate, result)) ? result : overloaded(loop);

@@ -263,7 +263,7 @@ public final class Shard {
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.MALFORMED));
             return;
         }
-        boolean reads = !(request instanceof PeerRequest.Replicate || request instanceof PeerRequest.ForwardWrite);
+        boolean reads = readsValues(request);
         if (reads && capacity.isExhaustedForPeers()) {
             // Checked before the value is read, since it would take more memory.
             answer.accept(PeerReply.Refused.OVERLOADED);
@@ -287,7 +287,12 @@ public final class Shard {
         count(teller, counted -> coordinator.onPeerRequest(from, keyed, bounded(timeout), counted));
     }
 
-    private PeerReply unlessExhausted(PeerReply reply) {
+    static boolean readsValues(PeerRequest request) {
+        boolean writes = request instanceof PeerRequest.Replicate || request instanceof PeerRequest.ForwardWrite;
+        return request instanceof PeerRequest.ScanPage || request instanceof PeerRequest.Keyed && !writes;
+    }
+
+    PeerReply unlessExhausted(PeerReply reply) {
         return reply instanceof PeerReply.Refused || !capacity.isExhaustedForPeers()
                 ? reply
                 : PeerReply.Refused.OVERLOADED;
@@ -353,15 +358,19 @@ public final class Shard {
                             .with("node", node.self())
                             .with("cause", "it is no longer in the ring");
                 }
-                if (!capacity.isExhausted()) {
-                    yield null;
-                }
-                refusedOverloaded.increment();
-                yield Failure.of(Failure.Kind.OVERLOADED)
-                        .with("node", node.self())
-                        .with("cause", capacity.account());
+                yield capacity.isExhausted() ? overloaded() : null;
             }
         };
+    }
+
+    /** Counts a refusal. */
+    Failure overloaded() {
+        refusedOverloaded.increment();
+        return Failure.of(Failure.Kind.OVERLOADED).with("node", node.self()).with("cause", capacity.account());
+    }
+
+    Capacity capacity() {
+        return capacity;
     }
 
     /** The timeout of a client's operation that has none. */

@@ -19,8 +19,14 @@ public final class ManualStorage implements Storage {
     private final TreeMap<Bytes, Bytes> entries = new TreeMap<>();
     private final List<Runnable> heldReads = new ArrayList<>();
     private boolean readsHeld;
+    private boolean readsBroken;
     private int mostInAPage = Integer.MAX_VALUE;
     private long lsn;
+
+    /** From now on a read throws, though the port promises a stage. */
+    public void breakReads() {
+        readsBroken = true;
+    }
 
     public void holdReads() {
         readsHeld = true;
@@ -40,6 +46,9 @@ public final class ManualStorage implements Storage {
 
     @Override
     public CompletionStage<@Nullable Bytes> get(Table table, Bytes key) {
+        if (readsBroken) {
+            throw new IllegalStateException("planted");
+        }
         if (!readsHeld) {
             return CompletableFuture.completedFuture(entries.get(place(table, key)));
         }

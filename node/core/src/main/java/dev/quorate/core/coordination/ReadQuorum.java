@@ -43,7 +43,7 @@ final class ReadQuorum {
         this.candidates = owners;
         this.required = required;
         this.ownersRequired = ownersRequired;
-        this.answers = new ArrayList<>(Math.max(owners, required));
+        this.answers = new ArrayList<>(owners);
     }
 
     /** Adds a fallback that can be asked. */

@@ -19,7 +19,7 @@ public final class Loops {
     /** The loop that also runs what concerns the whole node. */
     public static final int FIRST = 0;
 
-    /** Requests that may wait for one loop. Other tasks need no limit: their senders wait for each answer, or send only changes. */
+    /** Requests that may wait for one loop to begin them, however many may be under way. Other tasks need no limit: their senders wait for each answer, or send only changes. */
     static final int MAX_WAITING = 16_384;
 
     /** A loop confirms requests in such steps, so that the limit costs next to nothing. */

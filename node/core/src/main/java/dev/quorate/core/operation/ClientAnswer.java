@@ -15,4 +15,12 @@ public record ClientAnswer(List<Sibling> siblings, Bytes contextToken, Report re
     public ClientAnswer(List<Sibling> siblings, Bytes contextToken, Report report) {
         this(siblings, contextToken, report, false);
     }
+
+    public long valueBytes() {
+        long bytes = 0;
+        for (Sibling sibling : siblings) {
+            bytes += sibling.value().length();
+        }
+        return bytes;
+    }
 }

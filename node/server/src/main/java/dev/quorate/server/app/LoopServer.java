@@ -62,6 +62,7 @@ final class LoopServer {
         ClientOperations operations = new ClientOperations(
                 context, core, listeners.admission(), hotKeys, new SlowRequests(shard, settings.logSlow()));
         this.shortcut = new UnaryShortcut(operations, listeners.admission(), context, cluster.clusterId());
+        core.router(index).onDefect(defect -> context.defects().note("peer request", defect));
         this.peers = new LoopPeers(
                 cluster,
                 core,

@@ -13,7 +13,6 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Permissions;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.runtime.Metrics;
-import dev.quorate.core.version.Sibling;
 import dev.quorate.server.access.Credential;
 import dev.quorate.server.access.Denial;
 import dev.quorate.server.grpc.monitoring.HotKeys;
@@ -319,10 +318,6 @@ public final class ClientOperations {
         if (answer instanceof ClientScan.ScanAnswer page) {
             return page.keys().stream().mapToLong(ClientScan.ScannedKey::bytes).sum();
         }
-        long bytes = 0;
-        for (Sibling sibling : ((ClientAnswer) answer).siblings()) {
-            bytes += sibling.value().length();
-        }
-        return bytes;
+        return ((ClientAnswer) answer).valueBytes();
     }
 }

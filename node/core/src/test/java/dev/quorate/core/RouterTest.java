@@ -1,0 +1,281 @@
+package dev.quorate.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.antientropy.AntiEntropyConfig;
+import dev.quorate.core.hints.HintConfig;
+import dev.quorate.core.link.LinkConfig;
+import dev.quorate.core.membership.MembershipConfig;
+import dev.quorate.core.membership.MembershipListener;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Key;
+import dev.quorate.core.model.Mode;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.LifecycleConfig;
+import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientWrite;
+import dev.quorate.core.operation.Consistency;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.GetCommand;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.peer.LinkTransport;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.peer.PeerTransport;
+import dev.quorate.core.replica.ReplicationConfig;
+import dev.quorate.core.replica.SafetyRules;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.KeyHasher;
+import dev.quorate.core.ring.Member;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.SlotAllocator;
+import dev.quorate.core.runtime.BootSource;
+import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.runtime.EventLoop;
+import dev.quorate.core.runtime.ManualTime;
+import dev.quorate.core.runtime.RandomSource;
+import dev.quorate.core.topology.RegisterRules;
+import dev.quorate.core.transfer.TransferConfig;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** One node with two loops, which run when the test says so. Requests arrive on the first loop, for a key of the second. */
+class RouterTest {
+    private static final NodeId SELF = new NodeId(1);
+    private static final Bytes SECRET = Bytes.owning(new byte[16]);
+    private static final int VALUE_BYTES = 10_000;
+    private static final long LIMIT_BYTES = 10 * VALUE_BYTES;
+
+    private final ManualTime time = new ManualTime();
+    private final SteppedLoop first = new SteppedLoop();
+    private final SteppedLoop second = new SteppedLoop();
+    private NodeCore core;
+    private Bytes key;
+
+    /** Its timers run only when time passes, which it never does. */
+    private final class SteppedLoop implements EventLoop {
+        final Queue<Runnable> tasks = new ArrayDeque<>();
+        final ManualStorage storage = new ManualStorage();
+        final Capacity capacity = new Capacity(1000, LIMIT_BYTES, time);
+
+        @Override
+        public void execute(Runnable task) {
+            tasks.add(task);
+        }
+
+        @Override
+        public Timer after(Duration delay, Runnable task) {
+            return time.after(delay, task);
+        }
+
+        void run() {
+            while (!tasks.isEmpty()) {
+                tasks.remove().run();
+            }
+        }
+
+        NodeEnvironment ports() {
+            Alone alone = new Alone();
+            return new NodeEnvironment(
+                    time,
+                    this,
+                    alone,
+                    storage,
+                    new RunLengths(),
+                    alone,
+                    alone,
+                    time,
+                    alone,
+                    capacity,
+                    LinkTransport.NONE);
+        }
+    }
+
+    @BeforeEach
+    void startAndWrite() {
+        NodeConfig config = new NodeConfig(
+                SELF,
+                1,
+                RingState.of(SlotAllocator.initial(List.of(new Member(SELF, 1, "dc1", "r1", "h1")), 1, 4)),
+                SECRET,
+                SECRET,
+                List.of(new Bucket("default", 1, 1, 1, 1, Bucket.BlindWrites.OVERWRITE_SEEN)),
+                ReplicationConfig.DEFAULTS,
+                MembershipConfig.DEFAULTS,
+                AntiEntropyConfig.DEFAULTS,
+                HintConfig.DEFAULTS,
+                TransferConfig.DEFAULTS,
+                LinkConfig.DEFAULTS,
+                Duration.ZERO,
+                LifecycleConfig.DEFAULTS);
+        core = new NodeCore(
+                config,
+                List.of(first.ports(), second.ports()),
+                SafetyRules.production(time, Runnable::run),
+                new RegisterRules());
+        assertThat(settled(core.start())).isCompleted();
+        key = IntStream.range(0, 100)
+                .mapToObj(number -> Bytes.utf8("k" + number))
+                .filter(each -> new KeyHasher(SECRET).hash(new Key(1, each)).slot(1) == 1)
+                .findFirst()
+                .orElseThrow();
+        ClientWrite put = new ClientWrite(
+                "default",
+                key,
+                Bytes.owning(new byte[VALUE_BYTES]),
+                Bytes.EMPTY,
+                Consistency.DEFAULT,
+                OptionalInt.empty(),
+                OptionalInt.empty(),
+                false,
+                false,
+                Bytes.EMPTY,
+                1,
+                null);
+        assertThat(settled(core.router().write(put, null))).isCompletedWithValueMatching(RouterTest::isAnswered);
+    }
+
+    @Test
+    void valuesCountUntilTheLoopOfTheirClientHasThem() {
+        List<CompletableFuture<Result<ClientAnswer>>> gets =
+                Stream.generate(this::get).limit(100).toList();
+
+        second.run();
+        assertThat(second.capacity.heldBytes()).isBetween(LIMIT_BYTES / 2, LIMIT_BYTES);
+        long held = second.capacity.heldBytes();
+        settle();
+
+        assertThat(gets.stream().map(CompletableFuture::join).filter(RouterTest::isAnswered))
+                .hasSize((int) (held / VALUE_BYTES));
+        assertThat(second.capacity.heldBytes()).isZero();
+    }
+
+    @Test
+    void anAnswerIsRefusedIfTheLoopOfItsClientHasNoRoomByThen() {
+        CompletableFuture<Result<ClientAnswer>> get = get();
+        first.capacity.hold(LIMIT_BYTES - VALUE_BYTES);
+
+        assertThat(settled(get).join())
+                .isInstanceOfSatisfying(
+                        Result.Failed.class,
+                        failed -> assertThat(failed.failure().kind()).isEqualTo(Failure.Kind.OVERLOADED));
+        assertThat(second.capacity.heldBytes()).isZero();
+    }
+
+    @Test
+    void aPeersReadIsRefusedIfTheLoopOfItsStreamHasNoRoomByThen() {
+        List<PeerReply> replies = inspect();
+        first.capacity.holdForPeer(2 * LIMIT_BYTES);
+        settle();
+
+        assertThat(replies).containsExactly(PeerReply.Refused.OVERLOADED);
+    }
+
+    @Test
+    void anExceptionOnAnotherLoopEndsOnlyItsRequest() {
+        List<RuntimeException> defects = new ArrayList<>();
+        core.router().onDefect(defects::add);
+        second.storage.breakReads();
+
+        List<PeerReply> replies = inspect();
+
+        assertThat(settled(get())).isCompletedExceptionally();
+        assertThat(replies).isEmpty();
+        assertThat(defects).singleElement().asString().contains("planted");
+        assertThat(second.capacity.operations()).isZero();
+    }
+
+    @Test
+    void aPeerMayAskForAnyQuorum() {
+        List<PeerReply> replies = new ArrayList<>();
+        GetCommand get = new GetCommand(new Key(1, key), Integer.MAX_VALUE, 0, Mode.STRICT, false, 0);
+
+        core.router().onPeerRequest(SELF, new PeerRequest.ForwardGet(get, 0), Duration.ofSeconds(1), replies::add);
+        settle();
+
+        assertThat(replies).singleElement().asString().contains("NOT_ENOUGH_REPLICAS_ALIVE");
+    }
+
+    private CompletableFuture<Result<ClientAnswer>> get() {
+        ClientGet get =
+                new ClientGet("default", key, Consistency.DEFAULT, OptionalInt.empty(), OptionalInt.empty(), null);
+        return core.router().get(get, null).toCompletableFuture();
+    }
+
+    private List<PeerReply> inspect() {
+        List<PeerReply> replies = new ArrayList<>();
+        core.router()
+                .onPeerRequest(SELF, new PeerRequest.Inspect(new Key(1, key)), Duration.ofSeconds(1), replies::add);
+        return replies;
+    }
+
+    private static boolean isAnswered(Result<ClientAnswer> result) {
+        return result instanceof Result.Answered;
+    }
+
+    private <T> CompletableFuture<T> settled(CompletionStage<T> stage) {
+        settle();
+        return stage.toCompletableFuture();
+    }
+
+    private void settle() {
+        while (!first.tasks.isEmpty() || !second.tasks.isEmpty()) {
+            first.run();
+            second.run();
+        }
+    }
+
+    /** The ports that a single node hardly needs. */
+    private static final class Alone implements RandomSource, PeerTransport, BootSource, MembershipListener {
+        @Override
+        public long nextLong() {
+            return 1;
+        }
+
+        @Override
+        public int nextInt(int boundExclusive) {
+            return 0;
+        }
+
+        @Override
+        public double nextDouble() {
+            return 0.5;
+        }
+
+        @Override
+        public boolean reachable(NodeId peer) {
+            return false;
+        }
+
+        @Override
+        public String unreachableBecause(NodeId peer) {
+            return "alone";
+        }
+
+        @Override
+        public long send(NodeId peer, long operationId, PeerRequest request, Duration timeout) {
+            return NOT_SENT;
+        }
+
+        @Override
+        public long current() {
+            return 1;
+        }
+
+        @Override
+        public CompletionStage<Long> renewAbove(long startNo) {
+            return CompletableFuture.completedFuture(2L);
+        }
+    }
+}
