@@ -9,9 +9,12 @@ import dev.quorate.core.model.Check;
 public record RingVersion(int generation, long epoch) implements Comparable<RingVersion> {
     private static final int EPOCH_BITS = 48;
 
+    /** All epochs are below it. */
+    public static final long EPOCHS = 1L << EPOCH_BITS;
+
     public RingVersion {
         Check.argument(generation >= 0 && generation < 1 << 15, "generation %d", generation);
-        Check.argument(epoch > 0 && epoch < 1L << EPOCH_BITS, "epoch %d", epoch);
+        Check.argument(epoch > 0 && epoch < EPOCHS, "epoch %d", epoch);
     }
 
     /** The version as one number in the same order, as messages carry it. */
@@ -21,7 +24,7 @@ public record RingVersion(int generation, long epoch) implements Comparable<Ring
 
     /** The version that {@link #packed} wrote. */
     public static RingVersion ofPacked(long packed) {
-        return new RingVersion((int) (packed >>> EPOCH_BITS), packed & (1L << EPOCH_BITS) - 1);
+        return new RingVersion((int) (packed >>> EPOCH_BITS), packed & EPOCHS - 1);
     }
 
     /** Whether each node computes this ring from its own configuration. */

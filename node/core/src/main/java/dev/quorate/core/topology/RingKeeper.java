@@ -79,6 +79,10 @@ final class RingKeeper {
     private Disk disk = Disk.LOADING;
     private boolean storing;
     private @Nullable RingState next;
+
+    /** Of the last state that is adopted or on its way to the disk. */
+    private int slotsTaken;
+
     private boolean pulling;
     private @Nullable RingDelta lastDelta;
 
@@ -194,6 +198,13 @@ final class RingKeeper {
         if (disk == Disk.OLD_COPY) {
             return;
         }
+        if (committed.table().slots() < Math.max(slotsTaken, state().table().slots())) {
+            // Slots are only ever split, and nothing that is kept by slot could follow.
+            pullsFailed.increment();
+            then.run();
+            return;
+        }
+        slotsTaken = committed.table().slots();
         waiting.add(new AwaitedVersion(committed.version(), then));
         RingState planned = next;
         if (planned == null || committed.version().compareTo(planned.version()) > 0) {

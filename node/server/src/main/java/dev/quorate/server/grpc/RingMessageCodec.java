@@ -1,6 +1,7 @@
 package dev.quorate.server.grpc;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.core.model.Check;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.Ballot;
 import dev.quorate.core.peer.MoveReport;
@@ -182,6 +183,9 @@ final class RingMessageCodec {
     }
 
     private static Ballot ballot(RingBallot message) {
+        // No cluster counts that far, and the next rounds must not overflow.
+        Check.argument(
+                message.getRound() < Long.MAX_VALUE / 2, "round %d of a ballot is too large", message.getRound());
         return new Ballot(message.getGeneration(), message.getRound(), message.getNode());
     }
 
@@ -190,7 +194,15 @@ final class RingMessageCodec {
     }
 
     private static RingState ring(ByteString bytes) {
-        return RingCodec.decode(ProtoValues.copyOf(bytes));
+        RingState ring = RingCodec.decode(ProtoValues.copyOf(bytes));
+        var unused = continuable(ring.version());
+        return ring;
+    }
+
+    /** No cluster counts that far, and the next epochs must not overflow. */
+    private static RingVersion continuable(RingVersion version) {
+        Check.argument(version.epoch() < RingVersion.EPOCHS / 2, "epoch %d of a ring is too large", version.epoch());
+        return version;
     }
 
     private static dev.quorate.proto.peer.v1.RingUpdate update(RingUpdate update) {
@@ -214,7 +226,7 @@ final class RingMessageCodec {
                 RingChanges changes = message.getChanges();
                 yield new RingUpdate.Incremental(new RingDelta(
                         RingVersion.ofPacked(changes.getBase()),
-                        RingVersion.ofPacked(changes.getVersion()),
+                        continuable(RingVersion.ofPacked(changes.getVersion())),
                         ProtoValues.copyOf(changes.getChanges())));
             }
             case UPDATE_NOT_SET -> throw new IllegalArgumentException("a ring in no known form");
