@@ -9,8 +9,10 @@ import dev.quorate.sdk.FakeNode.Reaction;
 import dev.quorate.sdk.QuorateException.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -202,6 +204,22 @@ class ScanTest {
                 .hasMessageContaining("LOCAL_QUORUM");
         for (String text : List.of("", "no token", "aw", "AAAA")) {
             assertThatThrownBy(() -> ScanToken.parse(text)).hasMessageStartingWith("text is not a scan token");
+        }
+    }
+
+    @Test
+    void anyBytesAreATokenOrAreRefused() {
+        Random random = new Random(1);
+        for (int input = 0; input < 5_000; input++) {
+            byte[] bytes = new byte[1 + random.nextInt(40)];
+            random.nextBytes(bytes);
+            bytes[0] = random.nextInt(4) == 0 ? bytes[0] : (byte) "pke".charAt(random.nextInt(3));
+            String text = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+            try {
+                assertThat(ScanToken.parse(text)).hasToString(text);
+            } catch (IllegalArgumentException refused) {
+                assertThat(refused).as(text).hasMessageStartingWith("text is not a scan token");
+            }
         }
     }
 }

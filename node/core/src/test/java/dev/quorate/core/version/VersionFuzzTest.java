@@ -1,5 +1,7 @@
 package dev.quorate.core.version;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.core.Fuzzing;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
@@ -7,6 +9,7 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.version.StoredRecord.OwnInterval;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.LongStream;
@@ -42,6 +45,16 @@ class VersionFuzzTest {
                         },
                         MalformedException.class)
                 .from(encodings(any -> any.object().encoded()));
+    }
+
+    @Test
+    void scanTokens() throws Exception {
+        ScanToken tokens = new ScanToken(Bytes.owning(new byte[16]));
+        Bytes scan = Bytes.utf8("scan");
+        byte[] valid = tokens.seal(scan, HASH).toByteArray();
+        Fuzzing.of(bytes -> assertThat(tokens.open(scan, Bytes.owning(bytes)))
+                        .isEqualTo(Arrays.equals(bytes, valid) ? HASH : null))
+                .from(List.of(valid));
     }
 
     @Test
