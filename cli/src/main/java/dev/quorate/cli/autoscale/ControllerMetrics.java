@@ -5,10 +5,15 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The numbers of one controller, for Prometheus. The controller writes them, and the thread of the HTTP server reads them. */
+/** The numbers of one controller, for Prometheus. The controller writes them, and the threads of the HTTP server read them. */
 final class ControllerMetrics {
+    private static final int MOST_SCRAPERS = 16;
+
     private final AtomicLong machines = new AtomicLong();
     private final AtomicLong lastLookSeconds = new AtomicLong();
     private final AtomicLong failedMachines = new AtomicLong();
@@ -49,7 +54,7 @@ final class ControllerMetrics {
 
     /** Serves {@code /metrics} until the server is stopped. */
     HttpServer serve(InetSocketAddress address) throws IOException {
-        // The server has one thread, which a silent client would keep for ever.
+        // A silent client would keep its thread for ever.
         System.setProperty("sun.net.httpserver.maxReqTime", "5");
         System.setProperty("sun.net.httpserver.maxRspTime", "5");
         HttpServer server = HttpServer.create(address, 0);
@@ -61,6 +66,8 @@ final class ControllerMetrics {
                 exchange.getResponseBody().write(page);
             }
         });
+        // Beyond that many requests the server closes the connection.
+        server.setExecutor(new ThreadPoolExecutor(0, MOST_SCRAPERS, 1, TimeUnit.SECONDS, new SynchronousQueue<>()));
         server.start();
         return server;
     }

@@ -13,6 +13,7 @@ import dev.quorate.cli.machines.Machines;
 import dev.quorate.proto.admin.v1.MemberStatus;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -193,16 +194,24 @@ class KubernetesTest {
     }
 
     @Test
-    void metricsAreServed() throws Exception {
+    void metricsAreServedAlsoBesideHalfARequest() throws Exception {
         want(3, 1);
         HttpServer metrics = controller.metrics().serve(new InetSocketAddress("127.0.0.1", 0));
-        try (InputStream page = URI.create(
-                        "http://127.0.0.1:" + metrics.getAddress().getPort() + "/metrics")
-                .toURL()
-                .openStream()) {
-            assertThat(page)
+        int port = metrics.getAddress().getPort();
+        try (Socket silent = new Socket("127.0.0.1", port)) {
+            silent.getOutputStream().write("GET /metr".getBytes(StandardCharsets.US_ASCII));
+            try (InputStream page =
+                    URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
+                assertThat(page)
+                        .asString(StandardCharsets.UTF_8)
+                        .contains("\nquorate_machines 3\n", "\nquorate_machines_failed_total 0\n");
+            }
+
+            silent.getOutputStream().write("ics HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertThat(silent.getInputStream())
+                    .as("the other scraper did not wait for this one to be closed")
                     .asString(StandardCharsets.UTF_8)
-                    .contains("\nquorate_machines 3\n", "\nquorate_machines_failed_total 0\n");
+                    .startsWith("HTTP/1.1 200");
         } finally {
             metrics.stop(0);
         }
