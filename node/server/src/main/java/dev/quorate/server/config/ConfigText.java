@@ -112,7 +112,7 @@ public final class ConfigText {
               bytesPerSecond: 16MiB
 
             # Event loops, which divide the keys among them. auto: one for each core but one.
-            loops: 1
+            loops: auto
 
             limits:
               operations: 16384

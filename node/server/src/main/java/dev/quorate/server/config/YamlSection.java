@@ -238,7 +238,7 @@ final class YamlSection {
         return value(key, whenAbsent, written, least + " to " + most, parser);
     }
 
-    /** From 1 on, which is the default; 0 for {@code auto}. */
+    /** From 1 on; 0 for {@code auto}, the default. */
     int integerOrAuto(String key, int most) {
         Function<String, Optional<Integer>> parser = text -> text.equalsIgnoreCase("auto")
                 ? Optional.of(0)
@@ -246,7 +246,7 @@ final class YamlSection {
                         .filter(digits -> digits.matches("[0-9]{1,9}"))
                         .map(Integer::parseInt)
                         .filter(number -> 1 <= number && number <= most);
-        return value(key, 1, "1", "auto or 1 to " + most, parser);
+        return value(key, 0, "auto", "auto or 1 to " + most, parser);
     }
 
     double decimal(String key, double whenAbsent, double least, double most) {
