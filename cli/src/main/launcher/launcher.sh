@@ -359,13 +359,13 @@ loop_flags() {
         --config=* | *=--config=*)
             # A pipe can be read only once.
             [ -n "$loops" ] || [ ! -f "${argument#--config=}" ] ||
-                loops=$(sed -n "s/^loops:[ \"']*\([0-9a-zA-Z]*\).*/\1/p" "${argument#--config=}" 2>/dev/null) || true ;;
+                loops=$(sed -n "s/^loops:[ \"']*\([0-9]*\).*/\1/p" "${argument#--config=}" 2>/dev/null) || true ;;
         esac
         previous=$argument
     done
     case $loops in
     [1-9] | 1[0-5]) ;;
-    [Aa][Uu][Tt][Oo])
+    *)
         loops=$(($(cores) - 1))
         [ "$loops" -le 15 ] || loops=15
         if [ "$loops" -gt 1 ] && [ -z "${KVNODE_HEAP-}" ]; then
@@ -374,7 +374,6 @@ loop_flags() {
             [ "$loops" -le "$room" ] || loops=$room
         fi
         ;;
-    *) return 0 ;;
     esac
     if [ -n "${KVNODE_HEAP-}" ] && [ "$loops" -gt $(((mebibytes - 512) / 256)) ]; then
         loops=$(((mebibytes - 512) / 256))
@@ -421,10 +420,10 @@ heap_flags() {
     [Kk]) mebibytes=$((number / 1024)) ;;
     *) mebibytes=$((number / 1048576)) ;;
     esac
-    # The options start with a heap of 256 MiB, 64 of them young, which must not exceed the largest.
+    # The options start with a heap of 160 MiB, 32 of them young, which must not exceed the largest.
     flags="$flags -Xmx${mebibytes}m"
-    [ "$mebibytes" -ge 256 ] || flags="$flags -Xms${mebibytes}m"
-    [ "$mebibytes" -ge 120 ] || flags="$flags -Xmn$((mebibytes / 2))m"
+    [ "$mebibytes" -ge 160 ] || flags="$flags -Xms${mebibytes}m"
+    [ "$mebibytes" -ge 64 ] || flags="$flags -Xmn$((mebibytes / 2))m"
 }
 
 kvnode_main=dev.quorate.server.app.Kvnode

@@ -73,13 +73,14 @@ class LauncherTest {
 
     @ParameterizedTest
     @CsvSource({
-        "200M, -Xmx200m -Xms200m",
-        "200m, -Xmx200m -Xms200m",
-        "200MiB, -Xmx200m -Xms200m",
-        "204800k, -Xmx200m -Xms200m",
-        "209715200, -Xmx200m -Xms200m",
-        "64m, -Xmx64m -Xms64m -Xmn32m",
-        "1G, -Xmx1024m"
+        "150M, -Xmx150m -Xms150m",
+        "150m, -Xmx150m -Xms150m",
+        "150MiB, -Xmx150m -Xms150m",
+        "153600k, -Xmx150m -Xms150m",
+        "157286400, -Xmx150m -Xms150m",
+        "48m, -Xmx48m -Xms48m -Xmn24m",
+        "200M, -Xmx200m",
+        "1G,  -Xmx1024m"
     })
     void theHeapIsWrittenAsJavaOrTheConfigurationWritesIt(String heap, String flags) throws Exception {
         assertThat(launcher(ROOT, Map.of("KVNODE_HEAP", heap), "flags=; heap_flags; echo $flags"))
@@ -96,7 +97,7 @@ class LauncherTest {
 
     @ParameterizedTest
     @CsvSource({
-        "8, 64000, , , ''",
+        "8, 64000, , , -Xmx2304m -Xms640m -Xmn448m -XX:MaxDirectMemorySize=448m",
         "2, 64000, , 'loops: auto', ''",
         "8, 64000, , 'loops: auto', -Xmx2304m -Xms640m -Xmn448m -XX:MaxDirectMemorySize=448m",
         "64, 64000, , 'loops: auto', -Xmx4352m -Xms1152m -Xmn960m -XX:MaxDirectMemorySize=704m",
