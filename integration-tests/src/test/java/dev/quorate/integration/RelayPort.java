@@ -138,6 +138,8 @@ final class RelayPort implements AutoCloseable {
             PipelineResponse.Builder changed = response.toBuilder();
             if (response.hasGreeting()) {
                 nodeId = response.getGreeting().getNode();
+                // All streams through this port end at one loop of the node.
+                changed.getGreetingBuilder().clearLoops().clearLoop();
                 switch (lasting) {
                     case RESTART ->
                         changed.getGreetingBuilder()
