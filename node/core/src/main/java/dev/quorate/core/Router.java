@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -96,11 +97,17 @@ public final class Router {
 
     /** @param timeout null for the default; shortened to the maximum */
     public CompletionStage<Result<ClientAnswer>> get(ClientGet get, @Nullable Duration timeout) {
+        return get(get, timeout, () -> 0);
+    }
+
+    /** @param owedBytes of the answers that wait for the client */
+    public CompletionStage<Result<ClientAnswer>> get(
+            ClientGet get, @Nullable Duration timeout, LongSupplier owedBytes) {
         int loop = loopOf(get.bucket(), get.key());
         return loop == range.loop()
                 ? own.get(get, timeout)
                 : passCounted(loop, timeout, (shard, left) -> shard.get(get, left))
-                        .thenApply(this::unlessExhausted);
+                        .thenApply(result -> unlessExhausted(result, owedBytes.getAsLong()));
     }
 
     /** @param timeout null for the default; shortened to the maximum */
@@ -288,9 +295,11 @@ public final class Router {
     }
 
     /** The answer will wait for its client on this loop, which admitted the request without knowing its size. */
-    private Result<ClientAnswer> unlessExhausted(Result<ClientAnswer> result) {
+    private Result<ClientAnswer> unlessExhausted(Result<ClientAnswer> result, long owedBytes) {
         long bytes = countedBytes(result);
-        return bytes == 0 || own.capacity().hasRoomFor(bytes, 0) ? result : Result.failed(own.overloaded());
+        Capacity here = own.capacity();
+        boolean fits = bytes == 0 || here.hasRoomFor(bytes, 0) && !here.isExhaustedFor(owedBytes);
+        return fits ? result : Result.failed(own.overloaded());
     }
 
     private static long countedBytes(Result<ClientAnswer> result) {

@@ -174,6 +174,15 @@ class RouterTest {
     }
 
     @Test
+    void aClientThatTakesNoAnswersGetsOnlyItsShareOfItsLoop() {
+        long owedBytes = 4 * VALUE_BYTES;
+        first.capacity.hold(owedBytes);
+
+        assertThat(settled(get(owedBytes)).join()).isInstanceOf(Result.Failed.class);
+        assertThat(settled(get(0)).join()).isInstanceOf(Result.Answered.class);
+    }
+
+    @Test
     void aPeersReadIsRefusedIfTheLoopOfItsStreamHasNoRoomByThen() {
         List<PeerReply> replies = inspect();
         first.capacity.holdForPeer(2 * LIMIT_BYTES);
@@ -208,9 +217,13 @@ class RouterTest {
     }
 
     private CompletableFuture<Result<ClientAnswer>> get() {
+        return get(0);
+    }
+
+    private CompletableFuture<Result<ClientAnswer>> get(long owedBytes) {
         ClientGet get =
                 new ClientGet("default", key, Consistency.DEFAULT, OptionalInt.empty(), OptionalInt.empty(), null);
-        return core.router().get(get, null).toCompletableFuture();
+        return core.router().get(get, null, () -> owedBytes).toCompletableFuture();
     }
 
     private List<PeerReply> inspect() {

@@ -136,7 +136,7 @@ public final class ClientOperations {
                                 get.bucket(),
                                 get.key(),
                                 getNanos,
-                                () -> router.get(get, timeout),
+                                () -> router.get(get, timeout, client()::owedBytes),
                                 timeout,
                                 size,
                                 caller),
