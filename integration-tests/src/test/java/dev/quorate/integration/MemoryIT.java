@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -122,12 +123,9 @@ final class MemoryIT {
                     .usePlaintext()
                     .build();
             channels.add(idle);
+            AtomicBoolean answered = new AtomicBoolean();
             for (int i = 0; i < GETS_OF_IDLE; i++) {
-                ClientCall<GetRequest, GetResponse> call =
-                        idle.newCall(KvServiceGrpc.getGetMethod(), CallOptions.DEFAULT);
-                call.start(new ClientCall.Listener<>() {}, new Metadata());
-                call.sendMessage(LARGE);
-                call.halfClose();
+                askWithoutReading(idle, answered);
             }
         }
         await().atMost(PATIENCE).until(() -> cluster.node(2).metric("admission_bytes") > SIBLINGS * SIBLING_BYTES);
@@ -138,6 +136,28 @@ final class MemoryIT {
         await().atMost(PATIENCE).until(() -> cluster.node(2).metric("admission_bytes") == 0);
         assertThat(strictly(other).getSiblingsCount()).isEqualTo(1);
         assertThat(cluster.nodes()).allMatch(ClusterNode::alive);
+    }
+
+    /** Until the client has an answer: all its first gets may be refused while those of another client are read. */
+    private static void askWithoutReading(ManagedChannel idle, AtomicBoolean answered) {
+        ClientCall<GetRequest, GetResponse> call = idle.newCall(KvServiceGrpc.getGetMethod(), CallOptions.DEFAULT);
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onHeaders(Metadata headers) {
+                        answered.set(true);
+                    }
+
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED && !answered.get()) {
+                            askWithoutReading(idle, answered);
+                        }
+                    }
+                },
+                new Metadata());
+        call.sendMessage(LARGE);
+        call.halfClose();
     }
 
     /** Starts one get after the other, up to a number. */

@@ -299,7 +299,7 @@ public final class Router {
         long bytes = countedBytes(result);
         Capacity here = own.capacity();
         boolean fits = bytes == 0 || here.hasRoomFor(bytes, 0) && !here.isExhaustedFor(owedBytes);
-        return fits ? result : Result.failed(own.overloaded());
+        return fits ? result : Result.failed(own.overloaded().with(Failure.VALUE_BYTES, bytes));
     }
 
     private static long countedBytes(Result<ClientAnswer> result) {

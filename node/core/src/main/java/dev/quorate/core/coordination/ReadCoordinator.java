@@ -290,7 +290,8 @@ final class ReadCoordinator {
                     letGo();
                     finish(Result.failed(Failure.of(Failure.Kind.OVERLOADED)
                             .with("node", node.self())
-                            .with("cause", capacity.account())));
+                            .with("cause", capacity.account())
+                            .with(Failure.VALUE_BYTES, bytesOf(read.object()))));
                 } else {
                     times = ReplicaTimes.plus(times, local, begunNanos, replica, true);
                     boolean asOwner = local.rules().countsAsOwner(replica.equals(owners.get(position)));
@@ -504,14 +505,20 @@ final class ReadCoordinator {
 
         /** Returns false if there is no memory for it. */
         private boolean hold(@Nullable VersionedObject object) {
-            long bytes = object == null ? 0 : object.valueBytes();
-            if (bytes > 0 && !capacity.hasRoomFor(bytes, heldBytes)) {
+            long bytes = bytesOf(object);
+            // Else the first answers of many reads could take all the memory, and none of them would get its second.
+            long expectedBytes = heldBytes == 0 ? bytes * required : bytes;
+            if (bytes > 0 && !capacity.hasRoomFor(expectedBytes, heldBytes)) {
                 refused.increment();
                 return false;
             }
             heldBytes += bytes;
             capacity.hold(bytes);
             return true;
+        }
+
+        private static long bytesOf(@Nullable VersionedObject object) {
+            return object == null ? 0 : object.valueBytes();
         }
 
         private void release() {

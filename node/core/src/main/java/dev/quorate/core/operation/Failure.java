@@ -15,6 +15,9 @@ public record Failure(Kind kind, SortedMap<String, String> details) {
     /** A detail that is only for the log: {@link Report#replicaTimes} of an operation that failed. */
     public static final String REPLICA_TIMES = "replica_times";
 
+    /** The detail of a read that is refused for lack of memory: the size of the values that it found. */
+    public static final String VALUE_BYTES = "value_bytes";
+
     /** The published reasons. {@link #nothingWritten} says whether a write can safely be retried at another node. */
     public enum Kind {
         /**
@@ -69,6 +72,15 @@ public record Failure(Kind kind, SortedMap<String, String> details) {
         SortedMap<String, String> more = new TreeMap<>(details);
         more.put(name, String.valueOf(value));
         return new Failure(kind, more);
+    }
+
+    /** 0 without {@link #VALUE_BYTES}, or if a peer has sent no number there. */
+    public long valueBytes() {
+        try {
+            return Integer.parseInt(details.getOrDefault(VALUE_BYTES, "0"));
+        } catch (NumberFormatException noNumber) {
+            return 0;
+        }
     }
 
     public Failure without(String name) {

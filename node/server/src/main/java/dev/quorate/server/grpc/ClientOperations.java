@@ -265,6 +265,10 @@ public final class ClientOperations {
             from.ended(ofStream);
             if (result instanceof Result.Answered<A> answered) {
                 from.answered(bytesOf(answered.answer()));
+            } else if (result instanceof Result.Failed<A> failed
+                    && failed.failure().valueBytes() > 0) {
+                // Else a client whose reads are all refused for their size would never be slowed down.
+                from.answered(failed.failure().valueBytes());
             }
             try {
                 if (slowRequests.isSlow(nanos) && key != null && result != null) {
