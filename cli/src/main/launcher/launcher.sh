@@ -347,10 +347,11 @@ kvnode_flags() {
 }
 
 # Adds memory for each event loop beyond the first. $@ are the node's arguments. Call after heap_flags. With auto, the node takes no more loops
-# than its heap has room for. An operator's own options for heap or collector are left alone.
+# than its heap has room for. Beside an operator's own options for heap or collector, only the limit of direct memory grows.
 loop_flags() {
     case " ${KVNODE_OPTS-} " in
-    *' -Xm'[xsn]* | *' -XX:+Use'*'GC '*) return 0 ;;
+    *' -Xm'[xsn]* | *' -XX:+Use'*'GC '*) own_options=yes ;;
+    *) own_options= ;;
     esac
     loops=${QUORATE_LOOPS-}
     previous=
@@ -368,13 +369,17 @@ loop_flags() {
     *)
         loops=$(($(cores) - 1))
         [ "$loops" -le 15 ] || loops=15
-        if [ "$loops" -gt 1 ] && [ -z "${KVNODE_HEAP-}" ]; then
+        if [ "$loops" -gt 1 ] && [ -z "${KVNODE_HEAP-}$own_options" ]; then
             # Half of the memory stays with the page cache.
             room=$((($(memory_mebibytes) / 2 - 768) / 288))
             [ "$loops" -le "$room" ] || loops=$room
         fi
         ;;
     esac
+    if [ -n "$own_options" ]; then
+        [ "$loops" -le 1 ] || flags="$flags -XX:MaxDirectMemorySize=$((224 + 32 * loops))m"
+        return 0
+    fi
     if [ -n "${KVNODE_HEAP-}" ] && [ "$loops" -gt $(((mebibytes - 512) / 256)) ]; then
         loops=$(((mebibytes - 512) / 256))
     fi
@@ -386,16 +391,23 @@ loop_flags() {
 # Those that this process may use. The quota of a container counts too, as it does for the JVM.
 cores() {
     count=$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN 2>/dev/null || echo 1)
-    if read -r quota period 2>/dev/null </sys/fs/cgroup/cpu.max && [ "$quota" != max ]; then
-        [ "$count" -le $(((quota + period - 1) / period)) ] || count=$(((quota + period - 1) / period))
-    fi
+    for file in /sys/fs/cgroup/cpu.max "$(own_cgroup)/cpu.max"; do
+        if read -r quota period 2>/dev/null <"$file" && [ "$quota" != max ]; then
+            [ "$count" -le $(((quota + period - 1) / period)) ] || count=$(((quota + period - 1) / period))
+        fi
+    done
     echo "$count"
 }
 
-# Of the machine, or the limit of a container; 0 if unknown.
+# The folder with the limits of a systemd unit.
+own_cgroup() {
+    echo "/sys/fs/cgroup$(sed -n 's/^0:://p' /proc/self/cgroup 2>/dev/null || true)"
+}
+
+# Of the machine, or the limit of a container or unit; 0 if unknown.
 memory_mebibytes() {
     bytes=$(sysctl -n hw.memsize 2>/dev/null || echo $(($(getconf _PHYS_PAGES 2>/dev/null || echo 0) * $(getconf PAGE_SIZE 2>/dev/null || echo 0))))
-    for file in /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes; do
+    for file in /sys/fs/cgroup/memory.max "$(own_cgroup)/memory.max" /sys/fs/cgroup/memory/memory.limit_in_bytes; do
         if read -r limit 2>/dev/null <"$file" && [ "$limit" != max ] && [ "$limit" -lt "$bytes" ]; then
             bytes=$limit
         fi

@@ -95,6 +95,23 @@ class LauncherTest {
         assertThat(result.output()).contains("KVNODE_HEAP is '" + heap + "'", "next: ");
     }
 
+    @Test
+    void besideAnOwnHeapOnlyTheDirectMemoryGrows() throws Exception {
+        Map<String, String> variables = Map.of("KVNODE_OPTS", "-Xmx4g", "QUORATE_LOOPS", "");
+
+        assertThat(launcher(ROOT, variables, "cores() { echo 16; }; flags=; loop_flags run; echo $flags"))
+                .isEqualTo(new Result(0, "-XX:MaxDirectMemorySize=704m\n"));
+    }
+
+    @Test
+    void theLimitsOfAUnitCount(@TempDir Path unit) throws Exception {
+        Files.writeString(unit.resolve("memory.max"), (100 << 20) + "\n");
+        Files.writeString(unit.resolve("cpu.max"), "50000 100000\n");
+
+        assertThat(launcher(ROOT, Map.of(), "own_cgroup() { echo '" + unit + "'; }; cores; memory_mebibytes"))
+                .isEqualTo(new Result(0, "1\n100\n"));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "8, 64000, , , -Xmx2304m -Xms640m -Xmn448m -XX:MaxDirectMemorySize=448m",
