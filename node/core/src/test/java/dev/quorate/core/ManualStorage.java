@@ -14,10 +14,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Storage for tests of single classes. Batches are durable at once; reads complete at once unless the test holds them. */
+/** Storage for tests of single classes. Batches are durable and reads complete at once, unless the test holds them. */
 public final class ManualStorage implements Storage {
     private final TreeMap<Bytes, Bytes> entries = new TreeMap<>();
     private final List<Runnable> heldReads = new ArrayList<>();
+    private CompletableFuture<Boolean> synced = CompletableFuture.completedFuture(true);
     private boolean readsHeld;
     private boolean readsBroken;
     private int mostInAPage = Integer.MAX_VALUE;
@@ -26,6 +27,12 @@ public final class ManualStorage implements Storage {
     /** From now on a read throws, though the port promises a stage. */
     public void breakReads() {
         readsBroken = true;
+    }
+
+    /** Batches are durable only when the test completes the result. */
+    public CompletableFuture<Boolean> holdSyncs() {
+        synced = new CompletableFuture<>();
+        return synced;
     }
 
     public void holdReads() {
@@ -79,7 +86,8 @@ public final class ManualStorage implements Storage {
 
     @Override
     public CompletionStage<Durable> barrier() {
-        return CompletableFuture.completedFuture(new Durable(lsn));
+        Durable durable = new Durable(lsn);
+        return synced.thenApply(now -> durable);
     }
 
     @Override

@@ -6,7 +6,6 @@ import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.hints.HintConfig;
 import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.membership.MembershipConfig;
-import dev.quorate.core.membership.MembershipListener;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.Mode;
@@ -19,22 +18,15 @@ import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.Result;
-import dev.quorate.core.peer.LinkTransport;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.peer.PeerTransport;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.KeyHasher;
-import dev.quorate.core.ring.Member;
-import dev.quorate.core.ring.RingState;
-import dev.quorate.core.ring.SlotAllocator;
-import dev.quorate.core.runtime.BootSource;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.ManualTime;
-import dev.quorate.core.runtime.RandomSource;
 import dev.quorate.core.topology.RegisterRules;
 import dev.quorate.core.transfer.TransferConfig;
 import java.time.Duration;
@@ -52,7 +44,7 @@ import org.junit.jupiter.api.Test;
 
 /** One node with two loops, which run when the test says so. Requests arrive on the first loop, for a key of the second. */
 class RouterTest {
-    private static final NodeId SELF = new NodeId(1);
+    private static final NodeId SELF = SingleNode.ID;
     private static final Bytes SECRET = Bytes.owning(new byte[16]);
     private static final int VALUE_BYTES = 10_000;
     private static final long LIMIT_BYTES = 10 * VALUE_BYTES;
@@ -86,19 +78,7 @@ class RouterTest {
         }
 
         NodeEnvironment ports() {
-            Alone alone = new Alone();
-            return new NodeEnvironment(
-                    time,
-                    this,
-                    alone,
-                    storage,
-                    new RunLengths(),
-                    alone,
-                    alone,
-                    time,
-                    alone,
-                    capacity,
-                    LinkTransport.NONE);
+            return SingleNode.ports(time, this, storage, capacity);
         }
     }
 
@@ -107,7 +87,7 @@ class RouterTest {
         NodeConfig config = new NodeConfig(
                 SELF,
                 1,
-                RingState.of(SlotAllocator.initial(List.of(new Member(SELF, 1, "dc1", "r1", "h1")), 1, 4)),
+                SingleNode.RING,
                 SECRET,
                 SECRET,
                 List.of(new Bucket("default", 1, 1, 1, 1, Bucket.BlindWrites.OVERWRITE_SEEN)),
@@ -246,49 +226,6 @@ class RouterTest {
         while (!first.tasks.isEmpty() || !second.tasks.isEmpty()) {
             first.run();
             second.run();
-        }
-    }
-
-    /** The ports that a single node hardly needs. */
-    private static final class Alone implements RandomSource, PeerTransport, BootSource, MembershipListener {
-        @Override
-        public long nextLong() {
-            return 1;
-        }
-
-        @Override
-        public int nextInt(int boundExclusive) {
-            return 0;
-        }
-
-        @Override
-        public double nextDouble() {
-            return 0.5;
-        }
-
-        @Override
-        public boolean reachable(NodeId peer) {
-            return false;
-        }
-
-        @Override
-        public String unreachableBecause(NodeId peer) {
-            return "alone";
-        }
-
-        @Override
-        public long send(NodeId peer, long operationId, PeerRequest request, Duration timeout) {
-            return NOT_SENT;
-        }
-
-        @Override
-        public long current() {
-            return 1;
-        }
-
-        @Override
-        public CompletionStage<Long> renewAbove(long startNo) {
-            return CompletableFuture.completedFuture(2L);
         }
     }
 }

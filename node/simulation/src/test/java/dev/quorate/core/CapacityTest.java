@@ -58,6 +58,21 @@ class CapacityTest {
     }
 
     @Test
+    void theFirstAnswersOfManyReadsLeaveRoomForTheirSecond() {
+        capacity(0).hold(Capacity.DEFAULT_BYTES - 10L * VALUE.length());
+        List<CompletableFuture<Result<ClientAnswer>>> gets = IntStream.range(0, 20)
+                .mapToObj(each -> cluster.get(owners.get(0), "k", 2))
+                .toList();
+        List<CompletableFuture<Result<ClientAnswer>>> begun =
+                gets.stream().filter(get -> !get.isDone()).toList();
+        cluster.deliver();
+
+        assertThat(begun).isNotEmpty().allMatch(get -> failure(get) == null);
+        long toldBytes = gets.get(19).join().match(answer -> 0L, Failure::valueBytes);
+        assertThat(toldBytes).as("the size that a refusal tells").isEqualTo(VALUE.length());
+    }
+
+    @Test
     void aNodeWithoutRoomRefusesBeforeItReads() {
         capacity(0).hold(Capacity.DEFAULT_BYTES);
         CompletableFuture<Result<ClientAnswer>> get = cluster.get(owners.get(0), "k", 1);

@@ -80,8 +80,8 @@ final class RingKeeper {
     private boolean storing;
     private @Nullable RingState next;
 
-    /** Of the last state that is adopted or on its way to the disk. */
-    private int slotsTaken;
+    /** The latest state that {@link #adopt} took; it may still be on its way to the disk. */
+    private @Nullable RingState taken;
 
     private boolean pulling;
     private @Nullable RingDelta lastDelta;
@@ -161,8 +161,7 @@ final class RingKeeper {
             return true;
         }
         if (disk == Disk.WITH_RECORDS) {
-            disk = Disk.OLD_COPY;
-            oldCopyListeners.forEach(listener -> listener.accept(RingVersion.ofPacked(committed.floor())));
+            becomeOldCopy(RingVersion.ofPacked(committed.floor()));
         }
         return false;
     }
@@ -198,19 +197,35 @@ final class RingKeeper {
         if (disk == Disk.OLD_COPY) {
             return;
         }
-        if (committed.table().slots() < Math.max(slotsTaken, state().table().slots())) {
-            // Slots are only ever split, and nothing that is kept by slot could follow.
-            pullsFailed.increment();
-            then.run();
-            return;
+        RingState latest = taken == null || taken.version().compareTo(version()) < 0 ? state() : taken;
+        if (committed.version().compareTo(latest.version()) > 0) {
+            if (committed.table().slots() < latest.table().slots()) {
+                refuseFewerSlots(committed, then);
+                return;
+            }
+            taken = committed;
         }
-        slotsTaken = committed.table().slots();
         waiting.add(new AwaitedVersion(committed.version(), then));
         RingState planned = next;
         if (planned == null || committed.version().compareTo(planned.version()) > 0) {
             next = committed;
         }
         storeNext();
+    }
+
+    /** Slots are only ever split, and nothing that is kept by slot could follow. A recovery that missed this node may have undone a split. */
+    private void refuseFewerSlots(RingState committed, Runnable then) {
+        pullsFailed.increment();
+        if (disk == Disk.WITH_RECORDS
+                && committed.version().generation() > version().generation()) {
+            becomeOldCopy(committed.version());
+        }
+        then.run();
+    }
+
+    private void becomeOldCopy(RingVersion before) {
+        disk = Disk.OLD_COPY;
+        oldCopyListeners.forEach(listener -> listener.accept(before));
     }
 
     private void storeNext() {
