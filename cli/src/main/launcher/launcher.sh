@@ -432,10 +432,10 @@ heap_flags() {
     [Kk]) mebibytes=$((number / 1024)) ;;
     *) mebibytes=$((number / 1048576)) ;;
     esac
-    # The options start with a heap of 160 MiB, 32 of them young, which must not exceed the largest.
+    # The options start with a heap of 256 MiB, 64 of them young, which must not exceed the largest.
     flags="$flags -Xmx${mebibytes}m"
-    [ "$mebibytes" -ge 160 ] || flags="$flags -Xms${mebibytes}m"
-    [ "$mebibytes" -ge 64 ] || flags="$flags -Xmn$((mebibytes / 2))m"
+    [ "$mebibytes" -ge 256 ] || flags="$flags -Xms${mebibytes}m"
+    [ "$mebibytes" -ge 120 ] || flags="$flags -Xmn$((mebibytes / 2))m"
 }
 
 kvnode_main=dev.quorate.server.app.Kvnode

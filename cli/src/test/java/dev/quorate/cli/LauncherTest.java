@@ -73,14 +73,13 @@ class LauncherTest {
 
     @ParameterizedTest
     @CsvSource({
-        "150M, -Xmx150m -Xms150m",
-        "150m, -Xmx150m -Xms150m",
-        "150MiB, -Xmx150m -Xms150m",
-        "153600k, -Xmx150m -Xms150m",
-        "157286400, -Xmx150m -Xms150m",
-        "48m, -Xmx48m -Xms48m -Xmn24m",
-        "200M, -Xmx200m",
-        "1G,  -Xmx1024m"
+        "200M, -Xmx200m -Xms200m",
+        "200m, -Xmx200m -Xms200m",
+        "200MiB, -Xmx200m -Xms200m",
+        "204800k, -Xmx200m -Xms200m",
+        "209715200, -Xmx200m -Xms200m",
+        "64m, -Xmx64m -Xms64m -Xmn32m",
+        "1G,   -Xmx1024m"
     })
     void theHeapIsWrittenAsJavaOrTheConfigurationWritesIt(String heap, String flags) throws Exception {
         assertThat(launcher(ROOT, Map.of("KVNODE_HEAP", heap), "flags=; heap_flags; echo $flags"))
