@@ -11,7 +11,6 @@ import dev.quorate.server.system.Daemons;
 import dev.quorate.server.system.HostLookup;
 import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.LogSetup;
-import dev.quorate.server.system.NativeHeap;
 import dev.quorate.server.tls.TransportSecurity;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -146,7 +145,6 @@ public final class Kvnode extends CommandBase {
                 + ProcessHandle.current().pid() + " in "
                 + (System.nanoTime() - START_NANOS) / 1_000_000 + " ms");
         out.flush();
-        NativeHeap.keepTrimmed();
         stopped.await();
         return exitCode.get();
     }
