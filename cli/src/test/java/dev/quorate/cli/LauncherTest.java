@@ -141,7 +141,8 @@ class LauncherTest {
     @Test
     void ownOptionsAndAPipedConfigurationAreLeftAlone() throws Exception {
         Map<String, String> own = Map.of("QUORATE_LOOPS", "4", "KVNODE_OPTS", "-XX:-UseSerialGC -XX:+UseG1GC");
-        assertThat(launcher(ROOT, own, "flags=; loop_flags run; echo $flags")).isEqualTo(new Result(0, "\n"));
+        assertThat(launcher(ROOT, own, "flags=; loop_flags run; echo $flags"))
+                .isEqualTo(new Result(0, "-XX:MaxDirectMemorySize=352m\n"));
 
         String piped = "echo 'loops: 2' | { flags=; loop_flags run --config /dev/stdin; cat; }";
         assertThat(launcher(ROOT, Map.of("QUORATE_LOOPS", ""), piped)).isEqualTo(new Result(0, "loops: 2\n"));
