@@ -376,16 +376,17 @@ loop_flags() {
         fi
         ;;
     esac
-    if [ -n "$own_options" ]; then
-        [ "$loops" -le 1 ] || flags="$flags -XX:MaxDirectMemorySize=$((224 + 32 * loops))m"
-        return 0
-    fi
-    if [ -n "${KVNODE_HEAP-}" ] && [ "$loops" -gt $(((mebibytes - 512) / 256)) ]; then
+    if [ -z "$own_options" ] && [ -n "${KVNODE_HEAP-}" ] && [ "$loops" -gt $(((mebibytes - 512) / 256)) ]; then
         loops=$(((mebibytes - 512) / 256))
     fi
     [ "$loops" -gt 1 ] || return 0
+    direct="-XX:MaxDirectMemorySize=$((224 + 32 * loops))m"
+    if [ -n "$own_options" ]; then
+        flags="$flags $direct"
+        return 0
+    fi
     [ -n "${KVNODE_HEAP-}" ] || flags="$flags -Xmx$((512 + 256 * loops))m"
-    flags="$flags -Xms$((192 + 64 * loops))m -Xmn$((64 * loops))m -XX:MaxDirectMemorySize=$((224 + 32 * loops))m -XX:-UseSerialGC -XX:+UseParallelGC"
+    flags="$flags -Xms$((192 + 64 * loops))m -Xmn$((64 * loops))m $direct -XX:-UseSerialGC -XX:+UseParallelGC"
 }
 
 # Those that this process may use. The quota of a container counts too, as it does for the JVM.

@@ -79,7 +79,7 @@ class LauncherTest {
         "204800k, -Xmx200m -Xms200m",
         "209715200, -Xmx200m -Xms200m",
         "64m, -Xmx64m -Xms64m -Xmn32m",
-        "1G,   -Xmx1024m"
+        "1G, -Xmx1024m"
     })
     void theHeapIsWrittenAsJavaOrTheConfigurationWritesIt(String heap, String flags) throws Exception {
         assertThat(launcher(ROOT, Map.of("KVNODE_HEAP", heap), "flags=; heap_flags; echo $flags"))

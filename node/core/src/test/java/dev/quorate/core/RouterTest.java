@@ -2,15 +2,10 @@ package dev.quorate.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorate.core.antientropy.AntiEntropyConfig;
-import dev.quorate.core.hints.HintConfig;
-import dev.quorate.core.link.LinkConfig;
-import dev.quorate.core.membership.MembershipConfig;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientWrite;
@@ -20,15 +15,12 @@ import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.replica.SafetyRules;
-import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.ManualTime;
 import dev.quorate.core.topology.RegisterRules;
-import dev.quorate.core.transfer.TransferConfig;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -45,7 +37,7 @@ import org.junit.jupiter.api.Test;
 /** One node with two loops, which run when the test says so. Requests arrive on the first loop, for a key of the second. */
 class RouterTest {
     private static final NodeId SELF = SingleNode.ID;
-    private static final Bytes SECRET = Bytes.owning(new byte[16]);
+
     private static final int VALUE_BYTES = 10_000;
     private static final long LIMIT_BYTES = 10 * VALUE_BYTES;
 
@@ -78,36 +70,22 @@ class RouterTest {
         }
 
         NodeEnvironment ports() {
-            return SingleNode.ports(time, this, storage, capacity);
+            return SingleNode.ports(time, this, storage, time, capacity);
         }
     }
 
     @BeforeEach
     void startAndWrite() {
-        NodeConfig config = new NodeConfig(
-                SELF,
-                1,
-                SingleNode.RING,
-                SECRET,
-                SECRET,
-                List.of(new Bucket("default", 1, 1, 1, 1, Bucket.BlindWrites.OVERWRITE_SEEN)),
-                ReplicationConfig.DEFAULTS,
-                MembershipConfig.DEFAULTS,
-                AntiEntropyConfig.DEFAULTS,
-                HintConfig.DEFAULTS,
-                TransferConfig.DEFAULTS,
-                LinkConfig.DEFAULTS,
-                Duration.ZERO,
-                LifecycleConfig.DEFAULTS);
         core = new NodeCore(
-                config,
+                SingleNode.CONFIG,
                 List.of(first.ports(), second.ports()),
                 SafetyRules.production(time, Runnable::run),
                 new RegisterRules());
         assertThat(settled(core.start())).isCompleted();
         key = IntStream.range(0, 100)
                 .mapToObj(number -> Bytes.utf8("k" + number))
-                .filter(each -> new KeyHasher(SECRET).hash(new Key(1, each)).slot(1) == 1)
+                .filter(each ->
+                        new KeyHasher(SingleNode.SECRET).hash(new Key(1, each)).slot(1) == 1)
                 .findFirst()
                 .orElseThrow();
         ClientWrite put = new ClientWrite(

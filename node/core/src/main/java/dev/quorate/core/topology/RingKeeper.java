@@ -188,7 +188,7 @@ final class RingKeeper {
         return null;
     }
 
-    /** Adopts a committed state; {@code then} runs when this node has it, or a later one, durably. An old copy of a disk adopts nothing. */
+    /** Adopts a committed state; {@code then} runs when this node has it, or a later one, durably, or has refused it for its slots. An old copy of a disk adopts nothing. */
     void adopt(RingState committed, Runnable then) {
         if (committed.version().compareTo(version()) <= 0) {
             then.run();

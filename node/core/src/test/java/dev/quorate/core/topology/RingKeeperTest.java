@@ -21,7 +21,8 @@ class RingKeeperTest {
     private final RingState second = SingleNode.RING.edit().paused(true).build();
     private final RingState split = second.edit().split().build();
     private final RingKeeper keeper = new RingKeeper(
-            SingleNode.ports(time, time, storage, new Capacity(1, 1, time)).context(SingleNode.ID, SingleNode.RING),
+            SingleNode.ports(time, time, storage, time, new Capacity(1, 1, time))
+                    .context(SingleNode.ID, SingleNode.RING),
             new RegisterRules());
     private final List<RingVersion> oldCopies = new ArrayList<>();
 

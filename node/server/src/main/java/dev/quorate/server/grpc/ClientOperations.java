@@ -19,7 +19,7 @@ import dev.quorate.server.grpc.monitoring.HotKeys;
 import dev.quorate.server.grpc.monitoring.SlowRequests;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Passes clients' operations of all kinds of calls to core: with rights, admission, latency, and a status for each failure. */
@@ -136,7 +136,7 @@ public final class ClientOperations {
                                 get.bucket(),
                                 get.key(),
                                 getNanos,
-                                () -> router.get(get, timeout, client()::owedBytes),
+                                from -> router.get(get, timeout, from::owedBytes),
                                 timeout,
                                 size,
                                 caller),
@@ -154,7 +154,7 @@ public final class ClientOperations {
                                         write.bucket(),
                                         write.key(),
                                         writeNanos,
-                                        () -> router.write(write, timeout),
+                                        from -> router.write(write, timeout),
                                         timeout,
                                         size,
                                         caller),
@@ -169,7 +169,7 @@ public final class ClientOperations {
             Recipient<ClientScan.ScanAnswer> caller) {
         request.match(
                 scan -> passes(credential().objectionTo(scan), caller)
-                        && run("scan", "", null, scanNanos, () -> router.scan(scan, timeout), timeout, size, caller),
+                        && run("scan", "", null, scanNanos, from -> router.scan(scan, timeout), timeout, size, caller),
                 failure -> refuse(failure, caller));
     }
 
@@ -223,7 +223,7 @@ public final class ClientOperations {
             String bucket,
             @Nullable Bytes key,
             Metrics.Histogram latency,
-            Supplier<CompletionStage<Result<A>>> operation,
+            Function<ClientConnection, CompletionStage<Result<A>>> operation,
             @Nullable Duration timeout,
             long size,
             Recipient<A> caller) {
@@ -248,7 +248,7 @@ public final class ClientOperations {
         CompletionStage<Result<A>> stage;
         long heldBefore = context.capacity().heldBytes();
         try {
-            stage = operation.get();
+            stage = operation.apply(from);
         } catch (RuntimeException thrown) {
             ended(latency, startNanos, size, null);
             from.ended(ofStream);

@@ -3,40 +3,20 @@ package dev.quorate.server.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.rpc.Status;
-import dev.quorate.core.NodeConfig;
+import dev.quorate.core.ManualStorage;
 import dev.quorate.core.NodeCore;
-import dev.quorate.core.NodeEnvironment;
-import dev.quorate.core.RunLengths;
-import dev.quorate.core.antientropy.AntiEntropyConfig;
-import dev.quorate.core.hints.HintConfig;
-import dev.quorate.core.link.LinkConfig;
-import dev.quorate.core.membership.MembershipConfig;
+import dev.quorate.core.SingleNode;
 import dev.quorate.core.model.Bytes;
-import dev.quorate.core.model.NodeId;
-import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Result;
-import dev.quorate.core.peer.LinkTransport;
-import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.peer.PeerTransport;
-import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.replica.SafetyRules;
-import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.Member;
-import dev.quorate.core.ring.RingState;
-import dev.quorate.core.ring.SlotAllocator;
-import dev.quorate.core.runtime.BootSource;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.Clock;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.LoadShedder;
 import dev.quorate.core.storage.Storage;
-import dev.quorate.core.storage.Storage.WriteKind;
-import dev.quorate.core.storage.Table;
-import dev.quorate.core.storage.WriteBatch;
-import dev.quorate.core.transfer.TransferConfig;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.server.access.Access;
@@ -45,7 +25,6 @@ import dev.quorate.server.grpc.monitoring.SlowRequests;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.system.SystemClock;
-import dev.quorate.server.system.SystemRandom;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.time.Duration;
@@ -54,7 +33,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -100,7 +78,7 @@ class DefectTest {
         }
         FailsLater client = new FailsLater();
         PipelineStream stream = new PipelineStream(
-                client, operations(new BrokenStorage()), context, 1000, () -> 1, client.ended::complete);
+                client, operations(new ManualStorage()), context, 1000, () -> 1, client.ended::complete);
         long waiting = loop.ask(Duration.ofSeconds(20), () -> {
             stream.open(PipelineResponse.Greeting.getDefaultInstance());
             stream.onNext(request.build());
@@ -136,7 +114,7 @@ class DefectTest {
         ServerContext busy = TestContext.of(loop, slow, context.capacity(), metrics);
         FailsLater client = new FailsLater();
         PipelineStream stream = new PipelineStream(
-                client, operations(new BrokenStorage()), busy, 1000, () -> 1, client.ended::complete);
+                client, operations(new ManualStorage()), busy, 1000, () -> 1, client.ended::complete);
         CompletableFuture<Integer> messagesAtNextPass = new CompletableFuture<>();
 
         loop.execute(() -> {
@@ -151,9 +129,9 @@ class DefectTest {
 
     @Test
     void theClientGetsAnIdAndTheNodeContinues() {
-        BrokenStorage storage = new BrokenStorage();
+        ManualStorage storage = new ManualStorage();
         ClientOperations operations = operations(storage);
-        storage.broken = true;
+        storage.breakReads();
         ClientGet get = new ClientGet(
                 "default", Bytes.utf8("k"), Consistency.DEFAULT, OptionalInt.empty(), OptionalInt.empty(), null);
 
@@ -172,36 +150,10 @@ class DefectTest {
     /** Of a node that serves. */
     private ClientOperations operations(Storage storage) {
         Here loop = new Here();
-        NodeId n1 = new NodeId(1);
         Capacity capacity = context.capacity();
         NodeCore core = new NodeCore(
-                new NodeConfig(
-                        n1,
-                        1,
-                        RingState.of(SlotAllocator.initial(List.of(new Member(n1, 1, "dc1", "r1", "h1")), 1, 4)),
-                        Bytes.owning(new byte[16]),
-                        Bytes.owning(new byte[16]),
-                        List.of(new Bucket("default", 1, 1, 1, 1, Bucket.BlindWrites.OVERWRITE_SEEN)),
-                        ReplicationConfig.DEFAULTS,
-                        MembershipConfig.DEFAULTS,
-                        AntiEntropyConfig.DEFAULTS,
-                        HintConfig.DEFAULTS,
-                        TransferConfig.DEFAULTS,
-                        LinkConfig.DEFAULTS,
-                        Duration.ZERO,
-                        LifecycleConfig.DEFAULTS),
-                new NodeEnvironment(
-                        new SystemClock(),
-                        loop,
-                        new SystemRandom(),
-                        storage,
-                        new RunLengths(),
-                        new NoPeers(),
-                        new OneBoot(),
-                        metrics,
-                        new MembershipLog(),
-                        capacity,
-                        LinkTransport.NONE),
+                SingleNode.CONFIG,
+                SingleNode.ports(new SystemClock(), loop, storage, metrics, capacity),
                 SafetyRules.production(metrics, Runnable::run));
         assertThat(core.start().toCompletableFuture()).isCompleted();
         ClientConnections connections = new ClientConnections(capacity, loop, metrics);
@@ -281,44 +233,6 @@ class DefectTest {
         }
     }
 
-    /** Throws where the port promises a stage. */
-    private static final class BrokenStorage implements Storage {
-        private boolean broken;
-
-        @Override
-        public CompletionStage<Bytes> get(Table table, Bytes key) {
-            if (broken) {
-                throw new IllegalStateException("planted");
-            }
-            return CompletableFuture.completedFuture(null);
-        }
-
-        @Override
-        public CompletionStage<Durable> commit(WriteBatch batch) {
-            return CompletableFuture.completedFuture(new Durable(1));
-        }
-
-        @Override
-        public CompletionStage<Durable> barrier() {
-            return CompletableFuture.completedFuture(new Durable(1));
-        }
-
-        @Override
-        public Pressure refusal(WriteKind kind) {
-            return null;
-        }
-
-        @Override
-        public CompletionStage<Page> scan(Table table, KeyRange range, ScanBudget budget) {
-            return CompletableFuture.completedFuture(new Page(List.of(), null));
-        }
-
-        @Override
-        public int load() {
-            return 0;
-        }
-    }
-
     private static final class Here implements EventLoop {
         @Override
         public void execute(Runnable task) {
@@ -328,35 +242,6 @@ class DefectTest {
         @Override
         public Timer after(Duration delay, Runnable task) {
             return () -> {};
-        }
-    }
-
-    private static final class NoPeers implements PeerTransport {
-        @Override
-        public boolean reachable(NodeId peer) {
-            return false;
-        }
-
-        @Override
-        public String unreachableBecause(NodeId peer) {
-            return "alone";
-        }
-
-        @Override
-        public long send(NodeId peer, long operationId, PeerRequest request, Duration timeout) {
-            return NOT_SENT;
-        }
-    }
-
-    private static final class OneBoot implements BootSource {
-        @Override
-        public long current() {
-            return 1;
-        }
-
-        @Override
-        public CompletionStage<Long> renewAbove(long startNo) {
-            return CompletableFuture.completedFuture(2L);
         }
     }
 }
