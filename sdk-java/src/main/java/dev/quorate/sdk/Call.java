@@ -64,7 +64,7 @@ abstract class Call<A> extends Exchange implements Runnable {
     long laneTicket;
 
     /** Null for calls that use no lane. */
-    final WriteLanes.@Nullable LaneKey laneKey;
+    final @Nullable LaneKey laneKey;
 
     /** The ring in which the bucket was last looked up. */
     private @Nullable Ring locatedIn;
@@ -128,7 +128,7 @@ abstract class Call<A> extends Exchange implements Runnable {
         this.startNanos = startNanos;
         this.deadlineNanos = deadlineNanos;
         if (usesLane) {
-            laneKey = new WriteLanes.LaneKey(bucket, keyBytes);
+            laneKey = new LaneKey(bucket, keyBytes);
             leavesLane = true;
         } else {
             laneKey = null;

@@ -117,7 +117,7 @@ final class WriteCall<T> extends Call<Versioned<T>> {
         if (explicitContext != null || lane == null || lane.context().isEmpty() || options.ifAbsent()) {
             return false;
         }
-        engine.lanes().forget(lane);
+        lane.forget();
         contextRefused = true;
         return true;
     }
@@ -187,7 +187,7 @@ final class WriteCall<T> extends Call<Versioned<T>> {
 
     private void written(ByteString context, List<Sibling> siblings, Report report) {
         if (lane != null) {
-            engine.lanes().answered(lane, context);
+            lane.answered(context);
         }
         Context seen = Context.of(context);
         engine.succeed(

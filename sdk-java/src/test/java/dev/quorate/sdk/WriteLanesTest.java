@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Test;
 class WriteLanesTest {
     private final List<Runnable> later = new ArrayList<>();
 
-    private static WriteLanes.LaneKey key(String key) {
-        return new WriteLanes.LaneKey("default", key.getBytes(StandardCharsets.UTF_8));
+    private static LaneKey key(String key) {
+        return new LaneKey("default", key.getBytes(StandardCharsets.UTF_8));
     }
 
     private static void write(WriteLanes lanes, String key, String context) {
         WriteLanes.Lane lane = lanes.lane(key(key));
         lanes.enter(lane, () -> {});
-        lanes.answered(lane, ByteString.copyFromUtf8(context));
+        lane.answered(ByteString.copyFromUtf8(context));
         lanes.leave(lane);
     }
 
@@ -50,7 +50,7 @@ class WriteLanesTest {
     void keysOfDifferentBucketsAreDifferent() {
         WriteLanes lanes = new WriteLanes(later::add, 10, 1_000);
         WriteLanes.Lane lane = lanes.lane(key("k"));
-        assertThat(lanes.lane(new WriteLanes.LaneKey("other", "k".getBytes(StandardCharsets.UTF_8))))
+        assertThat(lanes.lane(new LaneKey("other", "k".getBytes(StandardCharsets.UTF_8))))
                 .isNotSameAs(lane);
         assertThat(lanes.lane(key("k"))).isSameAs(lane);
     }
