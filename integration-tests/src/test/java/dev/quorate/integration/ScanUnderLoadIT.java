@@ -12,17 +12,17 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToDoubleFunction;
+import org.HdrHistogram.AtomicHistogram;
+import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -43,7 +43,10 @@ final class ScanUnderLoadIT {
     private static final int KEYS = Integer.getInteger("keys", 1_000_000);
     private static final int ROUNDS = Integer.getInteger("rounds", 3);
     private static final Duration PERIOD = Duration.ofSeconds(Integer.getInteger("seconds", 20));
-    private static final Duration TURN = PERIOD.dividedBy(4);
+
+    /** Shorter than a flush, or some flushes would fall into one kind of turn only. */
+    private static final Duration TURN = Duration.ofSeconds(1);
+
     private static final int IN_FLIGHT_AT_MAXIMUM = 64;
 
     /** Below the SDK's limit, at which it would refuse what has become due during a pause of the machine. */
@@ -55,7 +58,7 @@ final class ScanUnderLoadIT {
 
     private final Random random = new Random(Trial.SEED);
     private final Map<String, Long> failuresByMessage = new ConcurrentHashMap<>();
-    private volatile Queue<Long> latencyNanos = new ConcurrentLinkedQueue<>();
+    private volatile Histogram latencyNanos = histogram();
     private long sent;
 
     @Test
@@ -101,8 +104,8 @@ final class ScanUnderLoadIT {
     }
 
     private Round scanByTurns(QuorateClient client, int round) {
-        Queue<Long> without = new ConcurrentLinkedQueue<>();
-        Queue<Long> with = new ConcurrentLinkedQueue<>();
+        Histogram without = histogram();
+        Histogram with = histogram();
         Iterator<?> scan = client.bucket("default", Codec.utf8()).scan().iterator();
         long scanNanos = 0;
         int given = 0;
@@ -116,7 +119,7 @@ final class ScanUnderLoadIT {
             }
             scanNanos += System.nanoTime() - beganNanos;
         } while (scan.hasNext());
-        latencyNanos = new ConcurrentLinkedQueue<>();
+        latencyNanos = histogram();
         assertThat(given).as("keys of the scan").isEqualTo(KEYS);
         System.out.printf(
                 "%s: round %d: %,d keys in %.1f s; p99 %.1f ms without the scan, %.1f ms with it%n",
@@ -160,10 +163,10 @@ final class ScanUnderLoadIT {
         room.acquireUninterruptibly();
         String key = keys.get(random.nextInt(keys.size()));
         // Of the turn in which it began, so that a delay by the scan never counts for the rest after it.
-        Queue<Long> turn = latencyNanos;
+        Histogram turn = latencyNanos;
         CompletableFuture<?> operation = random.nextBoolean() ? bucket.getAsync(key) : bucket.putAsync(key, VALUE);
         var unused = operation.whenComplete((answer, failure) -> {
-            turn.add(System.nanoTime() - dueNanos);
+            turn.recordValue(System.nanoTime() - dueNanos);
             if (failure != null) {
                 failuresByMessage.merge(withoutNumbers(failure), 1L, Long::sum);
             }
@@ -175,9 +178,13 @@ final class ScanUnderLoadIT {
         return failure.toString().replaceAll("\\d+", "#");
     }
 
-    private static double p99Millis(Queue<Long> measured) {
-        long[] sorted = measured.stream().mapToLong(Long::longValue).sorted().toArray();
-        return sorted[(int) (0.99 * sorted.length)] / 1e6;
+    /** A list of the times would lengthen this program's pauses for garbage until they are the p99. */
+    private static Histogram histogram() {
+        return new AtomicHistogram(TimeUnit.HOURS.toNanos(1), 3);
+    }
+
+    private static double p99Millis(Histogram nanos) {
+        return nanos.getValueAtPercentile(99) / 1e6;
     }
 
     private static void rest(Duration time) {

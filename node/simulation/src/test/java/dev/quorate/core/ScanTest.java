@@ -135,6 +135,22 @@ class ScanTest {
     }
 
     @Test
+    void isSlowWhileTheOwnersFlushButDoesNotStop() {
+        List<String> keys = fill("", "k", 600);
+        cluster.pass(Duration.ofSeconds(1));
+        cluster.nodes().forEach(node -> node.storage.flushing = true);
+
+        CompletableFuture<?> page = cluster.node(world.a)
+                .core()
+                .router()
+                .scan(scan("", "", Detail.KEY, 1000, Bytes.EMPTY), null)
+                .toCompletableFuture();
+        cluster.pass(Duration.ofMillis(15));
+        assertThat(page).isNotDone();
+        assertThat(names("", "", 1000, () -> {})).containsExactlyInAnyOrderElementsOf(keys);
+    }
+
+    @Test
     void continuesAfterSlotsWereSplit() {
         List<String> keys = fill("", "k", 60);
 

@@ -20,6 +20,8 @@ public final class TestStorage implements Storage {
     /** The load that the storage reports, 0 to 100. */
     public int load;
 
+    public boolean flushing;
+
     private final SimWorld world;
     private final int lane;
     private final SimRandom random;
@@ -214,5 +216,10 @@ public final class TestStorage implements Storage {
     @Override
     public int load() {
         return load;
+    }
+
+    @Override
+    public boolean isFlushing() {
+        return flushing;
     }
 }

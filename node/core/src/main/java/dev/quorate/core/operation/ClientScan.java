@@ -40,11 +40,11 @@ public record ClientScan(
     public record ScannedKey(String bucket, Bytes key, List<Sibling> siblings, Bytes contextToken, boolean partial) {
         /** Approximately its share of an answer. */
         public long bytes() {
-            return key.length()
-                    + contextToken.length()
-                    + siblings.stream()
-                            .mapToLong(sibling -> sibling.value().length())
-                            .sum();
+            long bytes = (long) key.length() + contextToken.length();
+            for (Sibling sibling : siblings) {
+                bytes += sibling.value().length();
+            }
+            return bytes;
         }
     }
 }

@@ -37,6 +37,12 @@ public final class ScanPages {
     /** Work that may be ahead of the pace: timers are too coarse for the pauses between small pages. */
     private static final long BURST_NANOS = 10_000_000;
 
+    /** The slowest requests of clients are those during a flush, so a scan then takes so many times as long, and makes them no slower. */
+    private static final int SLOWER_DURING_FLUSH = 20;
+
+    /** Limits that for large pages, which are asked for only where no clients wait. */
+    private static final long LONGEST_FLUSH_PAUSE_NANOS = 50_000_000;
+
     /** Of 100: queues this full stop scans. */
     private static final int BUSY_LOAD = 50;
 
@@ -87,10 +93,17 @@ public final class ScanPages {
             if (page != null && !refuses(request, answer)) {
                 recordsRead.add(page.entries().size());
                 freeAtNanos = Math.max(freeAtNanos, node.clock().nanos())
-                        + page.entries().size() * 1_000_000_000L / RECORDS_PER_SECOND;
+                        + nanosFor(page.entries().size());
                 answer.accept(matching(request, page));
             }
         });
+    }
+
+    private long nanosFor(int records) {
+        long nanos = records * 1_000_000_000L / RECORDS_PER_SECOND;
+        return node.storage().isFlushing()
+                ? Math.max(nanos, Math.min(SLOWER_DURING_FLUSH * nanos, LONGEST_FLUSH_PAUSE_NANOS))
+                : nanos;
     }
 
     /** Whether this node may lack a write that an owner under the sender's row has acknowledged. If so, the refusal has been sent. */

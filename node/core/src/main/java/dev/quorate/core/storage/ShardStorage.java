@@ -113,4 +113,9 @@ public final class ShardStorage implements Storage {
     public int load() {
         return shared.load();
     }
+
+    @Override
+    public boolean isFlushing() {
+        return shared.isFlushing();
+    }
 }

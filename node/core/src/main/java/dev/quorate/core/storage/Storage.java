@@ -90,6 +90,11 @@ public interface Storage {
     /** 0 to 100: how full the queues of a write are. */
     int load();
 
+    /** Whether what was written is being merged into the tables on disk, which takes processor and disk from the requests of clients. */
+    default boolean isFlushing() {
+        return false;
+    }
+
     /** The log sequence number up to which everything is on disk. */
     record Durable(long lsn) {}
 

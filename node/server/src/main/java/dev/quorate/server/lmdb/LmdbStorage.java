@@ -329,6 +329,11 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
     }
 
     @Override
+    public boolean isFlushing() {
+        return memory.frozen() > 0;
+    }
+
+    @Override
     public Space space() {
         return new Space(shared.tables.usedBytes(), room.limitBytes());
     }

@@ -453,9 +453,12 @@ class LmdbStorageTest {
         }
         assertThat(refusal(storage, WriteKind.CLIENT_PUT)).isEqualTo(Pressure.STORAGE_FULL);
         assertThat(loop.<StorageStats>call(storage::stats).flushBlocked()).isTrue();
+        assertThat(loop.<Boolean>call(storage::isFlushing)).isTrue();
         assertThat(get(storage, "key0")).isNotNull();
         storage.close();
         storage = open(withMap(64 * MIB));
+        LmdbStorage enlarged = storage;
+        await().until(() -> !loop.<Boolean>call(enlarged::isFlushing));
         for (int i = 0; i < acknowledged; i++) {
             assertThat(get(storage, "key" + i))
                     .as("key %d of %d", i, acknowledged)
