@@ -31,9 +31,6 @@ final class BenchCassandraCommand extends OwnNodesCommand {
     private static final int VALUE_SIZE = 100;
     private static final int IN_FLIGHT = 64;
 
-    /** Quorate is near its speed by then; Cassandra keeps getting faster for minutes. */
-    private static final Duration OWN_WARM_UP = Duration.ofSeconds(30);
-
     private static final Duration AFTER_A_PAUSE = Duration.ofSeconds(2);
 
     @Option(
@@ -48,7 +45,7 @@ final class BenchCassandraCommand extends OwnNodesCommand {
     @Option(
             names = "--warm-up",
             paramLabel = "DURATION",
-            description = "Load on Cassandra before the first turn. Default: 3m.")
+            description = "Load on each store before the first turn. Default: 3m.")
     private Duration warmUp = Duration.ofMinutes(3);
 
     @Option(
@@ -102,7 +99,7 @@ final class BenchCassandraCommand extends OwnNodesCommand {
             List<Contender> ours = all.subList(1, all.size());
             for (Contender each : ours) {
                 say("warming up " + each.name);
-                each.measure(OWN_WARM_UP);
+                each.measure(warmUp.dividedBy(ours.size()));
             }
             for (int round = 1; round <= rounds; round++) {
                 say("round " + round + "/" + rounds);

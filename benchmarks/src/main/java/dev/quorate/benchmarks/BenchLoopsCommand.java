@@ -6,6 +6,7 @@ import static dev.quorate.cli.terminal.CommandFailure.require;
 import com.google.gson.JsonObject;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
+import dev.quorate.proto.kv.v1.ReadOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -142,13 +143,26 @@ final class BenchLoopsCommand extends OwnNodesCommand {
         }
     }
 
-    /** The share of the batches between loops that waited for more than a millisecond. */
-    private static double waitedAtHalfLoad(LoopTrial trial) throws InterruptedException {
-        NodeMetrics before = trial.cluster.metrics();
-        double rate = Spread.median(trial.turns, Measurement::throughput) / 2;
-        Work work = Work.random(Mix.HALF, KeyDistribution.uniform.over(SuiteTargets.KEYS), 1);
-        trial.cluster.measure(new OpenLoop(trial.target, work, rate), HALF_LOAD);
-        NodeMetrics after = trial.cluster.metrics();
+    /**
+     * The share of the batches between loops that waited for more than a millisecond. With unary calls, since the SDK's operations go to
+     * the right loop, and leave only a few tasks of the node itself to count.
+     */
+    private double waitedAtHalfLoad(LoopTrial trial) throws InterruptedException {
+        RunningCluster cluster = trial.cluster;
+        NodeMetrics before;
+        try (Target unary = UnaryTarget.plain(
+                cluster.addresses(),
+                options().timeout(),
+                LoadOptions.value(VALUE_SIZE),
+                ReadOptions.getDefaultInstance())) {
+            Load full = Loads.uniform(unary, IN_FLIGHT, Mix.HALF, SuiteTargets.KEYS);
+            double maximum = Loads.measured(full, cluster.processes(), TURN.multipliedBy(warmUpRounds), TURN)
+                    .throughput();
+            before = cluster.metrics();
+            Work work = Work.random(Mix.HALF, KeyDistribution.uniform.over(SuiteTargets.KEYS), 1);
+            cluster.measure(new OpenLoop(unary, work, Math.max(1, maximum / 2), 4 * IN_FLIGHT).inBatches(), HALF_LOAD);
+        }
+        NodeMetrics after = cluster.metrics();
         double all = growth(before, after, "loop_wait_seconds_count");
         return all == 0 ? 0 : 1 - growth(before, after, "loop_wait_seconds_bucket{le=\"0.001\"}") / all;
     }

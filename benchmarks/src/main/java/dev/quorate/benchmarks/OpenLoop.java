@@ -27,6 +27,7 @@ final class OpenLoop implements Load {
     private final int mostInFlight;
     private final Recording recording = new Recording();
     private final Thread pacer = new Thread(this::pace, "bench-pacer");
+    private long shortestWaitNanos;
     private volatile boolean stopping;
 
     OpenLoop(Target target, Work work, double operationsPerSecond) {
@@ -47,6 +48,12 @@ final class OpenLoop implements Load {
         pacer.setDaemon(true);
     }
 
+    /** Starts what is due once in a millisecond, which is late, but leaves the cores to the nodes. Call before the start. */
+    OpenLoop inBatches() {
+        shortestWaitNanos = TimeUnit.MILLISECONDS.toNanos(1);
+        return this;
+    }
+
     @Override
     public void start() {
         pacer.start();
@@ -64,7 +71,7 @@ final class OpenLoop implements Load {
             long waitNanos = intendedNanos - System.nanoTime();
             while (waitNanos > 0 && !stopping) {
                 LockSupport.parkNanos(
-                        recording.inFlight() >= mostInFlight ? Math.max(waitNanos, DROPPING_NANOS) : waitNanos);
+                        Math.max(waitNanos, recording.inFlight() >= mostInFlight ? DROPPING_NANOS : shortestWaitNanos));
                 waitNanos = intendedNanos - System.nanoTime();
             }
             if (recording.inFlight() >= mostInFlight) {
