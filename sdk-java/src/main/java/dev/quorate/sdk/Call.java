@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 abstract class Call<A> extends Exchange implements Runnable {
     /** What the call waits for. */
     enum Stage {
-        /** Not on the loop yet. */
+        /** Nothing: it is not on the loop yet, or its turn has just come. */
         NEW,
         /** Earlier writes of the same key. */
         LANE,

@@ -74,7 +74,7 @@ final class CarriedContexts {
         link(row, NONE);
         size++;
         contextBytes += context.size();
-        while (size > maxContexts || contextBytes > maxContextBytes) {
+        while (size > 0 && (size > maxContexts || contextBytes > maxContextBytes)) {
             remove(get(NONE, NEWER));
             evictions++;
         }
@@ -137,7 +137,7 @@ final class CarriedContexts {
     }
 
     private int chainOf(int hash) {
-        return (hash ^ hash >>> 16) & chains.length - 1;
+        return (hash ^ (hash >>> 16)) & (chains.length - 1);
     }
 
     private void link(int older, int newer) {

@@ -76,10 +76,6 @@ final class Engine implements Cluster.Listener {
         return cluster.ring();
     }
 
-    WriteLanes lanes() {
-        return lanes;
-    }
-
     long deadlineNanos(long startNanos, @Nullable Duration timeout) {
         return startNanos + timeoutNanos(timeout);
     }
@@ -210,6 +206,8 @@ final class Engine implements Cluster.Listener {
             call.lane = lane;
             call.laneTicket = lanes.enter(lane, () -> {
                 if (call.stage == Call.Stage.LANE) {
+                    // It waits no longer: if it fails at once, it has to leave the lane.
+                    call.stage = Call.Stage.NEW;
                     call.proceed();
                 } else {
                     lanes.leave(lane); // it ended while its turn was on its way

@@ -63,6 +63,19 @@ class DatacenterTest {
     }
 
     @Test
+    void aWriteThatIsRefusedUnsentDoesNotBlockItsKey() {
+        try (QuorateClient client = cluster.client()) {
+            Bucket<String> bucket = client.bucket("default", Codec.utf8());
+            bucket.put("k", "learns the ring");
+            assertThatThrownBy(() -> bucket.put(Codec.utf8().encode("k"), "refused", WRITE))
+                    .hasMessageContaining("Builder.datacenter");
+
+            bucket.put("k", "later");
+            assertThat(bucket.get("k").value()).isEqualTo("later");
+        }
+    }
+
+    @Test
     void theOnlyDatacenterNeedNotBeNamed() {
         cluster.west = List.of();
         try (QuorateClient client = cluster.client()) {

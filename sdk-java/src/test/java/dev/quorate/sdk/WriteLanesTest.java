@@ -77,6 +77,13 @@ class WriteLanesTest {
     }
 
     @Test
+    void aNegativeBoundCarriesNothing() {
+        WriteLanes lanes = new WriteLanes(later::add, 10, -1);
+        write(lanes, "k", "x");
+        assertThat(context(lanes, "k")).isEmpty();
+    }
+
+    @Test
     void aLaneInUseIsNeverForgotten() {
         WriteLanes lanes = new WriteLanes(later::add, 1, 1_000_000);
         WriteLanes.Lane inUse = lanes.lane(key("in use"));

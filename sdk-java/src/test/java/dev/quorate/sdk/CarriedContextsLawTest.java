@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-class CarriedContextsTest {
+class CarriedContextsLawTest {
     /** These have the same hash code, and so have all names of the same length that are made of them. */
     private static final String[] COLLIDING = {"Aa", "BB"};
 
