@@ -134,20 +134,39 @@ class ScanTest {
         assertThat(alone).isCompleted();
     }
 
-    @Test
-    void isSlowWhileTheOwnersFlushButDoesNotStop() {
-        List<String> keys = fill("", "k", 600);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void isSlowWhileTheOwnersFlush(boolean flushing) {
+        fill("", "k", 600);
+        ClientScan whole = scan("", "", Detail.KEY, 1000, Bytes.EMPTY);
+        // The coordinator notices the writes at its next scan, and then takes clients for present.
+        page(world.a, whole);
         cluster.pass(Duration.ofSeconds(1));
+        cluster.nodes().forEach(node -> node.storage.flushing = flushing);
+
+        CompletableFuture<?> page =
+                cluster.node(world.a).core().router().scan(whole, null).toCompletableFuture();
+        cluster.pass(Duration.ofMillis(15));
+        assertThat(page.isDone()).isEqualTo(!flushing);
+        cluster.pass(Duration.ofSeconds(1));
+        assertThat(page).isCompleted();
+    }
+
+    @Test
+    void manyScansAreAnsweredWhileTheOwnersFlush() {
+        fill("", "k", 600);
         cluster.nodes().forEach(node -> node.storage.flushing = true);
 
-        CompletableFuture<?> page = cluster.node(world.a)
-                .core()
-                .router()
-                .scan(scan("", "", Detail.KEY, 1000, Bytes.EMPTY), null)
-                .toCompletableFuture();
-        cluster.pass(Duration.ofMillis(15));
-        assertThat(page).isNotDone();
-        assertThat(names("", "", 1000, () -> {})).containsExactlyInAnyOrderElementsOf(keys);
+        List<CompletableFuture<Result<ScanAnswer>>> pages = IntStream.range(0, 100)
+                .mapToObj(each -> cluster.node(world.a)
+                        .core()
+                        .router()
+                        .scan(scan("", "", Detail.KEY, 1000, Bytes.EMPTY), Duration.ofSeconds(1))
+                        .toCompletableFuture())
+                .toList();
+        cluster.pass(Duration.ofSeconds(1));
+        assertThat(pages)
+                .allSatisfy(page -> assertThat(page).isCompletedWithValueMatching(Result.Answered.class::isInstance));
     }
 
     @Test

@@ -37,11 +37,13 @@ public final class ScanPages {
     /** Work that may be ahead of the pace: timers are too coarse for the pauses between small pages. */
     private static final long BURST_NANOS = 10_000_000;
 
-    /** The slowest requests of clients are those during a flush, so a scan then takes so many times as long, and makes them no slower. */
+    /** Multiplies the pause after a page during a flush: the requests of clients are slowest then, and a scan would make them slower still. */
     private static final int SLOWER_DURING_FLUSH = 20;
 
-    /** Limits that for large pages, which are asked for only where no clients wait. */
     private static final long LONGEST_FLUSH_PAUSE_NANOS = 50_000_000;
+
+    /** With so many waiting pages, the longer pauses would add up to the timeout of the last. */
+    private static final int MOST_WAITING_FOR_FLUSH = 4;
 
     /** Of 100: queues this full stop scans. */
     private static final int BUSY_LOAD = 50;
@@ -101,7 +103,7 @@ public final class ScanPages {
 
     private long nanosFor(int records) {
         long nanos = records * 1_000_000_000L / RECORDS_PER_SECOND;
-        return node.storage().isFlushing()
+        return node.storage().isFlushing() && waiting <= MOST_WAITING_FOR_FLUSH
                 ? Math.max(nanos, Math.min(SLOWER_DURING_FLUSH * nanos, LONGEST_FLUSH_PAUSE_NANOS))
                 : nanos;
     }

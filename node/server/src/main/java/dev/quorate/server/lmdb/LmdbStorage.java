@@ -330,7 +330,8 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
 
     @Override
     public boolean isFlushing() {
-        return memory.frozen() > 0;
+        // A flush that waits for room uses nothing, and may wait for a scan that finds what to delete.
+        return memory.frozen() > 0 && !room.isUsedUp();
     }
 
     @Override

@@ -348,6 +348,17 @@ class LmdbStorageTest {
         }
     }
 
+    @Test
+    void isFlushingFromAFullTableUntilLmdbHasIt() throws IOException, InterruptedException {
+        LmdbStorage storage = open(withMemoryTable(4096));
+        WriteBatch filling = WriteBatch.put(Table.DATA, Bytes.utf8("k"), Bytes.owning(new byte[8192]));
+
+        assertThat(loop.<Boolean>call(() -> storage.commit(filling) != null && storage.isFlushing()))
+                .isTrue();
+        await().until(() -> !loop.<Boolean>call(storage::isFlushing));
+        storage.close();
+    }
+
     /** Pages of a scan while the tables they were read from are flushed and dropped. */
     @Test
     void scansInThePoolMissNothingWhileTablesAreFlushed() throws IOException, InterruptedException {
@@ -453,12 +464,11 @@ class LmdbStorageTest {
         }
         assertThat(refusal(storage, WriteKind.CLIENT_PUT)).isEqualTo(Pressure.STORAGE_FULL);
         assertThat(loop.<StorageStats>call(storage::stats).flushBlocked()).isTrue();
-        assertThat(loop.<Boolean>call(storage::isFlushing)).isTrue();
+        assertThat(loop.<Boolean>call(storage::isFlushing)).isFalse();
         assertThat(get(storage, "key0")).isNotNull();
         storage.close();
         storage = open(withMap(64 * MIB));
-        LmdbStorage enlarged = storage;
-        await().until(() -> !loop.<Boolean>call(enlarged::isFlushing));
+
         for (int i = 0; i < acknowledged; i++) {
             assertThat(get(storage, "key" + i))
                     .as("key %d of %d", i, acknowledged)
