@@ -91,16 +91,16 @@ final class BenchCassandraCommand extends OwnNodesCommand {
                     theirs,
                     new Contender("Quorate, Java SDK", sdk, quorate.processes()),
                     new Contender("Quorate, unary calls", unary, quorate.processes()));
-            fill(driver, SuiteTargets.KEYS);
-            say("warming up " + theirs.name);
-            theirs.measure(warmUp);
-            cassandra.pause();
+            // Quorate first: during so long a pause, the driver would give up Cassandra's nodes.
             fill(sdk, SuiteTargets.KEYS);
             List<Contender> ours = all.subList(1, all.size());
             for (Contender each : ours) {
                 say("warming up " + each.name);
                 each.measure(warmUp.dividedBy(ours.size()));
             }
+            fill(driver, SuiteTargets.KEYS);
+            say("warming up " + theirs.name);
+            theirs.measure(warmUp);
             for (int round = 1; round <= rounds; round++) {
                 say("round " + round + "/" + rounds);
                 quorate.awaitFlush();

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Half reads and half writes of 100 B through the Java SDK, with 64 in flight for each loop. Ratios are to the first"
-                    + " number of loops. Linux only.",
+                    + " number of loops. Waits between loops are measured with unary calls. Linux only.",
             "",
             "Example, for a machine with 16 cores:",
             "  kvctl bench loops --nodes 1 --loops 1,4,7 --heap 3g"
@@ -155,12 +155,14 @@ final class BenchLoopsCommand extends OwnNodesCommand {
                 options().timeout(),
                 LoadOptions.value(VALUE_SIZE),
                 ReadOptions.getDefaultInstance())) {
-            Load full = Loads.uniform(unary, IN_FLIGHT, Mix.HALF, SuiteTargets.KEYS);
+            Load full = Loads.uniform(unary, IN_FLIGHT * trial.loops, Mix.HALF, SuiteTargets.KEYS);
             double maximum = Loads.measured(full, cluster.processes(), TURN.multipliedBy(warmUpRounds), TURN)
                     .throughput();
             before = cluster.metrics();
             Work work = Work.random(Mix.HALF, KeyDistribution.uniform.over(SuiteTargets.KEYS), 1);
-            cluster.measure(new OpenLoop(unary, work, Math.max(1, maximum / 2), 4 * IN_FLIGHT).inBatches(), HALF_LOAD);
+            cluster.measure(
+                    new OpenLoop(unary, work, Math.max(1, maximum / 2), 4 * IN_FLIGHT * trial.loops).inBatches(),
+                    HALF_LOAD);
         }
         NodeMetrics after = cluster.metrics();
         double all = growth(before, after, "loop_wait_seconds_count");
