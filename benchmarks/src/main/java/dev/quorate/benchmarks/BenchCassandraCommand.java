@@ -91,7 +91,7 @@ final class BenchCassandraCommand extends OwnNodesCommand {
                     theirs,
                     new Contender("Quorate, Java SDK", sdk, quorate.processes()),
                     new Contender("Quorate, unary calls", unary, quorate.processes()));
-            // Quorate first: during so long a pause, the driver would give up Cassandra's nodes.
+            // Quorate first: if Cassandra were paused for this long, its driver could mark the nodes down.
             fill(sdk, SuiteTargets.KEYS);
             List<Contender> ours = all.subList(1, all.size());
             for (Contender each : ours) {

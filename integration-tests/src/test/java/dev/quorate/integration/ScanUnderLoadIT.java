@@ -178,7 +178,7 @@ final class ScanUnderLoadIT {
         return failure.toString().replaceAll("\\d+", "#");
     }
 
-    /** A list of the times would lengthen this program's pauses for garbage until they are the p99. */
+    /** A list of the times would lengthen this program's garbage collection pauses until they are the p99. */
     private static Histogram histogram() {
         return new AtomicHistogram(TimeUnit.HOURS.toNanos(1), 3);
     }

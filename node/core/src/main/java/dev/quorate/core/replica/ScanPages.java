@@ -40,6 +40,7 @@ public final class ScanPages {
     /** Multiplies the pause after a page during a flush: the requests of clients are slowest then, and a scan would make them slower still. */
     private static final int SLOWER_DURING_FLUSH = 20;
 
+    /** Above the usual pause after the largest page. */
     private static final long LONGEST_FLUSH_PAUSE_NANOS = 50_000_000;
 
     /** With so many waiting pages, the longer pauses would add up to the timeout of the last. */
@@ -104,7 +105,7 @@ public final class ScanPages {
     private long nanosFor(int records) {
         long nanos = records * 1_000_000_000L / RECORDS_PER_SECOND;
         return node.storage().isFlushing() && waiting <= MOST_WAITING_FOR_FLUSH
-                ? Math.max(nanos, Math.min(SLOWER_DURING_FLUSH * nanos, LONGEST_FLUSH_PAUSE_NANOS))
+                ? Math.min(SLOWER_DURING_FLUSH * nanos, LONGEST_FLUSH_PAUSE_NANOS)
                 : nanos;
     }
 

@@ -90,7 +90,7 @@ public interface Storage {
     /** 0 to 100: how full the queues of a write are. */
     int load();
 
-    /** Whether what was written is being merged into the tables on disk, which takes processor and disk from the requests of clients. */
+    /** Whether a memory table is being flushed to disk, which slows the requests of clients. */
     default boolean isFlushing() {
         return false;
     }

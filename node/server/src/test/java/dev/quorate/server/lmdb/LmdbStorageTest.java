@@ -468,7 +468,6 @@ class LmdbStorageTest {
         assertThat(get(storage, "key0")).isNotNull();
         storage.close();
         storage = open(withMap(64 * MIB));
-
         for (int i = 0; i < acknowledged; i++) {
             assertThat(get(storage, "key" + i))
                     .as("key %d of %d", i, acknowledged)
