@@ -64,6 +64,7 @@ final class FaultyPaths implements SimNetwork.Paths {
     private final int[][] lost;
     private long messages;
     private long latestArrival;
+    private long latestHelp;
 
     FaultyPaths(SimWorld world, Host host, Setup setup, Situations situations) {
         this.world = world;
@@ -90,6 +91,11 @@ final class FaultyPaths implements SimNetwork.Paths {
     /** When the last message under way arrives; some were sent while the network was slow. */
     long lastArrivalNanos() {
         return latestArrival;
+    }
+
+    /** When an operator last told a node the address of another; 0 if never. */
+    long lastHelpNanos() {
+        return latestHelp;
     }
 
     long messages() {
@@ -183,7 +189,11 @@ final class FaultyPaths implements SimNetwork.Paths {
             lost[caller.machine()][callee.machine()] = 0;
             return true;
         }
-        return !haveAVoterInCommon(caller, callee) && ++lost[caller.machine()][callee.machine()] > EAGER_DIALS;
+        if (haveAVoterInCommon(caller, callee) || ++lost[caller.machine()][callee.machine()] <= EAGER_DIALS) {
+            return false;
+        }
+        latestHelp = world.now();
+        return true;
     }
 
     /** From its ring, or because the callee has opened a connection to it and reported its address. */

@@ -175,6 +175,8 @@ public final class Simulation {
             }
             world.runUntil(world.now() + REST);
         }
+        // The operator may have helped just before the first rest ended.
+        world.runUntil(Math.max(world.now(), cluster.network().lastHelpNanos() + REST));
         for (int key = 0; key < Math.min(SAMPLED_KEYS, setup.keys()); key++) {
             int copies = 0;
             // A wiped node answers no reads until it has completed exchanges with all other owners, lost ones included.

@@ -183,6 +183,12 @@ class RegressionSimulationTest {
         assertHolds(PlanGenerator.plan(5_100_008, 4));
     }
 
+    /** The operator helped after three of the four seconds of rest, and the checker left the cluster only the last one. */
+    @Test
+    void theRestBeginsWhenTheOperatorHasHelped() {
+        assertHolds(PlanGenerator.plan(7_400_711, 1));
+    }
+
     /** A stale replica kept a write that the values of a partial answer had replaced. The checker took the context to cover it. */
     @Test
     void aWriteAfterAPartialAnswerMayStandBesideAnOlderOne() {
