@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -34,6 +35,14 @@ class DevCommandsTest {
     private void nodeIs(String script) throws IOException {
         Path kvnode = Files.writeString(folder.resolve("kvnode"), "#!/bin/sh\n" + script + "\n");
         assertThat(kvnode.toFile().setExecutable(true)).isTrue();
+    }
+
+    /** {@code dev up} returns when the first node has ended; the others may not have got that far. */
+    private void upWithNodesThatEnd(String... options) throws IOException {
+        nodeIs("exit 1");
+        kvctl(Stream.concat(Stream.of("dev", "up"), Stream.of(options)).toArray(String[]::new));
+        await().until(() -> new ClusterFolder(folder.resolve(".quorate/dev"))
+                .read().orElseThrow().nodes().stream().noneMatch(ClusterFile.Node::alive));
     }
 
     private JsonObject status() {
@@ -124,7 +133,7 @@ class DevCommandsTest {
                 .isEqualTo(new Run(2, "", "kvctl: bucket name 'a b' is not 1 to 64 of A-Z a-z 0-9 . _ -\n"));
         assertThat(folder.resolve(".quorate")).doesNotExist();
 
-        kvctl("dev", "up", "--nodes", "2", "--bucket", "carts", "--bucket", "default", "--bucket", "on");
+        upWithNodesThatEnd("--nodes", "2", "--bucket", "carts", "--bucket", "default", "--bucket", "on");
         for (String node : List.of("n1", "n2")) {
             assertThat(Files.readString(folder.resolve(".quorate/dev/" + node + "/kvnode.yaml")))
                     .contains("\nbuckets:\n  - {name: \"carts\", id: 2}\n  - {name: \"on\", id: 3}\nmembers:\n");
@@ -166,10 +175,7 @@ class DevCommandsTest {
     void addNeedsARunningCluster() throws IOException {
         nodeIs("exit 1");
         assertThat(kvctl("dev", "add").exitCode()).isEqualTo(4);
-        kvctl("dev", "up", "--nodes", "2");
-        // It has returned when the first node ended.
-        await().until(() -> new ClusterFolder(folder.resolve(".quorate/dev"))
-                .read().orElseThrow().nodes().stream().noneMatch(ClusterFile.Node::alive));
+        upWithNodesThatEnd("--nodes", "2");
         Run run = kvctl("dev", "add");
         assertThat(run.exitCode()).isEqualTo(3);
         assertThat(run.err()).contains("no other node runs", "next: start the cluster: kvctl dev up");
@@ -180,8 +186,7 @@ class DevCommandsTest {
 
     @Test
     void removeRefusesANodeThatDoesNotRun() throws IOException {
-        nodeIs("exit 1");
-        kvctl("dev", "up", "--nodes", "2");
+        upWithNodesThatEnd("--nodes", "2");
         Run run = kvctl("dev", "remove", "2");
         assertThat(run.exitCode()).isEqualTo(6);
         assertThat(run.err()).contains("n2 does not run", "kvctl dev remove 2 --dead");
@@ -235,8 +240,7 @@ class DevCommandsTest {
 
     @Test
     void linksOfNodesWithoutAProxyCannotBeBroken() throws IOException {
-        nodeIs("exit 1");
-        kvctl("dev", "up", "--nodes", "2");
+        upWithNodesThatEnd("--nodes", "2");
         for (String[] command :
                 new String[][] {{"dev", "partition", "1", "2"}, {"dev", "heal"}, {"dev", "disturb", "1", "2", "--reset"}
                 }) {
@@ -278,8 +282,7 @@ class DevCommandsTest {
 
     @Test
     void upRefusesAnotherNumberOfNodes() throws IOException {
-        nodeIs("exit 1");
-        kvctl("dev", "up", "--nodes", "2");
+        upWithNodesThatEnd("--nodes", "2");
         Run run = kvctl("dev", "up", "--nodes", "3");
         assertThat(run.exitCode()).isEqualTo(6);
         assertThat(run.err()).contains("has 2 nodes", "kvctl dev add");
