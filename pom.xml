@@ -77,6 +77,8 @@
     <jvm.flags>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</jvm.flags>
     <!-- A laptop runs Maven, this JVM and the processes that a test starts side by side. -->
     <test.memory>-Xmx1g -XX:+ExitOnOutOfMemoryError</test.memory>
+    <!-- Tests choose their ports by it. As the whole value of a system property, Maven would replace the placeholder with nothing. -->
+    <test.fork>-Dfork=${surefire.forkNumber}</test.fork>
   </properties>
 
   <dependencyManagement>
@@ -246,9 +248,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${jvm.flags} ${test.memory}</argLine>
+            <argLine>${jvm.flags} ${test.memory} ${test.fork}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <systemPropertyVariables><fork>${surefire.forkNumber}</fork></systemPropertyVariables>
             <properties>
               <!-- A test that hangs shall say so by name, before the whole build is stopped. -->
               <configurationParameters>junit.jupiter.execution.timeout.default = 5 m</configurationParameters>
@@ -260,7 +261,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${jvm.flags} ${test.memory}</argLine>
+            <argLine>${jvm.flags} ${test.memory} ${test.fork}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <properties>
               <!-- A test that hangs shall say so by name, before the whole build is stopped. -->

@@ -60,7 +60,6 @@
             <protobuf.oldest>${protobuf.oldest}</protobuf.oldest>
             <local.repository>${settings.localRepository}</local.repository>
             <protoc>${settings.localRepository}/com/google/protobuf/protoc/${protobuf.version}</protoc>
-            <fork>${surefire.forkNumber}</fork>
           </systemPropertyVariables>
         </configuration>
         <executions>
