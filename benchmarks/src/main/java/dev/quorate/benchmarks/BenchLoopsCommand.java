@@ -1,5 +1,6 @@
 package dev.quorate.benchmarks;
 
+import java.util.function.Supplier;
 import static dev.quorate.benchmarks.Text.format;
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
@@ -33,7 +34,6 @@ final class BenchLoopsCommand extends OwnNodesCommand {
     private static final int MOST_LOOPS = 15;
     private static final Duration SETTLE = Duration.ofMillis(200);
     private static final Duration TURN = Duration.ofMillis(1300);
-    private static final Duration HALF_LOAD = Duration.ofSeconds(5);
 
     @Option(
             names = "--loops",
@@ -158,11 +158,13 @@ final class BenchLoopsCommand extends OwnNodesCommand {
             Load full = Loads.uniform(unary, IN_FLIGHT * trial.loops, Mix.HALF, SuiteTargets.KEYS);
             double maximum = Loads.measured(full, cluster.processes(), TURN.multipliedBy(warmUpRounds), TURN)
                     .throughput();
-            before = cluster.metrics();
             Work work = Work.random(Mix.HALF, KeyDistribution.uniform.over(SuiteTargets.KEYS), 1);
-            cluster.measure(
-                    new OpenLoop(unary, work, Math.max(1, maximum / 2), 4 * IN_FLIGHT * trial.loops).inBatches(),
-                    HALF_LOAD);
+            Supplier<Load> half =
+                    () -> new OpenLoop(unary, work, Math.max(1, maximum / 2), 4 * IN_FLIGHT * trial.loops).inBatches();
+            // Unmeasured: the compilers work on the new load, and the writes of the full load are flushed.
+            cluster.measure(half.get(), TURN.multipliedBy(1 + warmUpRounds / 2));
+            before = cluster.metrics();
+            cluster.measure(half.get(), TURN.multipliedBy(rounds));
         }
         NodeMetrics after = cluster.metrics();
         double all = growth(before, after, "loop_wait_seconds_count");
