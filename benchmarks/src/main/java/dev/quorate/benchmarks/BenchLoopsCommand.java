@@ -1,6 +1,5 @@
 package dev.quorate.benchmarks;
 
-import java.util.function.Supplier;
 import static dev.quorate.benchmarks.Text.format;
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
@@ -13,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

@@ -110,14 +110,16 @@ final class ScanUnderLoadIT {
         long scanNanos = 0;
         int given = 0;
         do {
-            latencyNanos = without;
-            rest(TURN);
             latencyNanos = with;
             long beganNanos = System.nanoTime();
             for (; scan.hasNext() && System.nanoTime() - beganNanos < TURN.toNanos(); given++) {
                 scan.next();
             }
-            scanNanos += System.nanoTime() - beganNanos;
+            long turnNanos = System.nanoTime() - beganNanos;
+            scanNanos += turnNanos;
+            latencyNanos = without;
+            // The last page makes a turn longer, most of all during a flush, which must weigh the same in both.
+            rest(Duration.ofNanos(turnNanos));
         } while (scan.hasNext());
         latencyNanos = histogram();
         assertThat(given).as("keys of the scan").isEqualTo(KEYS);

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -134,22 +135,34 @@ class ScanTest {
         assertThat(alone).isCompleted();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void isSlowWhileTheOwnersFlush(boolean flushing) {
-        fill("", "k", 600);
-        ClientScan whole = scan("", "", Detail.KEY, 1000, Bytes.EMPTY);
-        // The coordinator notices the writes at its next scan, and then takes clients for present.
-        page(world.a, whole);
-        cluster.pass(Duration.ofSeconds(1));
-        cluster.nodes().forEach(node -> node.storage.flushing = flushing);
+    @Test
+    void yieldsToTheFirstTenSecondsOfAFlush() {
+        fill("", "k", 20);
+        assertThat(isSlow(null)).isFalse();
 
-        CompletableFuture<?> page =
-                cluster.node(world.a).core().router().scan(whole, null).toCompletableFuture();
-        cluster.pass(Duration.ofMillis(15));
-        assertThat(page.isDone()).isEqualTo(!flushing);
+        cluster.nodes().forEach(node -> node.storage.flushing = true);
+        assertThat(isSlow(null)).isTrue();
+        assertThat(isSlow(Duration.ofMillis(400))).as("with little time").isFalse();
+        cluster.pass(Duration.ofSeconds(10));
+        assertThat(isSlow(null)).isFalse();
+
+        cluster.nodes().forEach(node -> node.storage.flushing = false);
+        assertThat(isSlow(null)).isFalse();
+        cluster.nodes().forEach(node -> node.storage.flushing = true);
+        assertThat(isSlow(null)).as("the next flush").isTrue();
+    }
+
+    private boolean isSlow(@Nullable Duration timeout) {
+        CompletableFuture<Result<ScanAnswer>> page = cluster.node(world.a)
+                .core()
+                .router()
+                .scan(scan("", "", Detail.KEY, 1000, Bytes.EMPTY), timeout)
+                .toCompletableFuture();
+        cluster.pass(Duration.ofMillis(100));
+        boolean slow = !page.isDone();
         cluster.pass(Duration.ofSeconds(1));
-        assertThat(page).isCompleted();
+        assertThat(page).isCompletedWithValueMatching(Result.Answered.class::isInstance);
+        return slow;
     }
 
     @Test

@@ -47,13 +47,6 @@ final class ScanCoordinator {
     /** One at a time, an empty ring of 1024 slots would take seconds. */
     private static final int MAX_SLOTS_AT_ONCE = 16;
 
-    /** Keys of one step while other clients wait for this loop: merging and signing a whole page at once would hold them up for milliseconds. */
-    private static final int KEYS_BESIDE_CLIENTS = 128;
-    /** Of one scan, while this node also reads and writes for clients. With the time between pages, a million keys take about 50 s. */
-    private static final int KEYS_PER_SECOND_BESIDE_CLIENTS = 25_000;
-
-    private static final Duration CLIENTS_REMEMBERED = Duration.ofMillis(100);
-
     /** Before a slot is asked again whose owners are changing or busy. */
     private static final Duration RETRY = Duration.ofMillis(50);
 
@@ -64,8 +57,7 @@ final class ScanCoordinator {
     private final Capacity capacity;
     private final ScanToken tokens;
     private final Metrics.Counter pages;
-    private long operationsSeen;
-    private long clientsUntilNanos;
+    private final ScanPace pace;
 
     ScanCoordinator(
             LocalReplica local, ClientGate gate, LocalDatacenter datacenter, Capacity capacity, ScanToken tokens) {
@@ -75,6 +67,7 @@ final class ScanCoordinator {
         this.datacenter = datacenter;
         this.capacity = capacity;
         this.tokens = tokens;
+        this.pace = new ScanPace(node.clock(), () -> local.work().operations());
         this.pages = node.metrics().counter("scan_pages_total", "Pages of scans coordinated");
     }
 
@@ -88,16 +81,6 @@ final class ScanCoordinator {
         } catch (ClientGate.RefusedException refused) {
             done.accept(Result.failed(refused.failure()));
         }
-    }
-
-    /** Operations in flight are no sign: even a busy node has none in many moments. */
-    private boolean isBesideClients() {
-        long nowNanos = node.clock().nanos();
-        if (local.work().operations() != operationsSeen) {
-            operationsSeen = local.work().operations();
-            clientsUntilNanos = nowNanos + CLIENTS_REMEMBERED.toNanos();
-        }
-        return operationsSeen > 0 && clientsUntilNanos - nowNanos > 0;
     }
 
     private List<ScanQuorum> quorums(ClientScan scan, List<Bucket> buckets) throws ClientGate.RefusedException {
@@ -206,7 +189,7 @@ final class ScanCoordinator {
         private int keysOfAStep() {
             return Math.min(
                     pageSize - keys.size(),
-                    capacity.operations() > 1 || isBesideClients() ? KEYS_BESIDE_CLIENTS : pageSize);
+                    capacity.operations() > 1 || pace.isBesideClients() ? pace.keysOfAStep() : pageSize);
         }
 
         private static long bytesOf(Result<SlotPage> result) {
@@ -239,8 +222,8 @@ final class ScanCoordinator {
                     ? Math.max(1, Math.min(needed, Math.min(2 * slotsAtOnce, MAX_SLOTS_AT_ONCE)))
                     : 1;
             withinASlot = !complete;
-            Duration pause = node.timeUntil(beganNanos + keys.size() * 1_000_000_000L / KEYS_PER_SECOND_BESIDE_CLIENTS);
-            if (isBesideClients() && !pause.isZero()) {
+            Duration pause = pace.pause(beganNanos, keys.size());
+            if (!pause.isZero()) {
                 // Not a timeout of the wheel, which is coarser than this pause.
                 node.loop().after(pause, this::askSlots);
             } else {
@@ -316,6 +299,7 @@ final class ScanCoordinator {
         }
 
         private void answer(Bytes token) {
+            pace.pageEnded(beganNanos, keys.size());
             finish(Result.of(new ScanAnswer(keys, token)));
         }
 

@@ -37,14 +37,11 @@ public final class ScanPages {
     /** Work that may be ahead of the pace: timers are too coarse for the pauses between small pages. */
     private static final long BURST_NANOS = 10_000_000;
 
-    /** Multiplies the pause after a page during a flush: the requests of clients are slowest then, and a scan would make them slower still. */
-    private static final int SLOWER_DURING_FLUSH = 20;
+    /** Before each page during a flush: the requests of clients are slowest then, and a scan would make them slower still. */
+    private static final Duration FLUSH_PAUSE = Duration.ofMillis(150);
 
-    /** Above the usual pause after the largest page. */
-    private static final long LONGEST_FLUSH_PAUSE_NANOS = 50_000_000;
-
-    /** With so many waiting pages, the longer pauses would add up to the timeout of the last. */
-    private static final int MOST_WAITING_FOR_FLUSH = 4;
+    /** A node that flushes for longer is slow anyway, and scans must end there too. */
+    private static final long FLUSH_PATIENCE_NANOS = Duration.ofSeconds(10).toNanos();
 
     /** Of 100: queues this full stop scans. */
     private static final int BUSY_LOAD = 50;
@@ -56,6 +53,8 @@ public final class ScanPages {
     private final Metrics.Counter refused;
     private long freeAtNanos;
     private int waiting;
+    private boolean flushSeen;
+    private long flushSeenAtNanos;
 
     public ScanPages(LocalReplica local, Capacity capacity) {
         this.local = local;
@@ -67,6 +66,23 @@ public final class ScanPages {
     }
 
     public void read(PeerRequest.ScanPage request, Duration timeout, Consumer<PeerReply> answer) {
+        if (yieldsToFlush() && waiting < MAX_WAITING / 2 && timeout.compareTo(FLUSH_PAUSE.multipliedBy(2)) >= 0) {
+            readAfter(FLUSH_PAUSE, request, timeout, answer);
+        } else {
+            readAtPace(request, timeout, answer);
+        }
+    }
+
+    private boolean yieldsToFlush() {
+        long nowNanos = node.clock().nanos();
+        if (!flushSeen) {
+            flushSeenAtNanos = nowNanos;
+        }
+        flushSeen = node.storage().isFlushing();
+        return flushSeen && nowNanos - flushSeenAtNanos < FLUSH_PATIENCE_NANOS;
+    }
+
+    private void readAtPace(PeerRequest.ScanPage request, Duration timeout, Consumer<PeerReply> answer) {
         Duration pause = node.timeUntil(freeAtNanos - BURST_NANOS);
         if (waiting >= MAX_WAITING
                 || pause.compareTo(timeout) > 0
@@ -76,12 +92,16 @@ public final class ScanPages {
         } else if (pause.isZero()) {
             readNow(request, answer);
         } else {
-            waiting++;
-            node.timers().after(pause, () -> {
-                waiting--;
-                read(request, timeout.minus(pause), answer);
-            });
+            readAfter(pause, request, timeout, answer);
         }
+    }
+
+    private void readAfter(Duration pause, PeerRequest.ScanPage request, Duration timeout, Consumer<PeerReply> answer) {
+        waiting++;
+        node.timers().after(pause, () -> {
+            waiting--;
+            readAtPace(request, timeout.minus(pause), answer);
+        });
     }
 
     private void readNow(PeerRequest.ScanPage request, Consumer<PeerReply> answer) {
@@ -96,17 +116,10 @@ public final class ScanPages {
             if (page != null && !refuses(request, answer)) {
                 recordsRead.add(page.entries().size());
                 freeAtNanos = Math.max(freeAtNanos, node.clock().nanos())
-                        + nanosFor(page.entries().size());
+                        + page.entries().size() * 1_000_000_000L / RECORDS_PER_SECOND;
                 answer.accept(matching(request, page));
             }
         });
-    }
-
-    private long nanosFor(int records) {
-        long nanos = records * 1_000_000_000L / RECORDS_PER_SECOND;
-        return node.storage().isFlushing() && waiting <= MOST_WAITING_FOR_FLUSH
-                ? Math.min(SLOWER_DURING_FLUSH * nanos, LONGEST_FLUSH_PAUSE_NANOS)
-                : nanos;
     }
 
     /** Whether this node may lack a write that an owner under the sender's row has acknowledged. If so, the refusal has been sent. */

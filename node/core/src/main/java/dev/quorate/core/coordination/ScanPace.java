@@ -1,0 +1,73 @@
+package dev.quorate.core.coordination;
+
+import dev.quorate.core.runtime.Clock;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * How fast a scan goes while this node also reads and writes for clients. It is as slow as a million keys in a minute allow, and makes up for the time
+ * that it loses, mostly to flushes. Confined to the event loop.
+ */
+final class ScanPace {
+    /** Merging and signing a whole page at once would hold other clients up for milliseconds. */
+    private static final int KEYS_OF_A_STEP = 128;
+
+    /** Of one scan. The time between its pages comes on top. */
+    private static final int KEYS_PER_SECOND = 22_000;
+
+    private static final double WHILE_BEHIND = 1.5;
+
+    /** More than one hasty page makes up for, or small delays would speed a scan up. */
+    private static final long TOLERATED_NANOS = Duration.ofMillis(50).toNanos();
+
+    /** About one flush. What is lost beyond it stays lost. */
+    private static final long MOST_BEHIND_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private static final long CLIENTS_REMEMBERED_NANOS = Duration.ofMillis(100).toNanos();
+
+    private final Clock clock;
+    private final LongSupplier operations;
+    private long operationsSeen;
+    private long clientsUntilNanos;
+    // Of all scans together, since a node keeps no state for one of them.
+    private long behindNanos;
+
+    /** @param operations counts the reads and writes of clients */
+    ScanPace(Clock clock, LongSupplier operations) {
+        this.clock = clock;
+        this.operations = operations;
+    }
+
+    /** Operations in flight are no sign: even a busy node has none in many moments. */
+    boolean isBesideClients() {
+        long nowNanos = clock.nanos();
+        if (operations.getAsLong() != operationsSeen) {
+            operationsSeen = operations.getAsLong();
+            clientsUntilNanos = nowNanos + CLIENTS_REMEMBERED_NANOS;
+        }
+        return operationsSeen > 0 && clientsUntilNanos - nowNanos > 0;
+    }
+
+    int keysOfAStep() {
+        return (int) (KEYS_OF_A_STEP * haste());
+    }
+
+    /** Before the next step of a page that has so many keys. */
+    Duration pause(long beganNanos, int keys) {
+        long nanos = beganNanos + (long) (nanosFor(keys) / haste()) - clock.nanos();
+        return nanos > 0 && isBesideClients() ? Duration.ofNanos(nanos) : Duration.ZERO;
+    }
+
+    void pageEnded(long beganNanos, int keys) {
+        long lostNanos = clock.nanos() - beganNanos - nanosFor(keys);
+        behindNanos = Math.max(0, Math.min(MOST_BEHIND_NANOS, behindNanos + lostNanos));
+    }
+
+    private double haste() {
+        return behindNanos > TOLERATED_NANOS ? WHILE_BEHIND : 1;
+    }
+
+    private static long nanosFor(int keys) {
+        return keys * 1_000_000_000L / KEYS_PER_SECOND;
+    }
+}
