@@ -64,6 +64,7 @@ final class ScanUnderLoadIT {
     @Test
     void aScanTakesAtMostAMinuteAndRaisesTheP99ByAtMostAQuarter(@TempDir Path folder) throws Exception {
         List<Round> rounds = new ArrayList<>();
+        double uninterruptedSeconds;
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         try (Cluster cluster = ProductionNodes.start(
                         folder, ClusterPlan.of(3, Trial.SEED).withSlots(1024));
@@ -86,18 +87,23 @@ final class ScanUnderLoadIT {
             for (int round = 1; round <= ROUNDS; round++) {
                 rounds.add(scanByTurns(scanning, round));
             }
+            long scanBeganNanos = System.nanoTime();
+            scan(scanning);
+            uninterruptedSeconds = (System.nanoTime() - scanBeganNanos) / 1e9;
             assertThat(load.cancel(false)).as("the load ran to the end").isTrue();
             assertThat(failuresByMessage).as("failed requests").isEmpty();
             System.out.printf(
-                    "%s: medians: %.1f s, p99 times %.2f; other programs used %.0f %% of the machine%n",
+                    "%s: medians: %.1f s, p99 times %.2f; without rests %.1f s; other programs used %.0f %% of the machine%n",
                     TEST,
                     median(rounds, Round::scanSeconds),
                     median(rounds, Round::p99Ratio),
+                    uninterruptedSeconds,
                     100 * machine.foreignShare());
         } finally {
             timer.shutdownNow();
         }
         assertThat(median(rounds, Round::scanSeconds)).as("seconds of a scan").isLessThanOrEqualTo(60);
+        assertThat(uninterruptedSeconds).as("seconds of a scan without rests").isLessThanOrEqualTo(60);
         assertThat(median(rounds, Round::p99Ratio))
                 .as("p99 with a scan, to p99 without")
                 .isLessThanOrEqualTo(1.25);

@@ -16,7 +16,7 @@ final class ScanCall extends Call<ScanResponse> {
         this.request = request;
         this.first = first;
         persistent = true;
-        rounds = 1; // twice the attempt timeout: a node works on a page for up to 200 ms
+        rounds = 1; // twice the attempt timeout: a node works on a page for 200 ms, longer during a flush
     }
 
     @Override

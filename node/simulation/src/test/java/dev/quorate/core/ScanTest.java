@@ -136,38 +136,49 @@ class ScanTest {
     }
 
     @Test
-    void yieldsToTheFirstTenSecondsOfAFlush() {
-        fill("", "k", 20);
-        assertThat(isSlow(null)).isFalse();
+    void isSlowDuringAFlushUnlessItLastsOrTimeIsShort() {
+        fill("", "k", 600);
+        assertThat(millisOfAPage(null)).isLessThan(100);
 
         cluster.nodes().forEach(node -> node.storage.flushing = true);
-        assertThat(isSlow(null)).isTrue();
-        assertThat(isSlow(Duration.ofMillis(400))).as("with little time").isFalse();
-        cluster.pass(Duration.ofSeconds(10));
-        assertThat(isSlow(null)).isFalse();
+        assertThat(millisOfAPage(null)).isGreaterThanOrEqualTo(200);
+        assertThat(millisOfAPage(Duration.ofMillis(40))).isLessThan(40);
+        for (int millis = 0; millis < 10_000; ) {
+            millis += millisOfAPage(null);
+        }
+        assertThat(millisOfAPage(null)).as("after ten seconds").isLessThan(100);
 
-        cluster.nodes().forEach(node -> node.storage.flushing = false);
-        assertThat(isSlow(null)).isFalse();
-        cluster.nodes().forEach(node -> node.storage.flushing = true);
-        assertThat(isSlow(null)).as("the next flush").isTrue();
+        cluster.pass(Duration.ofSeconds(20));
+        assertThat(millisOfAPage(null)).as("after a rest").isGreaterThanOrEqualTo(200);
     }
 
-    private boolean isSlow(@Nullable Duration timeout) {
+    @Test
+    void ofFewRecordsIsHardlySlowerDuringAFlush() {
+        fill("", "k", 20);
+        cluster.nodes().forEach(node -> node.storage.flushing = true);
+
+        assertThat(millisOfAPage(null)).isLessThan(100);
+    }
+
+    private int millisOfAPage(@Nullable Duration timeout) {
         CompletableFuture<Result<ScanAnswer>> page = cluster.node(world.a)
                 .core()
                 .router()
                 .scan(scan("", "", Detail.KEY, 1000, Bytes.EMPTY), timeout)
                 .toCompletableFuture();
-        cluster.pass(Duration.ofMillis(100));
-        boolean slow = !page.isDone();
-        cluster.pass(Duration.ofSeconds(1));
+        int millis = 0;
+        do {
+            cluster.pass(Duration.ofMillis(5));
+            millis += 5;
+        } while (!page.isDone());
         assertThat(page).isCompletedWithValueMatching(Result.Answered.class::isInstance);
-        return slow;
+        return millis;
     }
 
     @Test
     void manyScansAreAnsweredWhileTheOwnersFlush() {
         fill("", "k", 600);
+        millisOfAPage(null);
         cluster.nodes().forEach(node -> node.storage.flushing = true);
 
         List<CompletableFuture<Result<ScanAnswer>>> pages = IntStream.range(0, 100)

@@ -5,23 +5,23 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * How fast a scan goes while this node also reads and writes for clients. It is as slow as a million keys in a minute allow, and makes up for the time
- * that it loses, mostly to flushes. Confined to the event loop.
+ * How fast a scan goes while this node also reads and writes for clients. A million keys take just under a minute. A scan that has
+ * lost time, mostly to flushes, goes faster until it has caught up. Confined to the event loop.
  */
 final class ScanPace {
     /** Merging and signing a whole page at once would hold other clients up for milliseconds. */
     private static final int KEYS_OF_A_STEP = 128;
 
     /** Of one scan. The time between its pages comes on top. */
-    private static final int KEYS_PER_SECOND = 22_000;
+    private static final int KEYS_PER_SECOND = 20_500;
 
     private static final double WHILE_BEHIND = 1.5;
 
     /** More than one hasty page makes up for, or small delays would speed a scan up. */
     private static final long TOLERATED_NANOS = Duration.ofMillis(50).toNanos();
 
-    /** About one flush. What is lost beyond it stays lost. */
-    private static final long MOST_BEHIND_NANOS = Duration.ofSeconds(5).toNanos();
+    /** The most that is made up for; also the time without a page after which the next scan starts afresh. */
+    private static final long MOST_BEHIND_NANOS = Duration.ofSeconds(10).toNanos();
 
     private static final long CLIENTS_REMEMBERED_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -31,6 +31,7 @@ final class ScanPace {
     private long clientsUntilNanos;
     // Of all scans together, since a node keeps no state for one of them.
     private long behindNanos;
+    private long pageEndedNanos;
 
     /** @param operations counts the reads and writes of clients */
     ScanPace(Clock clock, LongSupplier operations) {
@@ -60,11 +61,16 @@ final class ScanPace {
 
     void pageEnded(long beganNanos, int keys) {
         long lostNanos = clock.nanos() - beganNanos - nanosFor(keys);
-        behindNanos = Math.max(0, Math.min(MOST_BEHIND_NANOS, behindNanos + lostNanos));
+        behindNanos = Math.max(0, Math.min(MOST_BEHIND_NANOS, behindNanos() + lostNanos));
+        pageEndedNanos = clock.nanos();
+    }
+
+    private long behindNanos() {
+        return clock.nanos() - pageEndedNanos > MOST_BEHIND_NANOS ? 0 : behindNanos;
     }
 
     private double haste() {
-        return behindNanos > TOLERATED_NANOS ? WHILE_BEHIND : 1;
+        return behindNanos() > TOLERATED_NANOS ? WHILE_BEHIND : 1;
     }
 
     private static long nanosFor(int keys) {

@@ -37,10 +37,10 @@ public final class ScanPages {
     /** Work that may be ahead of the pace: timers are too coarse for the pauses between small pages. */
     private static final long BURST_NANOS = 10_000_000;
 
-    /** Before each page during a flush: the requests of clients are slowest then, and a scan would make them slower still. */
+    /** Before a full page during a flush: the requests of clients are slowest then, and a scan would make them slower still. */
     private static final Duration FLUSH_PAUSE = Duration.ofMillis(150);
 
-    /** A node that flushes for longer is slow anyway, and scans must end there too. */
+    /** Pages no longer wait once they have met nothing but flushes for this long: scans must also end on a node that always flushes. */
     private static final long FLUSH_PATIENCE_NANOS = Duration.ofSeconds(10).toNanos();
 
     /** Of 100: queues this full stop scans. */
@@ -51,10 +51,12 @@ public final class ScanPages {
     private final Capacity capacity;
     private final Metrics.Counter recordsRead;
     private final Metrics.Counter refused;
+    private final Metrics.Counter delayed;
     private long freeAtNanos;
     private int waiting;
-    private boolean flushSeen;
-    private long flushSeenAtNanos;
+    private int lastRecords;
+    private long lastRequestNanos;
+    private long flushMetNanos;
 
     public ScanPages(LocalReplica local, Capacity capacity) {
         this.local = local;
@@ -62,12 +64,22 @@ public final class ScanPages {
         this.capacity = capacity;
         this.recordsRead = node.metrics().counter("scan_records_read_total", "Records read for scans");
         this.refused = node.metrics().counter("scan_pages_refused_total", "Pages of scans refused: too busy");
+        this.delayed = node.metrics().counter("scan_pages_delayed_total", "Pages of scans delayed by a flush");
         this.freeAtNanos = node.clock().nanos();
+        this.lastRequestNanos = freeAtNanos;
+        this.flushMetNanos = freeAtNanos;
     }
 
     public void read(PeerRequest.ScanPage request, Duration timeout, Consumer<PeerReply> answer) {
-        if (yieldsToFlush() && waiting < MAX_WAITING / 2 && timeout.compareTo(FLUSH_PAUSE.multipliedBy(2)) >= 0) {
-            readAfter(FLUSH_PAUSE, request, timeout, answer);
+        // By the last page: those of few records, from empty slots or of large values, cost the loop little.
+        Duration pause =
+                FLUSH_PAUSE.multipliedBy(Math.min(lastRecords, FEWEST_READ)).dividedBy(FEWEST_READ);
+        if (yieldsToFlush()
+                && !pause.isZero()
+                && waiting < MAX_WAITING / 2
+                && timeout.compareTo(pause.multipliedBy(2)) >= 0) {
+            delayed.increment();
+            readAfter(pause, request, timeout, answer);
         } else {
             readAtPace(request, timeout, answer);
         }
@@ -75,11 +87,12 @@ public final class ScanPages {
 
     private boolean yieldsToFlush() {
         long nowNanos = node.clock().nanos();
-        if (!flushSeen) {
-            flushSeenAtNanos = nowNanos;
+        boolean flushing = node.storage().isFlushing();
+        if (!flushing || nowNanos - lastRequestNanos > FLUSH_PATIENCE_NANOS) {
+            flushMetNanos = nowNanos;
         }
-        flushSeen = node.storage().isFlushing();
-        return flushSeen && nowNanos - flushSeenAtNanos < FLUSH_PATIENCE_NANOS;
+        lastRequestNanos = nowNanos;
+        return flushing && nowNanos - flushMetNanos < FLUSH_PATIENCE_NANOS;
     }
 
     private void readAtPace(PeerRequest.ScanPage request, Duration timeout, Consumer<PeerReply> answer) {
@@ -114,9 +127,10 @@ public final class ScanPages {
         Watched.whenComplete(node.storage().scan(Table.DATA, range, budget), node.loop(), (page, failure) -> {
             // Asked again: the slot may have moved, and its purge begun, while the page was read.
             if (page != null && !refuses(request, answer)) {
-                recordsRead.add(page.entries().size());
-                freeAtNanos = Math.max(freeAtNanos, node.clock().nanos())
-                        + page.entries().size() * 1_000_000_000L / RECORDS_PER_SECOND;
+                lastRecords = page.entries().size();
+                recordsRead.add(lastRecords);
+                freeAtNanos =
+                        Math.max(freeAtNanos, node.clock().nanos()) + lastRecords * 1_000_000_000L / RECORDS_PER_SECOND;
                 answer.accept(matching(request, page));
             }
         });

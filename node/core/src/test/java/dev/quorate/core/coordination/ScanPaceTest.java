@@ -27,16 +27,26 @@ class ScanPaceTest {
         Duration undisturbed = scan(Duration.ZERO);
         int usualStep = pace.keysOfAStep();
 
-        assertThat(undisturbed).isBetween(Duration.ofSeconds(45), Duration.ofSeconds(46));
+        assertThat(undisturbed).isBetween(Duration.ofSeconds(48), Duration.ofSeconds(49));
         assertThat(scan(Duration.ofSeconds(3))).isCloseTo(undisturbed, Duration.ofMillis(100));
         assertThat(pace.keysOfAStep()).isEqualTo(usualStep);
     }
 
     @Test
-    void makesUpForFiveSecondsAtMost() {
+    void makesUpForTenSecondsAtMost() {
         Duration undisturbed = scan(Duration.ZERO);
 
-        assertThat(scan(Duration.ofSeconds(20))).isCloseTo(undisturbed.plusSeconds(15), Duration.ofMillis(100));
+        assertThat(scan(Duration.ofSeconds(20))).isCloseTo(undisturbed.plusSeconds(10), Duration.ofMillis(100));
+    }
+
+    @Test
+    void aLaterScanIsNotBehind() {
+        int usualStep = pace.keysOfAStep();
+        pace.pageEnded(time.nanos() - Duration.ofSeconds(1).toNanos(), 0);
+        assertThat(pace.keysOfAStep()).isGreaterThan(usualStep);
+
+        time.pass(Duration.ofMinutes(1));
+        assertThat(pace.keysOfAStep()).isEqualTo(usualStep);
     }
 
     /** A million keys beside clients, the first page of which is held up. */
