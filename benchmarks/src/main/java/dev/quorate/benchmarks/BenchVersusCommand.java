@@ -15,6 +15,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
@@ -144,6 +147,15 @@ final class BenchVersusCommand extends OwnNodesCommand {
                 .sum();
     }
 
+    /** Of one side, by case and reason. */
+    private String failures(Function<Turn, Measurement> side) {
+        SortedMap<String, Long> counts = new TreeMap<>();
+        turns.forEach((what, ofCase) -> ofCase.forEach(turn -> side.apply(turn)
+                .failures()
+                .forEach((reason, count) -> counts.merge(what.name() + " " + reason, count, Long::sum))));
+        return counts.isEmpty() ? "none" : counts.toString();
+    }
+
     private String text() {
         StringBuilder text = new StringBuilder(
                 format("This build, to the other one; geometric means of %d rounds.\n\n", starts * rounds));
@@ -156,10 +168,12 @@ final class BenchVersusCommand extends OwnNodesCommand {
                 ratio(ofCase, Measurement::throughput).text(),
                 ratio(ofCase, Measurement::serverCpuMicros).text())));
         return text.append(format(
-                        "|all| |%s|%s|\n\nFailed operations: %d\n",
+                        "|all| |%s|%s|\n\nFailed operations: %d; this build %s, the other %s\n",
                         overall(Measurement::throughput).text(),
                         overall(Measurement::serverCpuMicros).text(),
-                        failed()))
+                        failed(),
+                        failures(Turn::ours),
+                        failures(Turn::theirs)))
                 .toString();
     }
 
