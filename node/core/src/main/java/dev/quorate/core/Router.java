@@ -23,6 +23,7 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.storage.LeafSums;
 import java.time.Duration;
@@ -48,6 +49,9 @@ import org.jspecify.annotations.Nullable;
 public final class Router {
     /** Smaller answers are not counted on their way between loops: that takes another task. */
     private static final int COUNTED_BYTES = 1024;
+
+    /** After the deadline of a passed request. The loop of its key answers by then, and knows more about the outcome, unless it hangs. */
+    private static final Duration GRACE = Duration.ofMillis(500);
 
     private final WholeNode whole;
     private final List<Shard> shards;
@@ -106,16 +110,18 @@ public final class Router {
         int loop = loopOf(get.bucket(), get.key());
         return loop == range.loop()
                 ? own.get(get, timeout)
-                : passCounted(loop, timeout, (shard, left) -> shard.get(get, left))
+                : passInTime(loop, 0, timeout, (shard, left) -> shard.get(get, left))
                         .thenApply(result -> unlessExhausted(result, owedBytes.getAsLong()));
     }
 
     /** @param timeout null for the default; shortened to the maximum */
     public CompletionStage<Result<ClientAnswer>> write(ClientWrite write, @Nullable Duration timeout) {
         int loop = loopOf(write.bucket(), write.key());
+        Bytes value = write.value();
         return loop == range.loop()
                 ? own.write(write, timeout)
-                : passCounted(loop, timeout, (shard, left) -> shard.write(write, left));
+                : passInTime(
+                        loop, value == null ? 0 : value.length(), timeout, (shard, left) -> shard.write(write, left));
     }
 
     /** One page. This loop coordinates it, whichever shards have its keys. */
@@ -128,7 +134,7 @@ public final class Router {
         int loop = loopOf(bucket, key);
         return loop == range.loop()
                 ? own.inspect(bucket, key, timeout)
-                : pass(loop, timeout, (shard, left) -> shard.inspect(bucket, key, left));
+                : pass(loop, 0, timeout, (shard, left) -> shard.inspect(bucket, key, left));
     }
 
     /**
@@ -142,7 +148,7 @@ public final class Router {
             answer.accept(PeerReply.Pong.INSTANCE);
         } else if (request instanceof PeerRequest.OfTopology || request instanceof PeerRequest.OfMembership) {
             Consumer<PeerReply> here = loops.answerFrom(Loops.FIRST, answer);
-            if (!offer(Loops.FIRST, guarded(Loops.FIRST, () -> whole.onPeerRequest(from, request, here)))) {
+            if (!offer(Loops.FIRST, 0, guarded(Loops.FIRST, () -> whole.onPeerRequest(from, request, here)))) {
                 answer.accept(PeerReply.Refused.OVERLOADED);
             }
         } else if (request instanceof PeerRequest.CompareRoots roots
@@ -253,7 +259,7 @@ public final class Router {
                 shard.onPeerRequest(from, request, left, here);
             }
         };
-        if (!offer(loop, guarded(loop, begin))) {
+        if (!offer(loop, request.valueBytes(), guarded(loop, begin))) {
             answer.accept(PeerReply.Refused.OVERLOADED);
         }
     }
@@ -272,26 +278,47 @@ public final class Router {
         };
     }
 
-    /** The values of an answer count on the loop of their key until this one has them. */
-    private CompletionStage<Result<ClientAnswer>> passCounted(
+    /** Requests that waited for a hung loop for ever would use up what this one admits for its own keys. */
+    private CompletionStage<Result<ClientAnswer>> passInTime(
             int loop,
+            long valueBytes,
+            @Nullable Duration timeout,
+            BiFunction<Shard, Duration, CompletionStage<Result<ClientAnswer>>> operation) {
+        CompletableFuture<Result<ClientAnswer>> result = passCounted(loop, valueBytes, timeout, operation);
+        DeadlineWheel.Handle deadline = node.timers()
+                .after(
+                        own.bounded(timeout).plus(GRACE),
+                        () -> result.complete(Result.failed(Failure.of(Failure.Kind.DEADLINE)
+                                .with("node", node.self())
+                                .with("cause", "event loop " + loop + " does not answer"))));
+        return result.whenComplete((answer, defect) -> deadline.cancel());
+    }
+
+    /** The values of an answer count on the loop of their key until this one has them. */
+    private CompletableFuture<Result<ClientAnswer>> passCounted(
+            int loop,
+            long valueBytes,
             @Nullable Duration timeout,
             BiFunction<Shard, Duration, CompletionStage<Result<ClientAnswer>>> operation) {
         Capacity there = shards.get(loop).capacity();
         CompletionStage<Result<ClientAnswer>> arrived = pass(
                 loop,
+                valueBytes,
                 timeout,
                 (shard, left) -> operation.apply(shard, left).thenApply(result -> {
                     there.hold(countedBytes(result));
                     return result;
                 }));
+        // A copy, since a stage that the deadline has completed would skip the release.
         return arrived.thenApply(result -> {
-            long bytes = countedBytes(result);
-            if (bytes > 0) {
-                loops.send(loop, () -> there.hold(-bytes));
-            }
-            return result;
-        });
+                    long bytes = countedBytes(result);
+                    if (bytes > 0) {
+                        loops.send(loop, () -> there.hold(-bytes));
+                    }
+                    return result;
+                })
+                .toCompletableFuture()
+                .copy();
     }
 
     /** The answer will wait for its client on this loop, which admitted the request without knowing its size. */
@@ -310,7 +337,10 @@ public final class Router {
     }
 
     private <A> CompletionStage<Result<A>> pass(
-            int loop, @Nullable Duration timeout, BiFunction<Shard, Duration, CompletionStage<Result<A>>> operation) {
+            int loop,
+            long valueBytes,
+            @Nullable Duration timeout,
+            BiFunction<Shard, Duration, CompletionStage<Result<A>>> operation) {
         Shard shard = shards.get(loop);
         long deadlineNanos = node.clock().nanos() + own.bounded(timeout).toNanos();
         Supplier<CompletionStage<Result<A>>> unlessLate = () -> {
@@ -322,11 +352,11 @@ public final class Router {
             }
         };
         CompletableFuture<Result<A>> result = new CompletableFuture<>();
-        return offer(loop, loops.completing(loop, unlessLate, result)) ? result : overloaded(loop);
+        return offer(loop, valueBytes, loops.completing(loop, unlessLate, result)) ? result : overloaded(loop);
     }
 
-    private boolean offer(int loop, Runnable request) {
-        boolean taken = loops.offer(loop, request);
+    private boolean offer(int loop, long valueBytes, Runnable request) {
+        boolean taken = loops.offer(loop, valueBytes, request);
         if (loop != range.loop()) {
             (taken ? passed : notPassed).increment();
         }

@@ -29,6 +29,7 @@ import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,8 +47,9 @@ class RouterTest {
     private final SteppedLoop second = new SteppedLoop();
     private NodeCore core;
     private Bytes key;
+    private ClientWrite put;
 
-    /** Its timers run only when time passes, which it never does. */
+    /** Its timers run only when a test lets time pass. */
     private final class SteppedLoop implements EventLoop {
         final Queue<Runnable> tasks = new ArrayDeque<>();
         final ManualStorage storage = new ManualStorage();
@@ -88,7 +90,7 @@ class RouterTest {
                         new KeyHasher(SingleNode.SECRET).hash(new Key(1, each)).slot(1) == 1)
                 .findFirst()
                 .orElseThrow();
-        ClientWrite put = new ClientWrite(
+        put = new ClientWrite(
                 "default",
                 key,
                 Bytes.owning(new byte[VALUE_BYTES]),
@@ -161,6 +163,49 @@ class RouterTest {
         assertThat(replies).isEmpty();
         assertThat(defects).singleElement().asString().contains("planted");
         assertThat(second.capacity.operations()).isZero();
+    }
+
+    @Test
+    void requestsForALoopThatHangsEndAfterTheirDeadline() {
+        CompletableFuture<Result<ClientAnswer>> write =
+                core.router().write(put, Duration.ofSeconds(1)).toCompletableFuture();
+
+        time.pass(Duration.ofSeconds(2));
+
+        assertThat(write).isCompletedWithValueMatching(result -> failedWith(result, Failure.Kind.DEADLINE));
+    }
+
+    @Test
+    void anAnswerAfterTheDeadlineHoldsNoMemory() {
+        CompletableFuture<Result<ClientAnswer>> get = get();
+        second.run();
+        assertThat(second.capacity.heldBytes()).isPositive();
+
+        time.pass(Duration.ofSeconds(30));
+
+        assertThat(settled(get)).isCompletedWithValueMatching(result -> failedWith(result, Failure.Kind.DEADLINE));
+        assertThat(second.capacity.heldBytes()).isZero();
+    }
+
+    @Test
+    void valuesThatWaitForALoopAreLimitedInBytes() {
+        Supplier<CompletableFuture<Result<ClientAnswer>>> write =
+                () -> core.router().write(put, null).toCompletableFuture();
+
+        long waiting = Stream.generate(write)
+                .limit(5000)
+                .filter(each -> !each.isDone())
+                .count();
+
+        assertThat(waiting * VALUE_BYTES).isBetween(15L << 20, 17L << 20);
+        assertThat(write.get()).isCompletedWithValueMatching(result -> failedWith(result, Failure.Kind.OVERLOADED));
+        settle();
+        assertThat(write.get()).isNotDone();
+    }
+
+    private static boolean failedWith(Result<ClientAnswer> result, Failure.Kind kind) {
+        return result instanceof Result.Failed<ClientAnswer> failed
+                && failed.failure().kind() == kind;
     }
 
     @Test

@@ -25,6 +25,8 @@ class ArchitectureTest {
 
     private static final JavaClasses CLASSES =
             new ClassFileImporter().withImportOption(DO_NOT_INCLUDE_TESTS).importPackages(SERVER);
+    private static final String SHARED_TYPES =
+            "java\\.util\\.concurrent\\.(atomic\\..*|locks\\..*Lock|Concurrent.*|CopyOnWrite.*|.*Queue|Semaphore)";
 
     @Test
     void generatedMessagesStayInGrpc() {
@@ -82,24 +84,32 @@ class ArchitectureTest {
     @Test
     void onlyKnownClassesHaveFieldsForSeveralThreads() {
         assertThat(CLASSES.stream()
-                        .flatMap(type -> type.getFields().stream())
                         .filter(ArchitectureTest::isForSeveralThreads)
-                        .map(field -> field.getOwner().getName().replaceAll(".*\\.|\\$.*", ""))
+                        .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""))
                         .distinct())
                 .containsExactlyInAnyOrderElementsOf(Stream.of(
-                                "CommitLog DiskLogFiles",
+                                "CommitLog DiskLogFiles Segments DirectoryLock",
                                 "Checkpoints DiskSpace DiskWatcher Flusher Headroom LmdbStorage LmdbTables NativeCalls Reads SharedStorage",
                                 "ClientConnections ConnectionLiveness PeerConnector SharedPort",
+                                "AddressBook CallingMembers HostLookup NewMembership NodeAccess OpenConnections PeerGrpcService",
+                                "LoopMetrics NodeMonitoring PrometheusText ReportMessages",
                                 "AcceptedConnection CurrentTls TransportSecurity AuditFile AuditLog",
-                                "IdentityFile LogSetup LogWriter NativeLibraries NodeProcess")
+                                "Daemons IdentityFile Kvnode LogRateLimits LogSetup LogWriter NativeLibraries NodeProcess")
                         .flatMap(names -> Stream.of(names.split(" ")))
                         .toList());
     }
 
+    private static boolean isForSeveralThreads(JavaClass type) {
+        return type.getFields().stream().anyMatch(ArchitectureTest::isForSeveralThreads)
+                || type.getMethods().stream()
+                        .anyMatch(method -> method.getModifiers().contains(JavaModifier.SYNCHRONIZED))
+                || type.getAccessesFromSelf().stream()
+                        .anyMatch(access -> access.getTargetOwner().getName().matches(SHARED_TYPES));
+    }
+
     private static boolean isForSeveralThreads(JavaField field) {
-        String type = field.getRawType().getName();
         return field.getModifiers().contains(JavaModifier.VOLATILE)
-                || type.startsWith("java.util.concurrent.atomic.")
+                || field.getRawType().getName().matches(SHARED_TYPES)
                 || field.getModifiers().contains(JavaModifier.STATIC)
                         && !field.getModifiers().contains(JavaModifier.FINAL);
     }

@@ -22,6 +22,9 @@ public final class Loops {
     /** Requests that may wait for one loop to begin them, however many may be under way. Other tasks need no limit: their senders wait for each answer, or send only changes. */
     static final int MAX_WAITING = 16_384;
 
+    /** A request counts once more for so many bytes of values. */
+    private static final int BYTES_OF_A_REQUEST = 1024;
+
     /** A loop confirms requests in such steps, so that the limit costs next to nothing. */
     private static final int CONFIRMED_AT_ONCE = 256;
 
@@ -29,12 +32,15 @@ public final class Loops {
     private final List<EventLoop> loops;
     private final LoopRules rules;
     private final int[] unconfirmed;
+    // Of those, the ones for which no confirmation has been asked.
+    private final int[] unasked;
 
     public Loops(int own, List<EventLoop> loops, LoopRules rules) {
         this.own = own;
         this.loops = List.copyOf(loops);
         this.rules = rules;
         this.unconfirmed = new int[loops.size()];
+        this.unasked = new int[loops.size()];
     }
 
     public int count() {
@@ -46,12 +52,17 @@ public final class Loops {
     }
 
     /** Sends the request of a client or peer; returns false if too many wait for that loop. */
-    public boolean offer(int to, Runnable request) {
+    public boolean offer(int to, long valueBytes, Runnable request) {
         if (unconfirmed[to] >= MAX_WAITING) {
             return false;
         }
-        if (++unconfirmed[to] % CONFIRMED_AT_ONCE == 0) {
-            send(to, back(to, () -> unconfirmed[to] -= CONFIRMED_AT_ONCE));
+        int weight = 1 + (int) (valueBytes / BYTES_OF_A_REQUEST);
+        unconfirmed[to] += weight;
+        unasked[to] += weight;
+        if (unasked[to] >= CONFIRMED_AT_ONCE) {
+            int asked = unasked[to];
+            unasked[to] = 0;
+            send(to, back(to, () -> unconfirmed[to] -= asked));
         }
         send(to, request);
         return true;

@@ -18,6 +18,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A request of one node to another. Every request may arrive twice, late or never. */
 public sealed interface PeerRequest {
+    /** Of the values that it carries. */
+    default long valueBytes() {
+        return 0;
+    }
+
     /** About one key; other requests are about nodes or ranges of the ring. */
     sealed interface Keyed extends PeerRequest {
         /** The request is valid for any row: it is enough that the receiver may hold the key. */
@@ -66,6 +71,11 @@ public sealed interface PeerRequest {
         public static Replicate toOwner(
                 Key key, VersionedObject object, long rowEpoch, long asOf, boolean conditional) {
             return new Replicate(key, object, Cause.CLIENT, null, NEVER, rowEpoch, null, asOf, conditional);
+        }
+
+        @Override
+        public long valueBytes() {
+            return object.valueBytes();
         }
 
         public Replicate underRow(long epoch) {
@@ -158,6 +168,11 @@ public sealed interface PeerRequest {
 
     /** Coordinate this write: the sender does not own the key. */
     record ForwardWrite(WriteCommand command, long rowEpoch) implements Keyed {
+        @Override
+        public long valueBytes() {
+            return command.value().length();
+        }
+
         @Override
         public Key key() {
             return command.key();

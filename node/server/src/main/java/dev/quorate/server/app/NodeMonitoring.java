@@ -90,7 +90,7 @@ final class NodeMonitoring {
         return (from, request, timeout, answer) -> {
             if (request instanceof PeerRequest.AskLoad) {
                 Consumer<PeerReply> there = loop.loops().answerFrom(Loops.FIRST, answer);
-                if (!loop.loops().offer(Loops.FIRST, () -> poll.report(there))) {
+                if (!loop.loops().offer(Loops.FIRST, 0, () -> poll.report(there))) {
                     answer.accept(PeerReply.Refused.OVERLOADED);
                 }
             } else {

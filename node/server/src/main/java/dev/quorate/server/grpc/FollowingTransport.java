@@ -97,7 +97,9 @@ public final class FollowingTransport implements PeerTransport {
         return stream != null
                         && stream.problem.isEmpty()
                         && loops.offer(
-                                Loops.FIRST, () -> first.relay(peer, stream.connection, taggedId, request, timeout))
+                                Loops.FIRST,
+                                request.valueBytes(),
+                                () -> first.relay(peer, stream.connection, taggedId, request, timeout))
                 ? stream.connection
                 : NOT_SENT;
     }

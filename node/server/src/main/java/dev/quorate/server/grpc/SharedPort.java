@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * ({@link SourcePorts}). So each server, with its services and interceptors, stays confined to one loop.
  */
 public final class SharedPort {
+    /** Connections that one loop has not taken yet. No other limit counts them, and a loop that hangs must not use up the file descriptors. */
+    private static final int MOST_WAITING = 1024;
+
     private final Map<Integer, FurtherListener> further = new ConcurrentHashMap<>();
     private final AtomicInteger connections = new AtomicInteger();
 
@@ -69,11 +72,18 @@ public final class SharedPort {
     /** To gRPC it looks like a socket that listens. */
     private static final class FurtherListener extends AbstractServerChannel {
         private final ChannelConfig config = new DefaultChannelConfig(this);
+        private final AtomicInteger waiting = new AtomicInteger();
         private volatile @Nullable SocketAddress address;
         private volatile boolean closed;
 
         void take(Channel accepted) {
+            if (waiting.get() >= MOST_WAITING) {
+                accepted.unsafe().closeForcibly();
+                return;
+            }
+            waiting.incrementAndGet();
             eventLoop().execute(() -> {
+                waiting.decrementAndGet();
                 if (closed) {
                     accepted.unsafe().closeForcibly();
                 } else {

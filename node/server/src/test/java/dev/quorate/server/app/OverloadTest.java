@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a node does when it is asked for many times what it takes, whatever the speed of the machine. */
 class OverloadTest {
@@ -33,9 +33,11 @@ class OverloadTest {
     private static final String VALUE = "v".repeat(9_000);
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void eachWriteIsStoredOrRefusedAndAfterwardsNoneIsRefused(boolean shortcut, @TempDir Path folder) throws Exception {
-        String limits = "loops: 1\nlimits: {operations: " + TAKEN_AT_ONCE + ", unaryShortcut: " + shortcut + "}\n";
+    @CsvSource({"1, true", "1, false", "4, true"})
+    void eachWriteIsStoredOrRefusedAndAfterwardsNoneIsRefused(int loops, boolean shortcut, @TempDir Path folder)
+            throws Exception {
+        String limits = "loops: " + loops + "\nlimits: {operations: " + TAKEN_AT_ONCE * loops + ", unaryShortcut: "
+                + shortcut + "}\n";
         try (LocalNodes nodes = LocalNodes.start(folder, 1, limits)) {
             List<KvServiceFutureStub> clients = Stream.generate(
                             () -> nodes.channel(nodes.node(1).clientAddress()))

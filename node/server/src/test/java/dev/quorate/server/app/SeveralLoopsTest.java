@@ -24,6 +24,8 @@ import dev.quorate.server.system.SourcePorts;
 import io.grpc.Attributes;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
+import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -33,6 +35,7 @@ import java.net.http.HttpTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -114,7 +117,7 @@ class SeveralLoopsTest {
     }
 
     @Test
-    void probesGetNoAnswerWhileAnyLoopHangs() throws Exception {
+    void whileALoopHangsProbesGetNoAnswerAndFewConnectionsWaitForIt() throws Exception {
         CountDownLatch hangs = new CountDownLatch(1);
         CompletableFuture<Void> goOn = new CompletableFuture<>();
         String yaml = "loops: 2\nmetrics: {listen: '127.0.0.1:0'}\nlogging: {slow: 0s}\n";
@@ -136,11 +139,29 @@ class SeveralLoopsTest {
                     assertThatThrownBy(() -> probe(nodes, path, Duration.ofMillis(500)))
                             .isInstanceOf(HttpTimeoutException.class);
                 }
+                assertThat(closesAConnectionAfter(1024, nodes.node(1))).isTrue();
             } finally {
                 goOn.complete(null);
                 channel.shutdownNow();
             }
             assertThat(probe(nodes, "/healthz", SOON)).isEqualTo(200);
+        }
+    }
+
+    /** All go to the second of two loops. */
+    private static boolean closesAConnectionAfter(int waiting, NodeProcess node) throws IOException {
+        for (int opened = 0; ; opened++) {
+            try (Socket socket = new Socket()) {
+                socket.bind(Objects.requireNonNull(
+                        SourcePorts.leadingTo(1, 2, node.clientAddress().port())));
+                socket.connect(node.clientAddress().resolve());
+                if (opened == waiting) {
+                    socket.setSoTimeout((int) SOON.toMillis());
+                    return socket.getInputStream().read() < 0;
+                }
+                // Leaves no port in TIME_WAIT.
+                socket.setSoLinger(true, 0);
+            }
         }
     }
 
