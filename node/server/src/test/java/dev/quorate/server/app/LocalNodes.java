@@ -76,6 +76,10 @@ final class LocalNodes implements AutoCloseable {
         return nodes;
     }
 
+    static boolean haveSeveralLoops() {
+        return !LOOPS.containsValue("1");
+    }
+
     NodeProcess startNode(int number) throws Exception {
         NodeProcess node = startWith(number, yaml(number));
         running.put(number, node);

@@ -30,7 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Many operations at once by a client that does not take their outcomes: what it holds is bounded. */
 class MultiCallsTest {
     private static final int KEYS = 600;
-    private static final String BOUNDS = "limits: {operationBytes: 1MiB}\nreplication: {maxTimeout: 2s}\n";
+    /** Each loop has a bound of its own, and another client might reach another loop. */
+    private static final String BOUNDS = "loops: 1\nlimits: {operationBytes: 1MiB}\nreplication: {maxTimeout: 2s}\n";
+
     private static final String CALLS = "quorate_admission_multi_bytes";
     private static final String OPERATIONS = "quorate_admission_bytes";
 
@@ -38,7 +40,7 @@ class MultiCallsTest {
 
     @Test
     void unreadAnswersAreLimitedInBytesAndTime(@TempDir Path folder) throws Exception {
-        try (LocalNodes nodes = LocalNodes.start(folder, 1, "loops: 1\n" + BOUNDS)) {
+        try (LocalNodes nodes = LocalNodes.start(folder, 1, BOUNDS)) {
             KvServiceGrpc.KvServiceBlockingStub kv = nodes.kv(1);
             ByteString value = ByteString.copyFrom(new byte[7_000]);
             for (int i = 0; i < KEYS / 2; i++) {

@@ -146,9 +146,13 @@ class SingleNodeStreamsTest extends SingleNodeFixture {
         int answered = 0;
         while (answered <= gets) {
             for (PipelineResponse.Outcome outcome : pipeline.next().getOutcomesList()) {
+                // Another loop reads many keys before this one learns how large the answers are.
+                boolean refused = LocalNodes.haveSeveralLoops()
+                        && outcome.hasError()
+                        && reason(outcome.getError()).equals("OVERLOADED");
                 assertThat(outcome.getGet().getSiblingsCount())
                         .as(outcome.getError().toString())
-                        .isEqualTo(outcome.getId() < gets ? 16 : 0);
+                        .isEqualTo(outcome.getId() < gets && !refused ? 16 : 0);
                 answered++;
             }
         }
