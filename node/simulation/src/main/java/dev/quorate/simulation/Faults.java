@@ -132,7 +132,7 @@ final class Faults {
             case SWIZZLE_CLOG -> networkFaults.swizzle(fault);
             case RESTORED_IMAGE -> restore(victim, fault);
             case SWAPPED_DISKS -> swapDisks(victim, fault);
-            case WIPED_DISK -> startOn(machine, new SimDisk(), fault);
+            case WIPED_DISK -> wipe(machine, fault);
             case NEW_ADDRESSES -> moveTogether(fault);
             case DATACENTER_LOST -> loseDatacenter(fault);
             case NEW_RELEASE -> install(machine, Feature.LATEST_LEVEL, fault);
@@ -272,6 +272,17 @@ final class Faults {
         if (machine.process() != null) {
             startOn(machine, other == null ? aside.copy() : other, fault);
             victim.spare = aside;
+        }
+    }
+
+    /** Spares the last disk of a cluster whose ring has changed: without any, no node could know that ring. */
+    private void wipe(SimMachine machine, Fault fault) {
+        boolean last = ring.activeMachines().stream()
+                .map(room::machine)
+                .allMatch(other ->
+                        other == machine || other.disk().table(Table.META).isEmpty());
+        if (!last || ring.changes() == 0) {
+            startOn(machine, new SimDisk(), fault);
         }
     }
 

@@ -189,6 +189,12 @@ class RegressionSimulationTest {
         assertHolds(PlanGenerator.plan(7_400_711, 1));
     }
 
+    /** All five disks were wiped before any node had joined again, and the checker still asked for the ring that they had held. */
+    @Test
+    void theLastDiskThatHasTheRingIsNotWiped() {
+        assertHolds(PlanGenerator.plan(7_703_498, 4));
+    }
+
     /** A stale replica kept a write that the values of a partial answer had replaced. The checker took the context to cover it. */
     @Test
     void aWriteAfterAPartialAnswerMayStandBesideAnOlderOne() {
