@@ -278,7 +278,7 @@ public final class Router {
         };
     }
 
-    /** Requests that waited for a hung loop for ever would use up what this one admits for its own keys. */
+    /** Fails with DEADLINE if the other loop hangs. Otherwise its waiting requests would use up the capacity of this loop. */
     private CompletionStage<Result<ClientAnswer>> passInTime(
             int loop,
             long valueBytes,

@@ -17,7 +17,7 @@ final class ScanPace {
 
     private static final double WHILE_BEHIND = 1.5;
 
-    /** More than one hasty page makes up for, or small delays would speed a scan up. */
+    /** Shorter delays are ignored: one faster page would gain more time than they have lost. */
     private static final long TOLERATED_NANOS = Duration.ofMillis(50).toNanos();
 
     /** The most that is made up for; also the time without a page after which the next scan starts afresh. */

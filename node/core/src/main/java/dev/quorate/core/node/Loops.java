@@ -22,7 +22,7 @@ public final class Loops {
     /** Requests that may wait for one loop to begin them, however many may be under way. Other tasks need no limit: their senders wait for each answer, or send only changes. */
     static final int MAX_WAITING = 16_384;
 
-    /** A request counts once more for so many bytes of values. */
+    /** A request counts once more for each KiB of its values, so at most 16 MiB wait for one loop. */
     private static final int BYTES_OF_A_REQUEST = 1024;
 
     /** A loop confirms requests in such steps, so that the limit costs next to nothing. */
@@ -51,7 +51,7 @@ public final class Loops {
         pass(own, to, task);
     }
 
-    /** Sends the request of a client or peer; returns false if too many wait for that loop. */
+    /** Sends the request of a client or peer; returns false if too many requests or bytes wait for that loop. */
     public boolean offer(int to, long valueBytes, Runnable request) {
         if (unconfirmed[to] >= MAX_WAITING) {
             return false;

@@ -71,7 +71,7 @@ public final class ScanPages {
     }
 
     public void read(PeerRequest.ScanPage request, Duration timeout, Consumer<PeerReply> answer) {
-        // By the last page: those of few records, from empty slots or of large values, cost the loop little.
+        // In proportion to the records of the last page: pages of empty slots or large values cost the loop little.
         Duration pause =
                 FLUSH_PAUSE.multipliedBy(Math.min(lastRecords, FEWEST_READ)).dividedBy(FEWEST_READ);
         if (yieldsToFlush()
