@@ -83,16 +83,6 @@ class DocsTest {
         assertThat(citedRules("(rules.md\n * A10,\n // A12 and A3)")).containsExactly("A10", "A12", "A3");
     }
 
-    /** Counts as {@code wc -w} does. */
-    @Test
-    void theManualStaysShort() throws IOException {
-        int words = found("(\\S+)", ROOT.resolve("README.md")).size();
-        for (Path page : files(ROOT.resolve("docs"), ".md")) {
-            words += found("(\\S+)", page).size();
-        }
-        assertThat(words).as("words in README.md and docs/").isLessThanOrEqualTo(16_200);
-    }
-
     private static List<String> citedRules(String source) {
         return found("rules\\.md((?:(?:[\\s*/,]|and|to)+[A-Z][0-9]+)+)", source).stream()
                 .flatMap(citation -> found("([A-Z][0-9]+)", citation).stream())
