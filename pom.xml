@@ -33,6 +33,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <skipTests>false</skipTests>
+    <maven.test.skip>false</maven.test.skip>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <grpc.version>1.85.1</grpc.version>
@@ -79,6 +80,12 @@
     <test.memory>-Xmx1g -XX:+ExitOnOutOfMemoryError</test.memory>
     <!-- Tests choose their ports by it. As the whole value of a system property, Maven would replace the placeholder with nothing. -->
     <test.fork>-Dfork=${surefire.forkNumber}</test.fork>
+    <!-- JUnit tag expressions. Without a profile, unit tests run unless they are tagged "full", and integration tests only if they are tagged "quick". -->
+    <test.tags>!full</test.tags>
+    <it.tags>quick</it.tags>
+    <all.tags>any() | none()</all.tags>
+    <!-- A test that hangs shall say so by name, before the whole build is stopped. -->
+    <test.timeout>5 m</test.timeout>
   </properties>
 
   <dependencyManagement>
@@ -226,10 +233,10 @@
           <version>${surefire.version}</version>
           <configuration>
             <argLine>${jvm.flags} ${test.memory} ${test.fork}</argLine>
+            <groups>${test.tags}</groups>
             <trimStackTrace>false</trimStackTrace>
             <properties>
-              <!-- A test that hangs shall say so by name, before the whole build is stopped. -->
-              <configurationParameters>junit.jupiter.execution.timeout.default = 5 m</configurationParameters>
+              <configurationParameters>junit.jupiter.execution.timeout.default = ${test.timeout}</configurationParameters>
             </properties>
           </configuration>
         </plugin>
@@ -239,10 +246,10 @@
           <version>${surefire.version}</version>
           <configuration>
             <argLine>${jvm.flags} ${test.memory} ${test.fork}</argLine>
+            <groups>${it.tags}</groups>
             <trimStackTrace>false</trimStackTrace>
             <properties>
-              <!-- A test that hangs shall say so by name, before the whole build is stopped. -->
-              <configurationParameters>junit.jupiter.execution.timeout.default = 5 m</configurationParameters>
+              <configurationParameters>junit.jupiter.execution.timeout.default = ${test.timeout}</configurationParameters>
             </properties>
           </configuration>
           <executions>
@@ -335,15 +342,6 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals><goal>check</goal></goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-deploy-plugin</artifactId>
         <inherited>false</inherited>
@@ -352,10 +350,94 @@
   </build>
 
   <profiles>
-    <!-- Static analysis takes several times as long as compiling, so only this profile runs it. -->
+    <!-- The build of ./kvctl and ./kvnode: only what they need to run. A plugin without a phase is not even downloaded. -->
+    <profile>
+      <id>launcher</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-source-plugin</artifactId>
+              <executions><execution><id>sources</id><phase>none</phase></execution></executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions><execution><id>tools</id><phase>none</phase></execution></executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions><execution><id>default-test</id><phase>none</phase></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Tests that are named with -Dtest or -Dit.test run whatever their tags are. -->
+    <profile>
+      <id>named-tests</id>
+      <activation><property><name>test</name></property></activation>
+      <properties>
+        <test.tags>${all.tags}</test.tags>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-integration-tests</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties>
+        <it.tags>${all.tags}</it.tags>
+      </properties>
+    </profile>
+    <!-- All tests, the check of the format, and static analysis, which takes several times as long as compiling. -->
     <profile>
       <id>full</id>
+      <properties>
+        <test.tags>${all.tags}</test.tags>
+        <it.tags>${all.tags}</it.tags>
+      </properties>
       <build>
+        <plugins>
+          <!-- The compiler plugin would keep the classes of a build without analysis. -Dmaven.clean.skip analyses only the modules that changed. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>compile-again</id>
+                <phase>initialize</phase>
+                <goals><goal>clean</goal></goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes>
+                        <include>classes/**/*.class</include>
+                        <include>test-classes/**/*.class</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals><goal>check</goal></goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
         <pluginManagement>
           <plugins>
             <plugin>

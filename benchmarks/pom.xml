@@ -95,4 +95,22 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- kvctl needs neither the microbenchmarks nor the code that JMH generates for them. -->
+    <profile>
+      <id>launcher</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <includes><include>dev/quorate/benchmarks/*.java</include></includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

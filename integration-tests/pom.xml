@@ -75,7 +75,7 @@
             <id>alone</id>
             <goals><goal>integration-test</goal></goals>
             <configuration>
-              <groups>alone</groups>
+              <groups>alone &amp; (${it.tags})</groups>
             </configuration>
           </execution>
         </executions>

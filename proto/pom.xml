@@ -70,6 +70,7 @@
             <phase>process-test-resources</phase>
             <goals><goal>generate</goal></goals>
             <configuration>
+              <skip>${maven.test.skip}</skip>
               <includes>
                 <include>quorate/**</include>
               </includes>

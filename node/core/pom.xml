@@ -30,6 +30,8 @@
           <!-- Contract suites and seeded generators, which the real and the simulated adapters share. -->
           <execution>
             <goals><goal>test-jar</goal></goals>
+            <!-- Maven resolves this jar for other modules even in a build that compiles no tests. It may be empty then. -->
+            <configuration><skip>false</skip></configuration>
           </execution>
         </executions>
       </plugin>

@@ -32,6 +32,8 @@
           <!-- The clusters on which the server tests its services. -->
           <execution>
             <goals><goal>test-jar</goal></goals>
+            <!-- Maven resolves this jar for other modules even in a build that compiles no tests. It may be empty then. -->
+            <configuration><skip>false</skip></configuration>
           </execution>
         </executions>
       </plugin>

@@ -135,6 +135,33 @@ release_build_lock() {
     trap - EXIT INT TERM
 }
 
+# Reads Maven's output, and names each module as its build begins.
+show_modules() {
+    while IFS= read -r line; do
+        case $line in
+        *'[INFO] Building '*' ['*/*']')
+            # The line ends with the module's name, its version, spaces and its position.
+            module=${line#*Building }
+            printf '%s\n' "$program: ${line##* } ${module%% [0-9]*}"
+            ;;
+        esac
+    done
+}
+
+# Maven's whole output goes into a log. If it fails, this shows the errors and ends the launcher.
+run_maven() {
+    log="$launcher_state/build.log"
+    # The exit code of a pipeline is that of its last command, so a file says whether Maven succeeded.
+    rm -f "$launcher_state/succeeded" "$log"
+    (CDPATH= cd -- "$home" && JAVA_HOME=$java_home ./mvnw -B -Plauncher -pl benchmarks,node/server -am package &&
+        : >"$launcher_state/succeeded") </dev/null 2>&1 | tee "$log" | show_modules >&2
+    if ! rm "$launcher_state/succeeded" 2>/dev/null; then
+        # Maven repeats the errors at the end, before its general advice. The wrapper and the JVM have no such summary.
+        sed -n '/BUILD FAILURE/,/\[Help 1\]/p' "$log" | grep -F '[ERROR]' >&2 || tail -n 20 "$log" >&2
+        die "the build failed; its whole output is in $log" "correct the error above, and run this command again"
+    fi
+}
+
 build() {
     take_build_lock || die "$home has to be built, and nothing can be written there" \
         "let its owner run ./mvnw -DskipTests package; KVCTL_BUILD=never and KVNODE_BUILD=never use what is built"
@@ -150,8 +177,7 @@ build() {
         rm -f "$home"/*/target/quorate-*.jar "$home"/node/*/target/quorate-*.jar
         # From before the build: a source that is saved while it runs is newer.
         : >"$launcher_state/building"
-        (CDPATH= cd -- "$home" && JAVA_HOME=$java_home ./mvnw -q -B -DskipTests -Dspotless.check.skip=true \
-            -pl benchmarks,node/server -am package) >&2 || die "the build failed" "see above; the same by hand: ./mvnw package"
+        run_maven
         rm -f "$launcher_state"/*.jsa "$launcher_state"/*.jsa.classpath "$launcher_state"/*.off
         mv "$launcher_state/building" "$launcher_state/built"
     fi

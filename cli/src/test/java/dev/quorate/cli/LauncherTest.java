@@ -153,6 +153,54 @@ class LauncherTest {
         assertThat(launcher(ROOT, Map.of(), "cores; memory_mebibytes").output()).matches("[1-9]\\d*\n[1-9]\\d{2,}\n");
     }
 
+    /** Builds a checkout that has the given script in place of Maven. Standard output is for data, and is left out. */
+    private Result buildWith(String maven) throws Exception {
+        Path wrapper = Files.writeString(folder.resolve("mvnw"), "#!/bin/sh\n" + maven);
+        assertThat(wrapper.toFile().setExecutable(true)).isTrue();
+        return launcher(folder, Map.of(), "java_home=; build >/dev/null");
+    }
+
+    @Test
+    void theBuildNamesEachModule() throws Exception {
+        Result result = buildWith("""
+                echo '[INFO] Building Quorate core 0.1.0-SNAPSHOT          [6/11]'
+                echo '[INFO] Building jar: /quorate-core.jar'
+                echo '[INFO] Building Quorate Java SDK 0.1.0-SNAPSHOT     [10/11]'
+                """);
+
+        assertThat(result.exitCode()).isZero();
+        assertThat(result.output().lines().skip(1))
+                .containsExactly("kvctl: [6/11] Quorate core", "kvctl: [10/11] Quorate Java SDK");
+        assertThat(folder.resolve("target/launcher/built")).exists();
+    }
+
+    @Test
+    void aFailedBuildShowsItsErrorsAndNamesTheLog() throws Exception {
+        Result result = buildWith("""
+                echo '[ERROR] Ring.java:[1,2] cannot find symbol'
+                echo '[INFO] BUILD FAILURE'
+                echo '[ERROR] Ring.java:[1,2] cannot find symbol'
+                echo '[ERROR] -> [Help 1]'
+                echo '[ERROR] Re-run Maven'
+                exit 1
+                """);
+
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.output())
+                .containsOnlyOnce("cannot find symbol")
+                .contains(folder + "/target/launcher/build.log")
+                .doesNotContain("Re-run");
+        assertThat(folder.resolve("target/launcher/built")).doesNotExist();
+    }
+
+    @Test
+    void aBuildThatCannotStartSaysWhy() throws Exception {
+        Result result = buildWith("echo 'Failed to fetch Maven' >&2; exit 1");
+
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.output()).contains("Failed to fetch Maven", "the build failed");
+    }
+
     private void jar(Path file) throws IOException {
         Files.createDirectories(file.getParent());
         Files.createFile(file);

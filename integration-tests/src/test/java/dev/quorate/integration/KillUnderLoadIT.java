@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @ExtendWith(NodeLogs.class)
 @Alone
+@Quick
 final class KillUnderLoadIT {
     private static final int CLIENTS = 64;
     private static final Duration FAILURES_ALLOWED_FOR = Duration.ofSeconds(2);

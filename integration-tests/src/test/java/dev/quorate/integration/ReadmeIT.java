@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @ExtendWith(DevPorts.class)
+@Quick
 final class ReadmeIT {
     private static final Path REPOSITORY = Path.of(System.getProperty("repository"));
     private static final Pattern BLOCK =

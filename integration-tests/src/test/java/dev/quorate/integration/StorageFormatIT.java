@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Opens data of each storage format. Never write an archive anew: a new format gets one of its own. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @ExtendWith(DevPorts.class)
+@Quick
 final class StorageFormatIT {
     private static final Path REPOSITORY = Path.of(System.getProperty("repository"));
     private static final String KVCTL = REPOSITORY.resolve("kvctl").toString();
