@@ -29,13 +29,24 @@ def change_of(step: dict[str, Any]) -> Callable[[Any], Any]:
 
 def options_of(step: dict[str, Any]) -> dict[str, Any]:
     options: dict[str, Any] = {name: step[name] / 1000 for name in ("timeout", "ttl") if name in step}
-    names = {"consistency": "consistency", "ifAbsent": "if_absent", "ifCurrent": "if_current"}
+    names = {"consistency": "consistency", "ifAbsent": "if_absent", "ifCurrent": "if_current", "keepTtl": "keep_ttl"}
     options |= {own: step[name] for name, own in names.items() if name in step}
     return options | ({"context": bytes.fromhex(step["context"])} if "context" in step else {})
 
 
 async def call(method: Any, *arguments: Any, **options: Any) -> Any:
     return await (asyncio.to_thread(method, *arguments, **options) if BLOCKING else method(*arguments, **options))
+
+
+async def race(step: dict[str, Any]) -> dict[str, Any]:
+    async def put(client: str, key: str) -> str:
+        try:
+            await call(clients[client].bucket(step["bucket"], CODECS[step["codec"]]).put, key, client, **options_of(step))
+        except quorate.QuorateError as error:
+            return error.reason
+        return "OK"
+
+    return {"outcomes": await asyncio.gather(*(put(client, step["key"]) for client in step["clients"]))}
 
 
 async def perform(step: dict[str, Any]) -> dict[str, Any]:
@@ -55,6 +66,8 @@ async def perform(step: dict[str, Any]) -> dict[str, Any]:
             return {"siblings": seen.siblings, "context": seen.context.hex()}
         case "put":
             await call(bucket.put, key, step["value"], **options)
+        case "race":
+            return await race(step)
         case "delete":
             await call(bucket.delete, key, **options)
         case "update":

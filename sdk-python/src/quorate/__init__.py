@@ -9,9 +9,9 @@ import pkgutil
 
 from ._aio import AsyncBucket, AsyncClient
 from ._blocking import Bucket, Client
-from ._call import Options
 from ._codecs import BYTES, COUNTER, DELETE, MAP, SET, Codec, Versioned, json_codec, latest
 from ._errors import ManyKeysError, QuorateError
+from ._options import Options
 from ._session import Settings
 
 __version__ = "0.1.0"

@@ -7,8 +7,8 @@ from contextlib import suppress
 from typing import Generic, Self, Unpack
 
 from ._aio import AsyncBucket, AsyncClient
-from ._call import Options
 from ._codecs import Change, Codec, Merged, T, Versioned
+from ._options import Options
 from ._session import Settings
 
 _STARTING = threading.Lock()
@@ -80,7 +80,10 @@ class Bucket(Generic[T]):
         return _wait(self._bucket.read(key, **options))
 
     def put(self, key: str, value: T, **options: Unpack[Options]) -> None:
-        """Without a context, replaces this client's last write of the key, or at first what the node holds: `notes.put("a", b"1")`."""
+        """Without a context, replaces every write of the key that was acknowledged before: `notes.put("a", b"1")`.
+
+        The key's expiry is replaced too, unless `keep_ttl` is set. docs/sdks.md has the terms of both, and of `if_absent`.
+        """
         _wait(self._bucket.put(key, value, **options))
 
     def delete(self, key: str, **options: Unpack[Options]) -> None:
@@ -88,7 +91,10 @@ class Bucket(Generic[T]):
         _wait(self._bucket.delete(key, **options))
 
     def update(self, key: str, change: Change[T], **options: Unpack[Options]) -> T | None:
-        """Reads, resolves, changes and writes a value: `cart = carts.update("alice", lambda cart: (cart or set()) | {"book"})`.
+        """Reads, resolves, changes and writes a value. Not atomic: with the resolver `latest`, concurrent updates by other clients are
+        lost. COUNTER, SET and MAP merge them: `cart = carts.update("alice", lambda cart: (cart or set()) | {"book"})`.
+
+        The key's expiry is replaced too, unless `keep_ttl` is set.
 
         The function gets None for an absent key, deletes by returning DELETE, and may run several times. If a node fails meanwhile, the
         update goes on through another one where that does no harm: for sets, maps and counters, and if the function and the resolver

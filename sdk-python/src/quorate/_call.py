@@ -3,11 +3,12 @@ import itertools
 import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Literal, TypedDict
+from typing import TYPE_CHECKING
 
 from . import _wire as wire
 from ._errors import NOTHING_WRITTEN, QuorateError
 from ._node import DELETE, PUT, TOPOLOGY, Attempt, Node
+from ._options import Options
 
 if TYPE_CHECKING:
     from ._session import Session
@@ -18,17 +19,6 @@ PATIENCE = 0.5  # seconds with one node, if another may be asked
 MAX_REQUEST_BYTES = 2 << 20
 OPTIONS_FIELD = {PUT: 5, DELETE: 4}
 UNREACHABLE = -1
-
-
-class Options(TypedDict, total=False):
-    """The keywords of calls: `sessions.put("s1", session, ttl=1800, consistency="all")`."""
-
-    consistency: Literal["one", "quorum", "all", "local_quorum"]  #: The last needs the client's datacenter if there are several.
-    timeout: float  #: Seconds, retries included; for each key or page, if there are several.
-    ttl: float  #: Seconds after which a written value expires.
-    context: bytes  #: Of a read: put and delete replace exactly what that has seen.
-    if_absent: bool  #: Fail with PRECONDITION_FAILED if the key has a value; no lock.
-    if_current: bool  #: The same if it has a value that the context has not seen.
 
 
 @dataclass(slots=True)
@@ -47,6 +37,7 @@ class Call:
     options: Options = field(default_factory=Options)
     redo: Callable[[], bool] | None = None  # whether its update may begin again instead
     anywhere: bool = False  # applying the write twice does no harm
+    strict: bool = False  # it needs at least a majority, of owners only
     number: int = 0  # of attempts that may have been applied
     handed_back: bool = False  # it has ended so that its update begins again
     unsettled: QuorateError | None = None  # the first failure after which it may have been applied
@@ -54,6 +45,14 @@ class Call:
     first: Node | None = None  # is asked before all others
     answers: int = 0  # failed ones
     tried: dict[Node, int] = field(default_factory=dict)
+
+    @property
+    def key_text(self) -> str:
+        return self.key.decode(errors="surrogateescape")
+
+    def part(self, kind: int, redo: Callable[[], bool] | None = None) -> "Call":
+        """A new operation with the same key, deadline and options."""
+        return Call(self.session, kind, self.bucket, self.key, self.deadline, self.options, redo)
 
     async def run(self, request: bytes, write_options: bytes = b"") -> bytes:
         if len(request) > MAX_REQUEST_BYTES:  # it would end the stream, with all its calls
@@ -95,7 +94,7 @@ class Call:
 
     def failure(self, last: QuorateError) -> QuorateError:
         error = QuorateError("CLIENT_CLOSED", "the client is closed") if self.session.closed else self.unsettled or last
-        error.key, error.outcome_unknown = self.key.decode(errors="surrogateescape"), self.unsettled is not None
+        error.key, error.outcome_unknown = self.key_text, self.unsettled is not None
         return error
 
     async def result_of(self, attempt: Attempt, node: Node) -> bytes | QuorateError:

@@ -1,6 +1,7 @@
 import enum
 import json
 import operator
+from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any, Generic, TypeVar
@@ -47,11 +48,29 @@ class Merged(Generic[T]):
 
 def json_codec(resolve: Callable[[list[Any]], Any] | None = None) -> Codec[Any]:
     """Stores values as JSON: `client.bucket("profiles", json_codec(latest))`."""
-    return Codec(lambda value: json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode(), json.loads, resolve)
+    return Codec(_to_json, json.loads, resolve)
+
+
+def _refuse_equal_names(pairs: list[tuple[str, object]]) -> None:
+    if len(dict(pairs)) < len(pairs):
+        name = Counter(name for name, _ in pairs).most_common(1)[0][0]
+        raise ValueError(f"two keys of a dict both become {name!r} in JSON, and one would be lost; use strings as keys")
+
+
+_NAME_CHECK = json.JSONDecoder(object_pairs_hook=_refuse_equal_names)
+
+
+def _to_json(value: object) -> bytes:
+    text = json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":"))
+    _NAME_CHECK.raw_decode(text)
+    return text.encode()
 
 
 def latest(oldest_first: list[T]) -> T:
-    """A resolver that keeps the last write by the nodes' clocks, and drops the others: `json_codec(latest)`."""
+    """A resolver that keeps the last write by the nodes' clocks, and drops the others: `json_codec(latest)`.
+
+    With it, `update` loses concurrent updates by other clients. Count with COUNTER, and collect with SET or MAP.
+    """
     return oldest_first[-1]
 
 
@@ -82,6 +101,7 @@ class Versioned(Generic[T]):
         self.partial = partial  #: There are more siblings than an answer can carry; an update merges all.
         self._codec = codec
         parsed = [parse(sibling) for sibling in siblings]
+        self._expiries: list[bytes | None] = [fields.get(4) for fields in parsed]
         self._stored: list[bytes] = [fields.get(1, b"") for fields in (sorted(parsed, key=_age) if len(parsed) > 1 else parsed)]
 
     @property
@@ -98,12 +118,13 @@ class Versioned(Generic[T]):
             return coded(self.key, self._codec.decode, *self._stored)
         if not self._codec.resolve:
             raise QuorateError("CONFLICT", f"the key has {len(self._stored)} siblings; give the codec a resolver, or use read", self.key)
-        return coded(self.key, self._codec.resolve, self.siblings)
+        resolved: T = coded(self.key, _resolved, self._codec.resolve, self.siblings)
+        return resolved
 
     def _encode(self, value: T, writer: str) -> bytes:
         """Of the value that replaces these."""
         if isinstance(self._codec, Codec):
-            return self._codec.encode(value)
+            return encoded(self._codec, value)
         entries = merged.join(self._codec.kind, self._stored)
         return merged.encode(self._codec.kind, entries, self._codec.entries(value, merged.live(entries), writer))
 
@@ -111,6 +132,20 @@ class Versioned(Generic[T]):
 def _age(sibling: dict[int, Any]) -> tuple[int, int, bytes]:
     time = parse(sibling.get(3, b""))
     return time.get(1, 0), time.get(2, 0), sibling[2]
+
+
+def _resolved(resolve: Callable[[list[T]], T], siblings: list[T]) -> T:
+    may_be_none = any(sibling is None for sibling in siblings)
+    value = resolve(siblings)
+    if value is None and not may_be_none:
+        raise TypeError("the resolver has returned None, so the key would look absent; return the value to keep")
+    return value
+
+
+def encoded(codec: Codec[T], value: T) -> bytes:
+    """Copies a buffer that is not `bytes`, since the program may change it while the write waits."""
+    stored = codec.encode(value)
+    return stored if type(stored) is bytes else bytes(memoryview(stored))
 
 
 def coded(key: str, function: Callable[..., T], *arguments: object) -> T:

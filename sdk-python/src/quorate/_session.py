@@ -64,7 +64,8 @@ class Session:
 
     def ring_of(self, topology: bytes, nodes: dict[str, Node]) -> Ring:
         """Keeps the streams to nodes that stay. A node that has left ends its stream when it stops."""
-        return Ring(topology, self.seeds, self.settings.get("datacenter"), lambda address: nodes.setdefault(address, Node(self, address)))
+        datacenter = self.settings.get("datacenter") or None
+        return Ring(topology, self.seeds, datacenter, lambda address: nodes.setdefault(address, Node(self, address)))
 
     def dial(self, address: str) -> grpc.aio.Channel:
         options = [(f"grpc.{name}", value) for name, value in CHANNEL_OPTIONS.items()]

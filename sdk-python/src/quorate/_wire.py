@@ -13,13 +13,17 @@ def varint(value: int) -> bytes:
     return encoded + BYTE[value]
 
 
+# From field 16 on, a tag has two bytes.
+TAG = [varint(tag) for tag in range(128 << 3)]
+
+
 def number(field: int, value: int) -> bytes:
-    return BYTE[field << 3] + varint(value) if value else b""
+    return TAG[field << 3] + varint(value) if value else b""
 
 
 def data(field: int, value: bytes) -> bytes:
     size = len(value)
-    return BYTE[field << 3 | 2] + (BYTE[size] if size < 0x80 else varint(size)) + value
+    return TAG[field << 3 | 2] + (BYTE[size] if size < 0x80 else varint(size)) + value
 
 
 @functools.lru_cache(256)

@@ -1,0 +1,106 @@
+"""Options and values take effect or fail loudly. These tests replace the cluster with fixed answers."""
+
+import array
+import math
+import time
+import unittest
+from collections.abc import Awaitable
+from typing import Any
+from unittest import mock
+
+import quorate
+from quorate import _wire as wire
+from quorate._call import Call
+from quorate._node import GET
+
+
+class ArgumentsTest(unittest.IsolatedAsyncioTestCase):
+    async def asyncSetUp(self) -> None:
+        self.siblings = b""
+        self.writes: list[tuple[bytes, dict[int, Any]]] = []
+
+        async def run(call: Call, request: bytes, write_options: bytes = b"") -> bytes:
+            if call.kind == GET:
+                return self.siblings + wire.data(2, b"read")
+            self.writes.append((wire.parse(request)[3], wire.parse(write_options)))
+            return wire.data(1, b"written")
+
+        self.enterContext(mock.patch.object(Call, "run", run))
+        self.client: Any = await self.enterAsyncContext(quorate.AsyncClient())
+        self.bucket = self.client.bucket("default", quorate.json_codec(quorate.latest))
+
+    def hold(self, value: bytes, expiry: int | None = None) -> None:
+        expire_time = b"" if expiry is None else wire.data(4, wire.number(1, expiry))
+        self.siblings += wire.data(1, wire.data(1, value) + wire.data(2, value) + expire_time)
+
+    async def assert_refused(self, call: Awaitable[object], text: str, kind: type[Exception] = quorate.QuorateError) -> None:
+        with self.assertRaisesRegex(kind, text):
+            await call
+        self.assertEqual(self.writes, [])
+
+    async def test_a_ttl_must_be_above_zero(self) -> None:
+        for ttl in (0, -1):
+            await self.assert_refused(self.bucket.put("key", 1, ttl=ttl), "above 0.*REQUEST_INVALID")
+
+    async def test_flags_and_times_are_not_mixed_up(self) -> None:
+        await self.assert_refused(self.bucket.put("key", 1, ttl=True), "seconds", TypeError)
+        await self.assert_refused(self.bucket.put("key", 1, keep_ttl=60), "True or False", TypeError)
+
+    async def test_an_empty_context_does_not_overwrite(self) -> None:
+        await self.assert_refused(self.bucket.put("key", 1, context=b""), "context is empty")
+        await self.assert_refused(self.bucket.delete("key", context=b""), "context is empty")
+
+    async def test_an_update_takes_no_context(self) -> None:
+        await self.assert_refused(self.bucket.update("key", lambda _: 1, context=b"read"), "its own read")
+
+    async def test_a_read_warns_of_write_options(self) -> None:
+        self.hold(b"1")
+        with self.assertWarnsRegex(UserWarning, "ignores ttl"):
+            self.assertEqual(await self.bucket.get("key", ttl=60), 1)
+
+    async def test_an_update_needs_a_value_from_its_function(self) -> None:
+        async def later(_: object) -> int:
+            return 1
+
+        texts = self.client.bucket("default", quorate.Codec(lambda value: str(value).encode(), bytes.decode))
+        await self.assert_refused(texts.update("key", later), "async", TypeError)
+        await self.assert_refused(texts.update("key", lambda _: None), "None", TypeError)
+
+    async def test_values_that_a_codec_would_change_are_refused(self) -> None:
+        json = quorate.json_codec()
+        cases: list[tuple[object, object]] = [(json, [{"7": 1, 7: 1}]), (json, math.nan), (json, {"a"}), (quorate.BYTES, 3)]
+        cases += [(quorate.SET, "book"), (quorate.SET, {1}), (quorate.MAP, {"a": None}), (quorate.MAP, {"a"}), (quorate.COUNTER, 1.5)]
+        for codec, value in cases:
+            await self.assert_refused(self.client.bucket("default", codec).update("key", lambda _, new=value: new), "CODEC_FAILED")
+
+    async def test_a_codec_may_return_any_buffer(self) -> None:
+        numbers = array.array("I", [1, 2])
+        await self.client.bucket("default", quorate.Codec[Any](lambda same: same, bytes)).put("key", numbers)
+        self.assertEqual(self.writes[0][0], numbers.tobytes())
+
+    async def test_a_resolver_that_returns_nothing_does_not_hide_the_key(self) -> None:
+        self.hold(b"1")
+        self.hold(b"2")
+        await self.assert_refused(self.client.bucket("default", quorate.json_codec(list.sort)).update("key", lambda _: 0), "resolver")
+
+    async def test_get_many_gives_a_stored_null(self) -> None:
+        self.assertEqual(await self.bucket.get_many(["key"]), {})
+        self.hold(b"null")
+        self.assertEqual(await self.bucket.get_many(["key"]), {"key": None})
+
+    async def test_none_is_not_the_default_bucket(self) -> None:
+        self.assertRaisesRegex(TypeError, "name of a bucket", self.client.bucket, None, quorate.BYTES)
+
+    async def test_an_empty_datacenter_is_none(self) -> None:
+        member = wire.data(5, wire.data(2, b"127.0.0.1:1") + wire.data(4, b"dc1"))
+        self.assertEqual(list(quorate.AsyncClient(datacenter="")._session.ring_of(member, {}).far.values()), [0])
+
+    async def test_the_time_left_for_older_nodes_stays_within_their_limits(self) -> None:
+        for expiry, seconds_left in ((1, 1), (int(time.time()) + 10**9, 3650 * 86400)):
+            self.hold(b"1", expiry)
+            await self.bucket.put("key", 2, keep_ttl=True)
+            options = self.writes[-1][1]
+            self.assertEqual((options[9], options[12]), (wire.number(1, seconds_left), wire.data(1, wire.number(1, expiry))))
+
+    async def test_high_field_numbers_are_encoded(self) -> None:
+        self.assertEqual(wire.number(16, 1) + wire.data(40, b"a"), b"\x80\x01\x01\xc2\x02\x01a")
