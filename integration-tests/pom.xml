@@ -15,6 +15,7 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-server</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-simulation</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <!-- Built first, for OwnProjectIT. -->
     <dependency>
       <groupId>dev.quorate</groupId>

@@ -126,7 +126,7 @@ final class BackupIT {
     }
 
     private Cluster start(String name, int nodes, long seed) throws IOException {
-        Cluster cluster = Cluster.start(folder.resolve(name), ClusterPlan.of(nodes, seed));
+        Cluster cluster = Cluster.start(folder.resolve(name), ClusterPlan.plaintextAtLevelOne(nodes, seed));
         try {
             cluster.upgrade();
             return cluster;

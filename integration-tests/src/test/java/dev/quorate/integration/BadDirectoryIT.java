@@ -48,7 +48,7 @@ final class BadDirectoryIT {
     @BeforeEach
     void startWithData() throws IOException {
         // No flush during the test, so that a killed node has to recover from its log.
-        ClusterPlan plan = ClusterPlan.of(1, 31);
+        ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(1, 31);
         cluster = Cluster.start(
                 folder,
                 plan.withStorage(

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.core.FreePorts;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
@@ -61,8 +62,9 @@ final class BadRequestIT {
     @BeforeAll
     static void start() throws IOException {
         cluster = Cluster.start(
-                folder.resolve("one"), ClusterPlan.of(3, 21).withSettings("buckets:\n  - {name: carts, id: 7}\n"));
-        other = Cluster.start(folder.resolve("other"), ClusterPlan.of(1, 22));
+                folder.resolve("one"),
+                ClusterPlan.plaintextAtLevelOne(3, 21).withSettings("buckets:\n  - {name: carts, id: 7}\n"));
+        other = Cluster.start(folder.resolve("other"), ClusterPlan.plaintextAtLevelOne(1, 22));
         client = cluster.client();
         bucket = client.bucket("default");
     }

@@ -1,5 +1,6 @@
 package dev.quorate.integration;
 
+import dev.quorate.core.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,8 +3,11 @@ package dev.quorate.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.core.FreePorts;
+import dev.quorate.integration.Programs.Ended;
 import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
 import dev.quorate.sdk.QuorateClient;
+import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A cluster of real processes on this machine. Closing it ends them all by force. */
 final class Cluster implements AutoCloseable {
@@ -26,19 +30,28 @@ final class Cluster implements AutoCloseable {
     private final List<ClusterNode> nodes;
     private final List<ClusterNode> former = new CopyOnWriteArrayList<>();
     private final Links links;
+    private final @Nullable Operator operator;
+    private boolean founded;
 
-    private Cluster(ClusterPlan plan, List<ClusterNode> nodes, Links links) {
+    private Cluster(ClusterPlan plan, List<ClusterNode> nodes, Links links, @Nullable Operator operator) {
         this.plan = plan;
         this.nodes = new CopyOnWriteArrayList<>(nodes);
         this.links = links;
+        this.operator = operator;
     }
 
     /** Writes the files; starts no node. */
     static Cluster prepare(Path folder, ClusterPlan plan) throws IOException {
+        // Seeds number the founders in the order of their peer addresses.
+        List<Integer> peerPorts =
+                Stream.generate(FreePorts::next).limit(plan.nodes()).sorted().toList();
         List<ClusterNode> nodes = IntStream.rangeClosed(1, plan.nodes())
-                .mapToObj(number -> new ClusterNode(number, folder.resolve("n" + number)))
+                .mapToObj(number -> new ClusterNode(number, folder.resolve("n" + number), peerPorts.get(number - 1)))
                 .toList();
-        Cluster cluster = new Cluster(plan, nodes, Links.between(nodes, plan.proxied()));
+        Operator operator = plan.shape() == ClusterPlan.Shape.PRODUCTION
+                ? Operator.withNewAuthority(folder.resolve("operator"))
+                : null;
+        Cluster cluster = new Cluster(plan, nodes, Links.between(nodes, plan.proxied()), operator);
         for (int number = 1; number <= plan.nodes(); number++) {
             cluster.configure(number, plan);
         }
@@ -46,7 +59,7 @@ final class Cluster implements AutoCloseable {
         return cluster;
     }
 
-    /** Starts all nodes and waits until each reaches every other. */
+    /** Starts all nodes, and waits until each reaches every other and the cluster has the shape of the plan. */
     static Cluster start(Path folder, ClusterPlan plan) throws IOException {
         Cluster cluster = prepare(folder, plan);
         try {
@@ -62,6 +75,36 @@ final class Cluster implements AutoCloseable {
         for (ClusterNode node : nodes) {
             node.start();
         }
+        if (!founded && plan.foundsThroughSeeds()) {
+            administer(
+                    "cluster",
+                    "init",
+                    "--nodes=" + plan.nodes(),
+                    "--replicas=" + plan.replicas(),
+                    "--slots=" + plan.slots(),
+                    "--wait=" + READY_PATIENCE.toSeconds() + "s");
+        }
+        awaitAllHaveMet();
+        if (!founded && operator != null) {
+            admitOnlyTheUser();
+        }
+        founded = true;
+    }
+
+    private void admitOnlyTheUser() {
+        if (!plan.foundsThroughSeeds()) {
+            upgrade();
+            administer("cluster", "secure");
+            administer("user", "rm", "anonymous");
+        }
+        operator().addUser(seeds());
+        await("all nodes know the user")
+                .atMost(READY_PATIENCE)
+                .ignoreException(StatusRuntimeException.class)
+                .until(() -> nodes.stream().allMatch(node -> node.users().equals(List.of(Operator.USER))));
+    }
+
+    private void awaitAllHaveMet() {
         awaitReady();
         // New nodes answer no reads before all have met, since they could be nodes with wiped disks.
         await("all nodes have met")
@@ -93,13 +136,21 @@ final class Cluster implements AutoCloseable {
         configure(node(number), its.yaml(this, number));
     }
 
-    private static void configure(ClusterNode node, String yaml) throws IOException {
+    private void configure(ClusterNode node, String yaml) throws IOException {
+        if (operator != null) {
+            node.askedWith(operator.authority());
+        }
         Files.createDirectories(node.folder());
         Files.writeString(node.configuration(), yaml);
         Files.setPosixFilePermissions(node.configuration(), PosixFilePermissions.fromString("rw-------"));
     }
 
     /** Starts one more node and waits until it has joined. It owns no data yet. */
+    ClusterNode join(double weight) throws IOException {
+        return join(weight, "");
+    }
+
+    /** @param token for a cluster without TLS, where no certificate admits the node */
     ClusterNode join(double weight, String token) throws IOException {
         int number = 1
                 + Stream.concat(nodes.stream(), former.stream())
@@ -107,7 +158,7 @@ final class Cluster implements AutoCloseable {
                         .max()
                         .orElse(0);
         Path folder = node(1).folder().resolveSibling("n" + number);
-        ClusterNode newcomer = new ClusterNode(number, folder);
+        ClusterNode newcomer = new ClusterNode(number, folder, FreePorts.next());
         configure(newcomer, plan.yamlOfNewcomer(this, newcomer, weight, token));
         newcomer.start();
         nodes.add(newcomer);
@@ -193,7 +244,29 @@ final class Cluster implements AutoCloseable {
     }
 
     QuorateClient client() {
-        return QuorateClient.builder().seeds(seeds()).build();
+        return authorize(QuorateClient.builder().seeds(seeds())).build();
+    }
+
+    /** Adds the authority and the token, if the cluster requires them. */
+    QuorateClient.Builder authorize(QuorateClient.Builder client) {
+        return operator == null ? client : operator.authorize(client);
+    }
+
+    Operator operator() {
+        if (operator == null) {
+            throw new IllegalStateException("the plan of this cluster has no TLS");
+        }
+        return operator;
+    }
+
+    /** Runs kvctl as an administrator. */
+    Ended kvctl(String... arguments) {
+        return operator().kvctl(seeds(), arguments);
+    }
+
+    /** The same for a command that must succeed. */
+    void administer(String... arguments) {
+        operator().succeeds(seeds(), arguments);
     }
 
     @Override

@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.certificates.Authority;
 import dev.quorate.certificates.PemException;
+import dev.quorate.core.FreePorts;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
 import dev.quorate.proto.admin.v1.GetClusterRequest;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
 import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
+import dev.quorate.proto.admin.v1.ListUsersRequest;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
+import dev.quorate.proto.admin.v1.User;
+import dev.quorate.proto.admin.v1.UserServiceGrpc;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -41,15 +45,16 @@ final class ClusterNode {
     private final int number;
     private final Path folder;
     private final int clientPort = FreePorts.next();
-    private final int peerPort = FreePorts.next();
+    private final int peerPort;
     private final int adminPort = FreePorts.next();
     private List<String> launcher = List.of();
     private String release = Programs.THIS_RELEASE;
     private @Nullable Process process;
     private @Nullable Path authority;
 
-    ClusterNode(int number, Path folder) {
+    ClusterNode(int number, Path folder, int peerPort) {
         this.number = number;
+        this.peerPort = peerPort;
         this.folder = folder;
     }
 
@@ -204,6 +209,16 @@ final class ClusterNode {
         return askAdmin(channel -> ClusterServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(5, TimeUnit.SECONDS)
                 .getCluster(GetClusterRequest.getDefaultInstance()));
+    }
+
+    List<String> users() {
+        return askAdmin(channel -> UserServiceGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(5, TimeUnit.SECONDS)
+                        .listUsers(ListUsersRequest.getDefaultInstance()))
+                .getUsersList()
+                .stream()
+                .map(User::getName)
+                .toList();
     }
 
     /** Whether it serves clients and reaches all of these. */

@@ -46,7 +46,7 @@ final class CollectionSoakIT {
 
     @Test
     void oneNodeKeepsUpWith2500DeletesASecond() throws Exception {
-        try (Cluster cluster = ProductionNodes.start(folder, ClusterPlan.of(1, Trial.SEED))) {
+        try (Cluster cluster = ProductionNodes.start(folder, ClusterPlan.plaintextAtLevelOne(1, Trial.SEED))) {
             deleteSteadily(cluster, 2500, Duration.ofMinutes(25), minute -> {});
         }
     }
@@ -54,8 +54,8 @@ final class CollectionSoakIT {
     /** A join or a leave voids the collection that is under way, so tombstones may wait for one more. */
     @Test
     void nothingIsRefusedAndNothingPilesUpWhileSlotsMove() throws Exception {
-        ClusterPlan plan =
-                ClusterPlan.of(3, Trial.SEED).withSettings("joinToken: " + TOKEN + "\ntransfer: {purgeDelay: 1s}\n");
+        ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(3, Trial.SEED)
+                .withSettings("joinToken: " + TOKEN + "\ntransfer: {purgeDelay: 1s}\n");
         try (Cluster cluster = ProductionNodes.start(folder, plan)) {
             deleteSteadily(
                     cluster,
@@ -119,7 +119,7 @@ final class CollectionSoakIT {
 
     @Test
     void tombstonesWaitForANodeThatIsAwayAndGoAfterItsReturn() throws Exception {
-        try (Cluster cluster = Cluster.start(folder, ClusterPlan.of(3, Trial.SEED))) {
+        try (Cluster cluster = Cluster.start(folder, ClusterPlan.plaintextAtLevelOne(3, Trial.SEED))) {
             cluster.upgrade();
             List<String> keys = Filling.write(TEST, cluster, 5_000, "v".repeat(100));
             ClusterNode away = cluster.node(3);

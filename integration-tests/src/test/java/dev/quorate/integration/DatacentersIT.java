@@ -56,7 +56,7 @@ final class DatacentersIT {
     void threeDatacentersSurviveTheLossOfOneAndReadNearCopies() throws Exception {
         Cluster cluster = Cluster.prepare(
                 folder,
-                ClusterPlan.of(9, Trial.SEED)
+                ClusterPlan.plaintextAtLevelOne(9, Trial.SEED)
                         .withSlots(16)
                         .inDatacenters(3, "east", "west", "north")
                         .withPeersProxied()
@@ -100,9 +100,9 @@ final class DatacentersIT {
 
     @Test
     void aClusterOfTheFormerReleaseKeepsItsKeysBeforeAndAfterTheNextPlan() throws Exception {
-        String former = FormerRelease.classPath();
-        try (Cluster cluster =
-                Cluster.prepare(folder, ClusterPlan.of(4, 1).withSlots(16).inDatacenters(3, "east", "west"))) {
+        String former = FormerRelease.OLDEST.classPath();
+        try (Cluster cluster = Cluster.prepare(
+                folder, ClusterPlan.plaintextAtLevelOne(4, 1).withSlots(16).inDatacenters(3, "east", "west"))) {
             cluster.nodes().forEach(node -> node.install(former));
             cluster.start();
             List<String> keys =
@@ -129,7 +129,7 @@ final class DatacentersIT {
     void aLocalQuorumOfThreeAndThreeTakesTheTimeOfItsDatacenter() throws Exception {
         try (Cluster cluster = Cluster.start(
                 folder,
-                ClusterPlan.of(6, 2)
+                ClusterPlan.plaintextAtLevelOne(6, 2)
                         .withReplicas(6)
                         .inDatacenters(3, "east", "west")
                         .withPeersProxied()

@@ -9,6 +9,9 @@ import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.proto.admin.v1.GetPlanResponse;
 import dev.quorate.proto.admin.v1.MemberStatus;
 import dev.quorate.proto.admin.v1.Move;
+import dev.quorate.proto.kv.v1.GetTopologyRequest;
+import dev.quorate.proto.kv.v1.Topology;
+import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
@@ -16,7 +19,6 @@ import dev.quorate.sdk.ReadOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -37,7 +39,6 @@ final class ElasticIT {
     private static final int CLIENTS = Integer.getInteger("clients", 12);
     private static final int MOST_KEYS_READ = 20_000;
     private static final String VALUE = "v".repeat(100);
-    private static final String TOKEN = "a-token-of-this-test";
     private static final Duration AFTER_A_KILL = Duration.ofSeconds(2);
     private static final Duration SLOWEST = Duration.ofSeconds(5);
     private static final Duration PATIENCE = Duration.ofSeconds(120).plusMillis(KEYS);
@@ -51,9 +52,7 @@ final class ElasticIT {
 
     @Test
     void noRequestFailsWhileNodesJoinLeaveDieAndGetOtherWeights() throws Exception {
-        ClusterPlan plan = ClusterPlan.of(3, Trial.SEED)
-                .withSlots(SLOTS)
-                .withSettings("joinToken: " + TOKEN + "\ntransfer: {purgeDelay: 1s}\n");
+        ClusterPlan plan = ClusterPlan.of(3, Trial.SEED).withSlots(SLOTS).withSettings("transfer: {purgeDelay: 1s}\n");
         Cluster cluster = Cluster.prepare(folder, plan);
         List<String> filled = new ArrayList<>();
         Runnable filling = () -> filled.addAll(Filling.write("ElasticIT", cluster, KEYS, VALUE));
@@ -63,7 +62,7 @@ final class ElasticIT {
 
             trial.phase("n4, n5, n6 start", Duration.ZERO);
             for (int i = 0; i < 3; i++) {
-                cluster.join(1, TOKEN);
+                cluster.join(1);
             }
             trial.phase("n4, n5, n6 get their share", Duration.ZERO);
             changes.make("three joined", PATIENCE, List.of());
@@ -87,7 +86,7 @@ final class ElasticIT {
             dead.kill();
             trial.goOn(AFTER_A_KILL);
             trial.phase("n7 starts", Duration.ZERO);
-            ClusterNode fresh = cluster.join(1, TOKEN);
+            ClusterNode fresh = cluster.join(1);
             trial.phase("n7 replaces n5", Duration.ZERO);
             changes.make("one replaced", PATIENCE, List.of(Changes.replace(dead, fresh)));
             assertThat(statusOf(cluster, dead)).isEqualTo(MemberStatus.MEMBER_STATUS_REMOVED);
@@ -131,13 +130,13 @@ final class ElasticIT {
     void aTransferWhoseTwoNodesAreKilledContinuesWhereItWas() throws Exception {
         ClusterPlan plan = ClusterPlan.of(3, Trial.SEED)
                 .withSlots(SLOTS_OF_ONE_MOVE)
-                .withSettings("joinToken: " + TOKEN + "\ntransfer: {purgeDelay: 1s, keysPerSecond: 50}\n");
+                .withSettings("transfer: {purgeDelay: 1s, keysPerSecond: 50}\n");
         try (Cluster cluster = Cluster.start(folder, plan)) {
             Changes changes = new Changes("ElasticIT", cluster);
-            KeyHasher hasher = new KeyHasher(Bytes.owning(HexFormat.of().parseHex(plan.hashSeed())));
+            KeyHasher hasher = hasherOf(cluster);
 
             // With this weight, its share is one of 48 replicas.
-            ClusterNode first = cluster.join(0.064, TOKEN);
+            ClusterNode first = cluster.join(0.064);
             Move undisturbed = onlyMove(changes);
             List<String> keys = new ArrayList<>(keysOf(hasher, undisturbed.getSlot()));
             Filling.write("ElasticIT", cluster, keys, LONG_VALUE);
@@ -150,7 +149,7 @@ final class ElasticIT {
                     "ElasticIT: undisturbed, a slot of %d keys took %.1f s and %,d bytes%n",
                     keys.size(), (System.nanoTime() - began) / 1e9, slotBytes);
 
-            ClusterNode target = cluster.join(0.065, TOKEN);
+            ClusterNode target = cluster.join(0.065);
             Move move = onlyMove(changes);
             assertThat(move.getTo()).isEqualTo(target.id());
             List<String> others = keysOf(hasher, move.getSlot());
@@ -189,6 +188,15 @@ final class ElasticIT {
             keys.addAll(others);
             allThere(cluster, keys, LONG_VALUE);
         }
+    }
+
+    private static KeyHasher hasherOf(Cluster cluster) {
+        Topology topology = cluster.node(1)
+                .askClientPort(channel -> TopologyServiceGrpc.newBlockingStub(channel)
+                        .withDeadlineAfter(5, TimeUnit.SECONDS)
+                        .getTopology(GetTopologyRequest.getDefaultInstance())
+                        .getTopology());
+        return new KeyHasher(Bytes.owning(topology.getHashSeed().toByteArray()));
     }
 
     private static Move onlyMove(Changes changes) {

@@ -13,21 +13,31 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
- * The release from which clusters are upgraded: the commit named in the file {@code upgrade-from}. Its node is built
- * once from the repository's history, into {@code target/former-release} or {@code -Dformer.cache=FOLDER}.
+ * The releases from which clusters are upgraded. The file {@code upgrade-from} has their commits, one a line and in this order. The node of each is
+ * built once from the repository's history, into {@code target/former-release} or {@code -Dformer.cache=FOLDER}.
  */
-final class FormerRelease {
+enum FormerRelease {
+    /** It has no levels, no TLS and one event loop. */
+    OLDEST,
+    /** The release before this one. */
+    PREVIOUS;
+
     private static final Path REPOSITORY =
             Path.of(System.getProperty("repository", "..")).toAbsolutePath();
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
-    private FormerRelease() {}
+    /** The builds of these commits have no switch for Error Prone, which costs time even without any check. */
+    private static final Pattern STATIC_ANALYSIS = Pattern.compile(
+            "(?s)<arg>-Xplugin:ErrorProne.*?</arg>|<annotationProcessorPaths>.*?</annotationProcessorPaths>");
 
     /** For {@link ClusterNode#install}. Skips the calling test if the history lacks the commit. */
-    static synchronized String classPath() throws IOException, InterruptedException {
-        String commit = Files.readString(REPOSITORY.resolve("upgrade-from")).strip();
+    synchronized String classPath() throws IOException, InterruptedException {
+        String commit = Files.readAllLines(REPOSITORY.resolve("upgrade-from"))
+                .get(ordinal())
+                .strip();
         Path folder = REPOSITORY
                 .resolve(System.getProperty("former.cache", "target/former-release"))
                 .resolve(commit);
@@ -58,6 +68,8 @@ final class FormerRelease {
         run(REPOSITORY, "git", "archive", "--output", archive, commit, "--", ".", ":!*/src/test/*", ":!*.md");
         run(folder, "tar", "-xf", archive);
         // That commit passed its checks when it was made.
+        Path pom = folder.resolve("pom.xml");
+        Files.writeString(pom, STATIC_ANALYSIS.matcher(Files.readString(pom)).replaceAll(""));
         run(
                 folder,
                 "./mvnw",
@@ -66,7 +78,7 @@ final class FormerRelease {
                 "-DskipTests",
                 "-Dspotless.check.skip",
                 "-Denforcer.skip",
-                "-Derrorprone.checks=-XepDisableAllChecks -XepExcludedPaths:.*",
+                "-Dmaven.source.skip",
                 "-pl",
                 "node/server",
                 "-am",

@@ -68,7 +68,7 @@ final class FullDiskIT {
                 node.start();
                 cluster.awaitReady();
                 assertThat(node.status().getStorageProblem()).contains("puts are refused", "Next: ");
-                Programs.Ended shown = Programs.kvctl("-e", cluster.seeds(), "cluster", "status");
+                Programs.Ended shown = cluster.kvctl("cluster", "status");
                 assertThat(shown.out()).as("%s", shown).contains("storage full", "n1: puts are refused");
                 try (QuorateClient client = cluster.client()) {
                     Bucket<String> bucket = client.bucket("default", Codec.utf8());
@@ -197,11 +197,7 @@ final class FullDiskIT {
                             QuorateException refusal = complaint(() -> bucket.put("new", "v"));
                             return refusal.reason() == Reason.STORAGE_FULL && !refusal.outcomeUnknown();
                         });
-                assertComplains(
-                        Programs.kvctl("-e", cluster.seeds(), "put", "new", "v"),
-                        5,
-                        "[STORAGE_FULL]",
-                        "free or add disk space");
+                assertComplains(cluster.kvctl("put", "new", "v"), 5, "[STORAGE_FULL]", "free or add disk space");
                 assertThat(bucket.get("kept").value()).isEqualTo("before");
                 bucket.delete("deleted");
                 assertThat(bucket.get("deleted").isPresent()).isFalse();

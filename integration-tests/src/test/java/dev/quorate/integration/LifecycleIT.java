@@ -56,7 +56,8 @@ final class LifecycleIT {
 
     @BeforeEach
     void start(@TempDir Path folder) throws IOException {
-        cluster = Cluster.start(folder, ClusterPlan.of(3, Trial.SEED).withSettings("joinToken: " + TOKEN + "\n"));
+        cluster = Cluster.start(
+                folder, ClusterPlan.plaintextAtLevelOne(3, Trial.SEED).withSettings("joinToken: " + TOKEN + "\n"));
         cluster.upgrade();
         client = QuorateClient.builder()
                 .seeds(cluster.seeds())

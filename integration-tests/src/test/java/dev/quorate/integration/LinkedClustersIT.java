@@ -194,7 +194,7 @@ final class LinkedClustersIT {
 
     @Test
     void anUpgradedClusterFillsAnEmptyOneOfAnotherShape() throws Exception {
-        String former = FormerRelease.classPath();
+        String former = FormerRelease.OLDEST.classPath();
         east = sites.found("east", NODES);
         east.cluster().nodes().forEach(node -> node.install(former));
         east.cluster().start();

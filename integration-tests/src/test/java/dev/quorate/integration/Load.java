@@ -84,17 +84,24 @@ final class Load implements AutoCloseable {
     private final AtomicReference<Latencies> latencies = new AtomicReference<>(new Latencies());
 
     private final AtomicInteger reconnected = new AtomicInteger();
-    private volatile UnaryOperator<QuorateClient.Builder> credentials = builder -> builder;
+    private volatile UnaryOperator<QuorateClient.Builder> credentials;
 
-    private Load() {}
+    private Load(UnaryOperator<QuorateClient.Builder> credentials) {
+        this.credentials = credentials;
+    }
 
     /**
      * Writes the first values and starts the clients.
      *
      * @param seeds the first nodes of the clients, used in turn
      */
-    static Load start(List<String> seeds, int clients, Duration timeout, long seed) {
-        Load load = new Load();
+    static Load start(
+            List<String> seeds,
+            UnaryOperator<QuorateClient.Builder> credentials,
+            int clients,
+            Duration timeout,
+            long seed) {
+        Load load = new Load(credentials);
         try {
             for (int i = 0; i < clients; i++) {
                 String first = seeds.get(i % seeds.size());

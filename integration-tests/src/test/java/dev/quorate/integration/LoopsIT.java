@@ -37,7 +37,7 @@ final class LoopsIT {
     /** One node, so that no replica can make up for a loss. */
     @Test
     void nothingIsLostWhenItIsKilledUnderLoadAndStartsWithOtherLoops() throws Exception {
-        try (Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(1, Trial.SEED))) {
+        try (Cluster cluster = Cluster.prepare(folder, ClusterPlan.plaintextAtLevelOne(1, Trial.SEED))) {
             ClusterNode node = cluster.node(1);
             SteadyWriter writer = new SteadyWriter(cluster);
             for (int loops : List.of(4, 1, 3, 2)) {
@@ -102,7 +102,7 @@ final class LoopsIT {
 
     @Test
     void theSdkReachesTheLoopOfEachKey() throws Exception {
-        try (Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(1, Trial.SEED))) {
+        try (Cluster cluster = Cluster.prepare(folder, ClusterPlan.plaintextAtLevelOne(1, Trial.SEED))) {
             ClusterNode node = cluster.node(1);
             start(cluster, 4);
             try (QuorateClient client = cluster.client()) {
@@ -121,9 +121,9 @@ final class LoopsIT {
 
     @Test
     void theFormerReleaseOpensTheDataOnlyAfterAnOrderlyStop() throws Exception {
-        try (Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(1, Trial.SEED))) {
+        try (Cluster cluster = Cluster.prepare(folder, ClusterPlan.plaintextAtLevelOne(1, Trial.SEED))) {
             ClusterNode node = cluster.node(1);
-            String former = FormerRelease.classPath();
+            String former = FormerRelease.OLDEST.classPath();
             node.install(former);
             cluster.start();
             node.launchedBy("env", "QUORATE_LOOPS=4");

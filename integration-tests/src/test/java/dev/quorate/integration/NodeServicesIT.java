@@ -43,7 +43,8 @@ final class NodeServicesIT {
     @BeforeAll
     static void start() throws IOException {
         cluster = Cluster.start(
-                folder, ClusterPlan.of(3, 61).withSettings("replication: {timeout: 700ms, maxTimeout: 5s}\n"));
+                folder,
+                ClusterPlan.plaintextAtLevelOne(3, 61).withSettings("replication: {timeout: 700ms, maxTimeout: 5s}\n"));
     }
 
     @AfterAll

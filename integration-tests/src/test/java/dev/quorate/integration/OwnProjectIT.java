@@ -129,7 +129,8 @@ final class OwnProjectIT {
         String classPath = Files.readString(folder.resolve("classpath"));
         assertThat(classPath).contains("grpc-api-" + grpc, "protobuf-java-" + protobuf, "quorate-proto-kv");
 
-        try (Cluster cluster = Cluster.start(Files.createDirectory(folder.resolve("cluster")), ClusterPlan.of(1, 72))) {
+        try (Cluster cluster = Cluster.start(
+                Files.createDirectory(folder.resolve("cluster")), ClusterPlan.plaintextAtLevelOne(1, 72))) {
             Ended program = run(List.of(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-cp",

@@ -61,7 +61,7 @@ final class PolyglotIT {
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        cluster = Cluster.start(folder, ClusterPlan.of(3, 71));
+        cluster = Cluster.start(folder, ClusterPlan.plaintextAtLevelOne(3, 71));
         SecureNode node = SecureNode.start(folder.resolve("secure"));
         secure = node.cluster();
         credentials = Map.of("KVCTL_CA", node.ca().toString(), "KVCTL_TOKEN", node.token());

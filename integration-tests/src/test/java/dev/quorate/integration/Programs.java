@@ -25,7 +25,7 @@ final class Programs {
     /** The class path of the working tree, without the tests. */
     static final String THIS_RELEASE = Arrays.stream(
                     System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(entry -> !entry.endsWith("test-classes"))
+            .filter(entry -> !entry.endsWith("test-classes") && !entry.endsWith("-tests.jar"))
             .collect(Collectors.joining(File.pathSeparator));
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -35,7 +35,7 @@ final class ReadOnlyProgramIT {
         // The data has its own mount, which the bind mount of /tmp does not change.
         try (SmallDisk disk = SmallDisk.mount(folder.resolve("disk"))) {
             Path data = disk.folder().resolve("data");
-            ClusterPlan plan = ClusterPlan.of(1, 54);
+            ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(1, 54);
             try (Cluster cluster = Cluster.prepare(
                     folder, plan.withStorage(data, plan.storage().settings()))) {
                 cluster.node(1)

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorate.core.ring.Feature;
 import dev.quorate.proto.admin.v1.StageChangeRequest;
 import dev.quorate.proto.admin.v1.StagedChange;
 import dev.quorate.sdk.Bucket;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes of the {@link FormerRelease} are replaced one by one under load. Then the cluster gets TLS, see {@link Securing}. As in a rolling restart, no request may fail. */
+/** Nodes of each {@link FormerRelease} are replaced one by one under load. As in a rolling restart, no request may fail. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Alone
@@ -34,9 +35,35 @@ final class RollingUpgradeIT {
     private Path folder;
 
     @Test
-    void nodesGoForwardAndBackUntilTheLevelIsRaised() throws Exception {
-        String former = FormerRelease.classPath();
+    void aClusterThatThePreviousReleaseFoundedGoesForwardAndBack() throws Exception {
+        String previous = FormerRelease.PREVIOUS.classPath();
         Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(3, Trial.SEED));
+        cluster.nodes().forEach(node -> node.install(previous));
+        try (Trial trial = Trial.start("upgrade from the previous release", cluster, 4);
+                QuorateClient client = cluster.client()) {
+            Bucket<byte[]> bucket = client.bucket("default");
+            bucket.put("expiring", new byte[1], EXPIRING);
+            for (ClusterNode node : cluster.nodes()) {
+                replace(trial, node, Programs.THIS_RELEASE);
+            }
+
+            ClusterNode back = cluster.node(3);
+            goBack(trial, back, previous);
+            replace(trial, back, Programs.THIS_RELEASE);
+            cluster.upgrade();
+            assertThat(back.cluster().getLevel()).isEqualTo(Feature.LATEST_LEVEL);
+            assertThat(bucket.scan(ScanOptions.DEFAULT.withPrefix("expiring"))).hasSize(1);
+            trial.endLoad();
+            trial.awaitEqual(Duration.ofSeconds(90));
+            trial.judge();
+        }
+    }
+
+    /** From the oldest release. Afterwards the cluster gets TLS, see {@link Securing}. */
+    @Test
+    void nodesGoForwardAndBackUntilTheLevelIsRaised() throws Exception {
+        String former = FormerRelease.OLDEST.classPath();
+        Cluster cluster = Cluster.prepare(folder, ClusterPlan.plaintextAtLevelOne(3, Trial.SEED));
         cluster.nodes().forEach(node -> node.install(former));
         // The former release ignores it. So nodes with several loops meet that release, and n3 goes back to it.
         cluster.node(1).launchedBy("env", "QUORATE_LOOPS=4");
@@ -51,12 +78,8 @@ final class RollingUpgradeIT {
             assertThatThrownBy(() -> bucket.put("k", new byte[1], EXPIRING))
                     .hasMessageContaining("kvctl cluster upgrade");
 
-            // The former release has to read a ring that this one stored, and each has to accept one of the other.
             ClusterNode back = cluster.node(3);
-            changeRing(cluster, cluster.node(1), 2);
-            replace(trial, back, former);
-            changeRing(cluster, back, 3);
-            changeRing(cluster, cluster.node(1), 1);
+            goBack(trial, back, former);
             assertThatThrownBy(cluster::upgrade).hasMessageContaining(back.id());
             replace(trial, back, Programs.THIS_RELEASE);
 
@@ -83,6 +106,15 @@ final class RollingUpgradeIT {
                 Duration.ZERO);
         trial.cluster().restartWith(node, release);
         trial.goOnFor(OPERATIONS);
+    }
+
+    /** The former release has to read a ring that this one stored, and each has to accept one of the other. */
+    private static void goBack(Trial trial, ClusterNode back, String former) throws Exception {
+        Cluster cluster = trial.cluster();
+        changeRing(cluster, cluster.node(1), 2);
+        replace(trial, back, former);
+        changeRing(cluster, back, 3);
+        changeRing(cluster, cluster.node(1), 1);
     }
 
     private static void changeRing(Cluster cluster, ClusterNode asked, double weight) {

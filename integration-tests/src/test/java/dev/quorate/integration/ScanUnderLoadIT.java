@@ -67,7 +67,7 @@ final class ScanUnderLoadIT {
         double uninterruptedSeconds;
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         try (Cluster cluster = ProductionNodes.start(
-                        folder, ClusterPlan.of(3, Trial.SEED).withSlots(1024));
+                        folder, ClusterPlan.plaintextAtLevelOne(3, Trial.SEED).withSlots(1024));
                 QuorateClient loading = patientClient(cluster);
                 QuorateClient scanning = patientClient(cluster);
                 Machine machine = Machine.watch()) {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.quorate.certificates.Authority;
+import dev.quorate.core.FreePorts;
 import dev.quorate.integration.Situation.Line;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,7 +65,8 @@ final class SdkIT {
     @BeforeAll
     void install(@TempDir Path temporary) throws Exception {
         folder = temporary;
-        cluster = Cluster.start(folder, ClusterPlan.of(4, 73).withSettings("joinToken: " + JOIN_TOKEN + "\n"));
+        cluster = Cluster.start(
+                folder, ClusterPlan.plaintextAtLevelOne(4, 73).withSettings("joinToken: " + JOIN_TOKEN + "\n"));
         cluster.upgrade();
         // Situations read their own writes, which a sloppy write on a busy machine does not guarantee. The carts keep
         // the default.

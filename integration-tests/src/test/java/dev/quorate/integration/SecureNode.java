@@ -21,7 +21,8 @@ record SecureNode(Cluster cluster, Path ca, String token) implements AutoCloseab
         Authority authority = Authority.create(Instant.now());
         Path key = Files.createDirectories(folder).resolve("ca.pem");
         SecretFile.write(key, authority.pem());
-        Cluster cluster = Cluster.start(folder, ClusterPlan.of(1, 72).withSettings("tls: {ca: '" + key + "'}\n"));
+        Cluster cluster = Cluster.start(
+                folder, ClusterPlan.plaintextAtLevelOne(1, 72).withSettings("tls: {ca: '" + key + "'}\n"));
         cluster.upgrade();
         String token = administer("user add shop --write default", cluster, folder)
                 .out()

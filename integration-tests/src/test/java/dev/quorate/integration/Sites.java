@@ -6,6 +6,7 @@ import dev.quorate.cli.faults.Direction;
 import dev.quorate.cli.faults.Disturbance;
 import dev.quorate.cli.faults.FaultProxy;
 import dev.quorate.cli.faults.Link;
+import dev.quorate.core.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,7 +34,7 @@ final class Sites implements AutoCloseable {
 
     /** Writes the files of a first cluster; starts no node. */
     Site found(String name, int nodes) throws IOException {
-        ClusterPlan plan = ClusterPlan.of(nodes, Trial.SEED)
+        ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(nodes, Trial.SEED)
                 .withStorage(
                         Path.of("data"),
                         "{dir: %s, logSegment: 16MiB, logQueue: 4MiB, " + String.join(", ", STORAGE) + "}");

@@ -1,6 +1,7 @@
 package dev.quorate.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberVerdict;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Five nodes are cut into two groups, with clients on both sides and sloppy reads and writes: each side continues with its own nodes.
+ * Five nodes are cut into two groups, with sloppy reads and writes: each side continues with its own nodes.
  * {@code -Dseconds=60} keeps the cut for that long.
  */
 @ExtendWith(NodeLogs.class)
@@ -34,23 +35,42 @@ final class SplitIT {
 
     @Test
     void bothSidesServeRequestsAndKeepAllAcknowledgedWritesAfterTheCut() throws Exception {
-        ClusterPlan plan =
-                ClusterPlan.of(5, Trial.SEED).withPeersAndClientsProxied().withSettings(SLOPPY);
-        Cluster cluster = Cluster.prepare(folder, plan);
-        try (Trial trial = Trial.start("SplitIT", cluster, CLIENTS, List.of(THREE, TWO))) {
-            trial.goOn(Duration.ofSeconds(2));
-            trial.phase("n1 to n3 and n4, n5 cut off from each other", UNTIL_NOTICED);
-            cluster.links().cut(THREE, TWO);
-            trial.goOn(CUT);
-            assertNoNodeIsDownWithOneAccuser(cluster);
-            trial.phase("healed", UNTIL_NOTICED);
-            cluster.links().heal();
-            cluster.awaitReady();
-            trial.goOn(Duration.ofSeconds(3));
-            trial.endLoad();
-            trial.awaitEqual(SOON);
-            trial.judge();
+        Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(5, Trial.SEED).withPeersProxied());
+        Runnable sloppy =
+                () -> cluster.administer("bucket", "set", "default", "--read-mode=sloppy", "--write-mode=sloppy");
+        try (Trial trial = Trial.start("SplitIT", cluster, CLIENTS, sloppy)) {
+            cutAndHeal(trial);
         }
+    }
+
+    /** Each side gives its clients the addresses of its own proxies, which is possible only until the first change of the ring. */
+    @Test
+    void clientsThatAreCutOffWithTheirSideContinueThere() throws Exception {
+        ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(5, Trial.SEED)
+                .withPeersAndClientsProxied()
+                .withSettings(SLOPPY);
+        try (Trial trial = Trial.start("SplitIT", Cluster.prepare(folder, plan), CLIENTS, List.of(THREE, TWO))) {
+            cutAndHeal(trial);
+        }
+    }
+
+    private static void cutAndHeal(Trial trial) throws InterruptedException {
+        Cluster cluster = trial.cluster();
+        trial.goOn(Duration.ofSeconds(2));
+        trial.phase("n1 to n3 and n4, n5 cut off from each other", UNTIL_NOTICED);
+        cluster.links().cut(THREE, TWO);
+        trial.goOn(CUT);
+        await("n1 has noticed the cut")
+                .atMost(SOON)
+                .until(() -> cluster.node(1).unreachableBecause("n4").isPresent());
+        assertNoNodeIsDownWithOneAccuser(cluster);
+        trial.phase("healed", UNTIL_NOTICED);
+        cluster.links().heal();
+        cluster.awaitReady();
+        trial.goOn(Duration.ofSeconds(3));
+        trial.endLoad();
+        trial.awaitEqual(SOON);
+        trial.judge();
     }
 
     private static void assertNoNodeIsDownWithOneAccuser(Cluster cluster) {

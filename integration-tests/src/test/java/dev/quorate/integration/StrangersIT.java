@@ -24,7 +24,7 @@ final class StrangersIT {
 
     @Test
     void aNodeOfAnotherClusterIsRefused() throws Exception {
-        ClusterPlan plan = ClusterPlan.of(3, 41);
+        ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(3, 41);
         try (Cluster cluster = Cluster.prepare(folder, plan)) {
             String otherId = new UUID(41, 41).toString();
             cluster.configure(3, plan.withClusterId(otherId));

@@ -84,7 +84,8 @@ final class Trial implements AutoCloseable {
         try {
             cluster.start();
             prepared.run();
-            Load load = Load.start(seeds.stream().map(cluster::seeds).toList(), clients, TIMEOUT, SEED);
+            Load load =
+                    Load.start(seeds.stream().map(cluster::seeds).toList(), cluster::authorize, clients, TIMEOUT, SEED);
             Trial trial = new Trial(name, cluster, load);
             Thread.sleep(WARM_UP.toMillis());
             load.forgetFailures();

@@ -60,7 +60,8 @@ final class UnaryCallsIT {
         for (boolean shortcut : List.of(true, false)) {
             String settings = "replication: {maxRecord: 64KiB}\nlimits: {unaryShortcut: " + shortcut + "}\n";
             clusters.add(Cluster.start(
-                    folder.resolve("" + shortcut), ClusterPlan.of(1, 75).withSettings(settings)));
+                    folder.resolve("" + shortcut),
+                    ClusterPlan.plaintextAtLevelOne(1, 75).withSettings(settings)));
         }
     }
 

@@ -29,8 +29,8 @@ final class UsersIT {
 
     @Test
     void anOpenClusterIsClosedAndATokenChangesUnderLoad(@TempDir Path folder) throws Exception {
-        try (Cluster started =
-                Cluster.start(folder, ClusterPlan.of(3, Trial.SEED).withSettings("logging: {level: warn}\n"))) {
+        try (Cluster started = Cluster.start(
+                folder, ClusterPlan.plaintextAtLevelOne(3, Trial.SEED).withSettings("logging: {level: warn}\n"))) {
             cluster = started;
             close();
             String shop = succeeds("user add shop --write default/eu- --read prices")

@@ -8,11 +8,8 @@ import dev.quorate.proto.admin.v1.GetRepairStatusResponse;
 import dev.quorate.proto.admin.v1.RepairServiceGrpc;
 import dev.quorate.proto.admin.v1.StartRepairRequest;
 import io.grpc.StatusRuntimeException;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +47,7 @@ final class WipedNodeIT {
             ClusterNode node = cluster.node(2);
             trial.phase("n2 killed and wiped", FAILURES_ALLOWED_FOR);
             node.kill();
-            wipe(node.folder().resolve("data"));
+            node.wipe();
             trial.goOn(Duration.ofSeconds(2));
             trial.phase("n2 starts on an empty disk", Duration.ZERO);
             double othersBefore = cpuSeconds(cluster.node(1)) + cpuSeconds(cluster.node(3));
@@ -175,13 +172,5 @@ final class WipedNodeIT {
         return node.askAdmin(channel -> RepairServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(5, TimeUnit.SECONDS)
                 .getRepairStatus(GetRepairStatusRequest.getDefaultInstance()));
-    }
-
-    private static void wipe(Path data) throws IOException {
-        try (Stream<Path> files = Files.walk(data)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
     }
 }
