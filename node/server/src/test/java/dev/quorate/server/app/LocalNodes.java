@@ -1,5 +1,6 @@
 package dev.quorate.server.app;
 
+import dev.quorate.core.FreePorts;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
@@ -10,40 +11,28 @@ import dev.quorate.server.config.NodeSettings;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ThreadLocalRandom;
 
-/** Whole nodes in this JVM, over real sockets and files: each has its own event loop and its own directory. */
+/** Whole nodes in this JVM, over real sockets and files: each has two event loops and its own directory. */
 final class LocalNodes implements AutoCloseable {
     private static final String SEED = "000102030405060708090a0b0c0d0e0f";
     private static final String STORAGE =
             "storage: {dir: data, logSegment: 8MiB, logQueue: 1MiB, map: 64MiB, reserve: 0B, reservePercent: 0}\n";
 
-    /** The system may give a port again that no node has taken yet. */
-    private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
-
     /** {@code QUORATE_LOOPS=4} runs all tests with so many loops. */
     private static final Map<String, String> LOOPS =
-            Map.of("QUORATE_LOOPS", System.getenv().getOrDefault("QUORATE_LOOPS", "1"));
+            Map.of("QUORATE_LOOPS", System.getenv().getOrDefault("QUORATE_LOOPS", "2"));
 
-    private static final int PORTS = 4_000;
-
-    /** Below the ports that the kernel gives out, and apart for the two JVMs of the build: a port is free while its node is down. */
-    private static final int FIRST_PORT = 12_000 + PORTS * (Integer.getInteger("fork", 0) % 2);
+    /** For clients, peers and administration. */
+    private static final int PORTS_OF_A_NODE = 3;
 
     private final Path folder;
     private final SortedMap<Integer, Integer> firstPorts = new TreeMap<>();
@@ -68,7 +57,7 @@ final class LocalNodes implements AutoCloseable {
     static LocalNodes start(Path folder, int count, String extraYaml, LifecycleConfig lifecycle) throws Exception {
         LocalNodes nodes = new LocalNodes(folder, extraYaml, lifecycle);
         for (int number = 1; number <= count; number++) {
-            nodes.firstPorts.put(number, freePort());
+            nodes.firstPorts.put(number, FreePorts.firstOf(PORTS_OF_A_NODE));
         }
         for (int number = 1; number <= count; number++) {
             nodes.startNode(number);
@@ -110,13 +99,7 @@ final class LocalNodes implements AutoCloseable {
         for (NodeProcess seed : running.values()) {
             seeds.add("'" + seed.peerAddress() + "'");
         }
-        firstPorts.computeIfAbsent(key, unknown -> {
-            try {
-                return freePort();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
+        firstPorts.computeIfAbsent(key, unknown -> FreePorts.firstOf(PORTS_OF_A_NODE));
         return "join: {seeds: [" + String.join(", ", seeds) + "]" + (token.isEmpty() ? "" : ", token: " + token)
                 + ", host: h" + key
                 + "}\nlisten: {client: '"
@@ -198,29 +181,6 @@ final class LocalNodes implements AutoCloseable {
 
     private ManagedChannel shared(Address address) {
         return byAddress.computeIfAbsent(address.toString(), text -> channel(address));
-    }
-
-    /** The first of three in a row. */
-    private static int freePort() throws IOException {
-        while (true) {
-            try (ServerSocket first =
-                            bind(FIRST_PORT + ThreadLocalRandom.current().nextInt(PORTS - 2));
-                    ServerSocket second = bind(first.getLocalPort() + 1);
-                    ServerSocket third = bind(first.getLocalPort() + 2)) {
-                List<Integer> ports = List.of(first.getLocalPort(), second.getLocalPort(), third.getLocalPort());
-                if (Collections.disjoint(GIVEN, ports)) {
-                    GIVEN.addAll(ports);
-                    return first.getLocalPort();
-                }
-            } catch (IOException taken) {
-                // One of the three is in use: try elsewhere.
-                continue;
-            }
-        }
-    }
-
-    private static ServerSocket bind(int port) throws IOException {
-        return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
     }
 
     @Override
