@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param datacenters of each machine, from 0; empty if there is only one
  * @param level of the first ring
- * @param formerRelease a bit per machine: these begin with a release that supports only the first level
+ * @param formerRelease a bit per machine: these begin with a release that supports no level above {@code level}
  * @param localPercent of the operations ask for a local quorum; below 100
  */
 public record Deployment(
@@ -49,7 +49,7 @@ public record Deployment(
 
     /** The highest level that the machine's first release supports. */
     int firstSupportedLevel(int machine) {
-        return (formerRelease >> (machine - 1) & 1) == 1 ? Feature.FIRST_LEVEL : Feature.LATEST_LEVEL;
+        return (formerRelease >> (machine - 1) & 1) == 1 ? level : Feature.LATEST_LEVEL;
     }
 
     /** Never for the checks after the faults, whose pick is 0. */

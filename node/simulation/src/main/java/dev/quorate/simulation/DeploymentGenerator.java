@@ -10,6 +10,8 @@ final class DeploymentGenerator {
 
     /** Among the plans in which no voter loses its disk; that makes a third of all. */
     private static final double UPGRADES = 0.43;
+    /** Among the upgrades; the others begin at the first level. */
+    private static final double FROM_PREVIOUS_LEVEL = 0.5;
     /** Among the plans without an upgrade. */
     private static final double AT_LATEST_LEVEL = 0.75;
 
@@ -36,6 +38,14 @@ final class DeploymentGenerator {
     }
 
     Plan generate() {
+        // With its own random numbers, so that a seed has the same faults and operations at either level.
+        boolean previous =
+                SimRandom.fork(base.setup().seed(), "former level", 0).chance(FROM_PREVIOUS_LEVEL);
+        return generate(previous ? Feature.LATEST_LEVEL - 1 : Feature.FIRST_LEVEL);
+    }
+
+    /** @param formerLevel the highest level of the former release, if the plan has an upgrade */
+    Plan generate(int formerLevel) {
         boolean ringMayChange = faults.stream().noneMatch(fault -> PlanGenerator.AMNESIA.contains(fault.kind()));
         boolean upgrades = ringMayChange && random.chance(UPGRADES);
         boolean latest = !upgrades && random.chance(AT_LATEST_LEVEL);
@@ -43,7 +53,7 @@ final class DeploymentGenerator {
         int localPercent = latest && !datacenters.isEmpty() ? random.pick(List.of(30, 60, 95)) : upgrades ? 15 : 0;
         Deployment deployment = new Deployment(
                 datacenters,
-                latest ? Feature.LATEST_LEVEL : Feature.FIRST_LEVEL,
+                latest ? Feature.LATEST_LEVEL : upgrades ? formerLevel : Feature.FIRST_LEVEL,
                 upgrades ? addUpgrade() : 0,
                 localPercent,
                 ringMayChange && (latest || upgrades) ? addLifecycle(latest) : Deployment.Lifecycle.NONE);

@@ -91,7 +91,7 @@ public record Fault(
         DATACENTER_LOST,
         /** A machine starts again with the release that supports the latest level. */
         NEW_RELEASE,
-        /** A machine goes back to the release that supports only the first level. */
+        /** A machine goes back to the release that supports no level above that of the first ring. */
         FORMER_RELEASE
     }
 }

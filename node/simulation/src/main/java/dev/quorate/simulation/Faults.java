@@ -136,7 +136,7 @@ final class Faults {
             case NEW_ADDRESSES -> moveTogether(fault);
             case DATACENTER_LOST -> loseDatacenter(fault);
             case NEW_RELEASE -> install(machine, Feature.LATEST_LEVEL, fault);
-            case FORMER_RELEASE -> install(machine, Feature.FIRST_LEVEL, fault);
+            case FORMER_RELEASE -> install(machine, deployment.level(), fault);
             case FULL_DISK -> fillDisk(process, fault);
             case LINK_BREAK -> networkFaults.breakConnections(fault);
             case APPLIED_BUT_REPORTED_FAILED -> networkFaults.failDeliveries(fault);

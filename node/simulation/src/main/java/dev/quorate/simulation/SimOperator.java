@@ -49,8 +49,9 @@ final class SimOperator {
         asked.loop().run(() -> asked.core().whole().topology().upgrade(PATIENCE, outcome -> {}));
     }
 
+    /** For a former release, the ring has the latest level already. */
     private static boolean knows(SimProcess process, RingChange.Command command) {
-        return command != RingChange.Command.UPGRADE || process.supportedLevel() > Feature.FIRST_LEVEL;
+        return command != RingChange.Command.UPGRADE || process.supportedLevel() == Feature.LATEST_LEVEL;
     }
 
     private void operate(Topology topology, RingChange change) {

@@ -2,8 +2,10 @@ package dev.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ring.Feature;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -46,5 +48,15 @@ class SimulationTest {
                         .filter(seed -> PlanGenerator.plan(seed).deployment().formerRelease() != 0)
                         .count())
                 .isBetween(450L, 550L);
+    }
+
+    @Test
+    void upgradesBeginAtTheFirstLevelAndAtThePreviousOne() {
+        assertThat(LongStream.rangeClosed(1, 300)
+                        .mapToObj(seed -> PlanGenerator.plan(seed).deployment())
+                        .filter(deployment -> deployment.formerRelease() != 0)
+                        .collect(Collectors.groupingBy(Deployment::level, Collectors.counting())))
+                .containsOnlyKeys(Feature.FIRST_LEVEL, Feature.LATEST_LEVEL - 1)
+                .allSatisfy((level, plans) -> assertThat(plans).isGreaterThan(30));
     }
 }
