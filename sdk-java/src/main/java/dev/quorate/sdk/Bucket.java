@@ -2,7 +2,6 @@ package dev.quorate.sdk;
 
 import static java.util.Objects.requireNonNull;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -23,12 +22,13 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code put(key, versioned)} and {@code delete(key, versioned)} supersede exactly what the answer they come from held: after a get,
  *       all its siblings, whether the resolver or the program made one of them. Values written meanwhile stay as siblings. If the answer held
  *       nothing, nothing is superseded.
- *   <li>{@code put(key, value)} and {@code delete(key)} continue this client's own last answered write of the key: they supersede it and
- *       what it superseded, and nothing that others wrote since. What anyone read in between plays no part, so a value that the program
- *       has never looked at is not replaced behind its back. (An answer to a write with {@code returnSiblings} counts as looked at.)
- *   <li>The first such write of a key in a client has nothing to continue and goes without a context: the bucket's policy decides; by default
- *       the write supersedes what its coordinator holds. The same is true once the key's context has been pushed out by those of more
- *       than {@link QuorateClient.Builder#maxCarriedContexts} other keys.
+ *   <li>{@code put(key, value)} and {@code delete(key)} are <i>plain</i> writes. With the bucket's default policy, {@code overwrite-seen}, they
+ *       supersede every write that a majority of the owners had acknowledged before the call, whichever client made it. That needs cluster
+ *       level 3, a majority as W, a majority of owners that answer, and a first attempt; {@link Report#overwrote()} confirms it. Otherwise an
+ *       earlier value may stay as a sibling. So may a write that overlaps this one.
+ *   <li>Under every policy, a write without a {@code Versioned} supersedes this client's own last answered write of the key, whose context the
+ *       client remembers for up to {@link QuorateClient.Builder#maxCarriedContexts} keys. With the policies {@code sibling} and
+ *       {@code reject}, it supersedes nothing that others wrote since, unless {@code returnSiblings} has shown that.
  *   <li>{@code update} reads, resolves, changes and writes; it supersedes exactly what it read.
  * </ul>
  *
@@ -80,7 +80,7 @@ public final class Bucket<T> {
         return waiting.await(read(key, options, true), options.timeout(), false);
     }
 
-    /** Continues this client's own last write of the key; see the class comment. */
+    /** Replaces what the key holds, whichever client wrote it; the class comment has the terms. */
     public Versioned<T> put(String key, T value) {
         return put(utf8(key), value, WriteOptions.DEFAULT);
     }
@@ -118,15 +118,17 @@ public final class Bucket<T> {
     }
 
     /**
-     * Creates a key. Of writers that did not know of each other, at most one gets an answer whose {@code report().alone()} is true. If it is
-     * false, too few owners could tell or the cluster is below level 3, and another writer may have succeeded too.
+     * Creates a key. Of writers that race for it, at most one succeeds. With {@link Consistency#LOCAL_QUORUM} that holds only among the writers
+     * of one datacenter, and below cluster level 3 only among those that reach the same coordinator. A W below a majority does not weaken it:
+     * success still needs a majority of the owners.
      *
-     * <p>If an owner had accepted another value meanwhile, this call deletes its own value again, within a second timeout, and fails as for
-     * an existing key. Readers may have seen the value in between. All writers of a race may fail so, and leave the key absent: read it
-     * before you rely on another value. This is no lock: nothing stops a holder that was suspended.
+     * <p>If an owner had accepted another value meanwhile, this call deletes its own value again, within a second timeout. Readers may have seen
+     * the value in between. Since the rival may withdraw too, the call tries up to five times within its deadline, with random pauses. In rare
+     * cases all writers fail and the key stays absent. This is no lock: nothing stops a holder that was suspended.
      *
-     * @throws QuorateException with {@code PRECONDITION_FAILED} when the key has or had another value; also with {@code outcomeUnknown()}
-     *     if the own value may still be there, as a sibling
+     * @throws QuorateException with {@code PRECONDITION_FAILED} when the key has or had another value, and then with {@code outcomeUnknown()}
+     *     if the own value may still be there, as a sibling; with {@code QUORUM_NOT_MET} and {@code outcomeUnknown()} when the value was stored,
+     *     but too few owners could confirm that it is the only one
      */
     public Versioned<T> putIfAbsent(String key, T value) {
         return putIfAbsent(utf8(key), value, WriteOptions.DEFAULT);
@@ -162,7 +164,7 @@ public final class Bucket<T> {
         return put(key, value, requireNonNull(options, "options").withIfCurrent(true));
     }
 
-    /** Continues this client's own last write of the key; see the class comment. */
+    /** Deletes what the key holds, whichever client wrote it; the class comment has the terms. */
     public Versioned<T> delete(String key) {
         return delete(utf8(key), WriteOptions.DEFAULT);
     }
@@ -194,7 +196,10 @@ public final class Bucket<T> {
     }
 
     /**
-     * Reads, resolves, changes and writes. The change gets null for an absent key, and deletes by answering null; it may run several times
+     * Reads, resolves, changes and writes, which is not atomic: with {@link Resolver#latest()}, concurrent updates by different clients all
+     * succeed and only one counts. They leave siblings, so use a resolver that merges them, or {@link MergedType} for counters, sets and maps.
+     *
+     * <p>The change gets null for an absent key, and deletes by answering null; it may run several times
      * and so should do nothing else. It runs on the calling thread.
      *
      * <p>When a node fails or falls silent before it has answered the write, all of this is done again through another node, if that does no
@@ -209,12 +214,18 @@ public final class Bucket<T> {
         return update(utf8(key), change, ReadOptions.DEFAULT, WriteOptions.DEFAULT);
     }
 
-    /** @param writing its timeout is that of the whole update. The new value has its expiry, or the bucket's: not that of the old value */
+    /**
+     * @param writing its timeout is that of the whole update. The read uses the bucket's R, or a local quorum if the write does. The new value
+     *     takes over the old value's expiry only with {@link WriteOptions#withKeepTtl}
+     */
     public Versioned<T> update(String key, UnaryOperator<@Nullable T> change, WriteOptions writing) {
         return update(utf8(key), change, ReadOptions.DEFAULT, writing);
     }
 
-    /** @param writing as in {@link #update(String, UnaryOperator, WriteOptions)} */
+    /**
+     * @param reading its timeout bounds each read, within that of the whole update
+     * @param writing as in {@link #update(String, UnaryOperator, WriteOptions)}
+     */
     public Versioned<T> update(
             byte[] key, UnaryOperator<@Nullable T> change, ReadOptions reading, WriteOptions writing) {
         requireNonNull(change, "change");
@@ -360,7 +371,7 @@ public final class Bucket<T> {
     }
 
     public Map<String, Outcome<T>> multiGet(Collection<String> keys, ReadOptions options) {
-        requireNonNull(keys, "keys").forEach(key -> requireNonNull(key, "a key of keys"));
+        requireNonNull(keys, "keys").forEach(key -> Utf8.check("a key of keys", requireNonNull(key, "a key of keys")));
         requireNonNull(options, "options");
         return outcomes(keys, (key, wait) -> read(utf8(key), options, wait), options.timeout(), false);
     }
@@ -374,7 +385,7 @@ public final class Bucket<T> {
         // A copy: other threads may change the map meanwhile, and a value that is gone would delete.
         Map<String, T> checked = new LinkedHashMap<>(requireNonNull(values, "values"));
         checked.forEach((key, value) -> {
-            requireNonNull(key, "a key of values");
+            Utf8.check("a key of values", requireNonNull(key, "a key of values"));
             requireNonNull(value, "a value of values"); // before anything is written; null would delete
         });
         requireNonNull(options, "options");
@@ -483,6 +494,6 @@ public final class Bucket<T> {
     }
 
     static byte[] utf8(String key) {
-        return requireNonNull(key, "key").getBytes(StandardCharsets.UTF_8);
+        return Utf8.encode("key", requireNonNull(key, "key"));
     }
 }

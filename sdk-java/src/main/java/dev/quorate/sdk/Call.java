@@ -28,6 +28,8 @@ abstract class Call<A> extends Exchange implements Runnable {
         NEW,
         /** Earlier writes of the same key. */
         LANE,
+        /** The read that finds the expiry to keep. */
+        EXPIRY,
         /** The first topology. */
         TOPOLOGY,
         /** The present topology; see {@link TopologyCheck}. */

@@ -76,6 +76,7 @@ final class CallExpiry {
             case NODE -> "";
             case LANE -> ", spent waiting for earlier writes of this key";
             case TOPOLOGY -> ", and no seed has returned the topology yet";
+            case EXPIRY -> ", spent reading the expiry to keep";
             case REFRESH -> ", spent waiting for the present topology";
             case RECONNECT -> ", spent waiting for the coordinator to come back";
             case DELAY -> ", spent waiting to try again";

@@ -24,9 +24,9 @@ public interface Codec<T> {
         return of(byte[]::clone, bytes -> bytes);
     }
 
-    /** Text; bytes that are not UTF-8 are an error rather than question marks. */
+    /** Text. Bytes that are not UTF-8, and strings with half a surrogate pair, are an error rather than question marks. */
     static Codec<String> utf8() {
-        return of(text -> text.getBytes(StandardCharsets.UTF_8), Codec::strictUtf8);
+        return of(text -> Utf8.encode("the text", text), Codec::strictUtf8);
     }
 
     /** A codec of two functions. */

@@ -1,19 +1,32 @@
 package dev.quorate.sdk;
 
+import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.sdk.routing.Ring;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One {@code putIfAbsent}: a put with that condition, and the deletion of its value if an owner held another one. Holds the key's lane for
- * both, so that no later write of this client continues a value that is about to be withdrawn.
+ * One {@code putIfAbsent}: a put with that condition, which succeeds only if its value is known to be the only one. A contested value is
+ * withdrawn, and the put is made again, because the rival may have withdrawn too. Holds the key's lane throughout, so that no later write of
+ * this client continues a value that is about to be withdrawn.
  */
 final class Creation<T> {
+    private static final int MAX_ROUNDS = 5;
+
+    /** The bound of the random pause before the second round. It doubles with each round. */
+    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
+
     private final Engine engine;
     private final ValueShape<T> shape;
     private final WriteOptions options;
-    private final WriteCall<T> put;
+
+    // One step runs at a time, each started by the end of the one before.
+    private volatile WriteCall<T> put;
 
     Creation(Engine engine, ValueShape<T> shape, byte[] key, T value, WriteOptions options, long startNanos) {
         this.engine = engine;
@@ -35,11 +48,71 @@ final class Creation<T> {
     CompletableFuture<Versioned<T>> run(boolean waitForAdmission) {
         LaneCall entry = new LaneCall(engine, shape.bucket(), put.keyBytes, put.startNanos, put.deadlineNanos);
         engine.submit(entry, put.keyBytes.length + put.valueBytes(), waitForAdmission);
-        return entry.result.thenCompose(lane -> submit(put, lane)
-                .thenCompose(answer -> answer.report().contested()
-                        ? withdraw(answer, lane)
-                        : CompletableFuture.completedFuture(answer))
-                .whenComplete((answer, failure) -> engine.release(entry)));
+        return entry.result.thenCompose(
+                lane -> round(1, lane).whenComplete((answer, failure) -> engine.release(entry)));
+    }
+
+    private CompletableFuture<Versioned<T>> round(int number, WriteLanes.Lane lane) {
+        return submit(put, lane)
+                .handle((written, failure) -> failure == null ? judge(written, number, lane) : refused(failure, number))
+                .thenCompose(Function.identity());
+    }
+
+    private CompletableFuture<Versioned<T>> refused(Throwable failure, int round) {
+        boolean rivalStayed = round > 1
+                && failure instanceof QuorateException known
+                && known.reason() == QuorateException.Reason.PRECONDITION_FAILED
+                && !known.outcomeUnknown();
+        return CompletableFuture.failedFuture(rivalStayed ? conflict(null) : failure);
+    }
+
+    private CompletableFuture<Versioned<T>> judge(Versioned<T> written, int round, WriteLanes.Lane lane) {
+        Report report = written.report();
+        if (report.contested()) {
+            return withdraw(written, round, lane);
+        }
+        Ring ring = engine.ring();
+        if (report.alone() || (ring != null && ring.level() < TopologyCheck.LIFECYCLE_LEVEL)) {
+            return CompletableFuture.completedFuture(written);
+        }
+        return readMajority()
+                .handle((read, failure) -> {
+                    if (failure != null) {
+                        throw unconfirmed("the read to check that failed: " + failure.getMessage(), failure);
+                    }
+                    return read;
+                })
+                .thenCompose(read -> confirm(written, read, round, lane));
+    }
+
+    private CompletableFuture<Versioned<T>> readMajority() {
+        ReadOptions majority = ReadOptions.DEFAULT
+                .withConsistency(put.isLocalQuorum() ? Consistency.LOCAL_QUORUM : Consistency.QUORUM)
+                .withMode(Mode.STRICT);
+        ReadCall<T> read = new ReadCall<>(engine, shape, put.keyBytes, majority, System.nanoTime(), put.deadlineNanos);
+        engine.submitAdmitted(read);
+        return read.result;
+    }
+
+    // Of two writers that each write to a majority and then read one, at least one sees the other's value.
+    private CompletableFuture<Versioned<T>> confirm(
+            Versioned<T> written, Versioned<T> read, int round, WriteLanes.Lane lane) {
+        List<Sibling> values = read.stored().stream().filter(Sibling::hasValue).toList();
+        if (read.isPartial()
+                || values.size() > 1
+                || values.stream().anyMatch(value -> !put.hasValue(value.getValue()))) {
+            return withdraw(written, round, lane);
+        }
+        int owners = written.report().primaries();
+        int majority = read.report().required();
+        if (owners < majority) {
+            throw unconfirmed(
+                    "%s of the %s owners that make a majority acknowledged it".formatted(owners, majority), null);
+        }
+        if (values.isEmpty()) {
+            throw unconfirmed("a read of a majority no longer showed it", null);
+        }
+        return CompletableFuture.completedFuture(written);
     }
 
     private CompletableFuture<Versioned<T>> submit(WriteCall<T> write, WriteLanes.Lane lane) {
@@ -52,7 +125,7 @@ final class Creation<T> {
 
     // The deletion has a deadline of its own, since the put may have used up its time. It may go to any node: two
     // deletions of one value leave what one leaves.
-    private CompletableFuture<Versioned<T>> withdraw(Versioned<T> written, WriteLanes.Lane lane) {
+    private CompletableFuture<Versioned<T>> withdraw(Versioned<T> written, int round, WriteLanes.Lane lane) {
         long nowNanos = System.nanoTime();
         WriteCall<T> delete = new WriteCall<>(
                 engine,
@@ -64,15 +137,40 @@ final class Creation<T> {
                 nowNanos,
                 engine.deadlineNanos(nowNanos, options.timeout()));
         delete.persistent = true;
-        return submit(delete, lane).handle((deleted, failure) -> {
-            throw conflict(failure);
-        });
+        return submit(delete, lane)
+                .handle((deleted, failure) -> {
+                    long pauseNanos = ThreadLocalRandom.current().nextLong(FIRST_PAUSE_NANOS << (round - 1));
+                    // A round that runs into the deadline would turn a clear refusal into an unknown outcome.
+                    long endedNanos = System.nanoTime();
+                    boolean inTime = pauseNanos + (endedNanos - put.startNanos) < put.deadlineNanos - endedNanos;
+                    if (failure != null || mayBeDuplicated() || round == MAX_ROUNDS || !inTime) {
+                        throw conflict(failure);
+                    }
+                    put = put.againAfter(pauseNanos);
+                    return round(round + 1, lane);
+                })
+                .thenCompose(Function.identity());
+    }
+
+    /** An earlier attempt at another coordinator has a version of its own, which the deletion does not cover. */
+    private boolean mayBeDuplicated() {
+        return put.uncertain != null && options.allowDuplicates();
+    }
+
+    private QuorateException unconfirmed(String why, @Nullable Throwable cause) {
+        return new QuorateException(
+                QuorateException.Reason.QUORUM_NOT_MET,
+                "the value of the key '" + put.key.toStringUtf8() + "' was stored, but may not be the only one: " + why
+                        + ". Read the key when a majority of its owners is reachable",
+                true,
+                true,
+                List.of(),
+                Map.of("condition", "if_absent"),
+                cause);
     }
 
     /** @param failure of the deletion, null if it succeeded */
     private QuorateException conflict(@Nullable Throwable failure) {
-        // An earlier attempt at another coordinator has a version of its own, which the deletion does not cover.
-        boolean duplicate = put.uncertain != null && options.allowDuplicates();
         return new QuorateException(
                 QuorateException.Reason.PRECONDITION_FAILED,
                 "the key '" + put.key.toStringUtf8() + "' got another value at the same time; "
@@ -81,7 +179,7 @@ final class Creation<T> {
                                 : "this client could not delete its own value, which may stay as a sibling: "
                                         + failure.getMessage()),
                 false,
-                failure != null || duplicate,
+                failure != null || mayBeDuplicated(),
                 List.of(),
                 Map.of("condition", "if_absent", "contested", "true"),
                 failure);

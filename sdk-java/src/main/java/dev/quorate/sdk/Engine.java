@@ -419,7 +419,7 @@ final class Engine implements Cluster.Listener {
     }
 
     // A remembered context can outlive what it names, for example when a node came back with older data. Nothing
-    // was written then; the write goes on as one that has seen nothing, which replaces nothing.
+    // was written then; the write goes on without a context, like the client's first write of the key.
     private boolean dropsRefusedContext(Call<?> call, Failure failure) {
         return failure.kind() == Failure.Kind.ANSWERED
                 && RetryPolicy.reason(failure) == QuorateException.Reason.CONTEXT_INVALID

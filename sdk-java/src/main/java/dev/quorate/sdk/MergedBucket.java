@@ -59,8 +59,7 @@ public final class MergedBucket<T> {
         requireNonNull(key, "key");
         requireNonNull(change, "change");
         WriteOptions writing = exact(requireNonNull(options, "options")).withAllowDuplicates(true);
-        ReadOptions reading =
-                ReadOptions.DEFAULT.withConsistency(writing.consistency()).withMode(writing.mode());
+        ReadOptions reading = Options.readingLike(writing);
         UnaryOperator<@Nullable MergedValue> step = old -> changed(old == null ? empty : old, change);
         return view(stored.update(Bucket.utf8(key), step, reading, writing).orElse(empty));
     }

@@ -34,6 +34,18 @@ final class Options {
         }
     }
 
+    /** Rounded up to whole seconds, and within the bounds that nodes accept. */
+    static Duration nearestLifetime(Duration left) {
+        long seconds = left.toSeconds() + (left.toNanosPart() > 0 ? 1 : 0);
+        return Duration.ofSeconds(
+                Math.max(SHORTEST_LIFETIME.toSeconds(), Math.min(seconds, LONGEST_LIFETIME.toSeconds())));
+    }
+
+    /** For a read that prepares this write. */
+    static ReadOptions readingLike(WriteOptions writing) {
+        return ReadOptions.DEFAULT.withConsistency(writing.consistency()).withMode(writing.mode());
+    }
+
     static com.google.protobuf.Duration toWire(Duration duration) {
         return com.google.protobuf.Duration.newBuilder()
                 .setSeconds(duration.toSeconds())

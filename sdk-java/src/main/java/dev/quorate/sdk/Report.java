@@ -16,7 +16,10 @@ import java.util.List;
  * @param alone for a write with a condition: more than half of the owners stored it, and none held another value. Of conditional writes
  *     that did not know of each other, at most one is alone while their values live
  * @param contested for a write with a condition: an owner held another value, which is now a sibling. If neither this nor {@code alone} is
- *     set, too few owners could tell, or the cluster is below level 3
+ *     set, too few owners could tell, a delete was concurrent, or the cluster is below level 3
+ * @param overwrote for a plain write (see {@link Bucket}): it superseded every write that a majority of the owners had acknowledged before it
+ *     began. False if W is below a majority, too few owners answered, a retry wrote it, or the cluster is below level 3
+ * @param rewritten for a plain write: an owner held a value that the coordinator lacked, so the coordinator wrote a second time to supersede it
  */
 public record Report(
         String coordinator,
@@ -26,13 +29,28 @@ public record Report(
         List<String> nodes,
         List<String> hinted,
         boolean alone,
-        boolean contested) {
+        boolean contested,
+        boolean overwrote,
+        boolean rewritten) {
     static final Report NONE = new Report("", 0, 0, 0, List.of(), List.of());
 
     public Report {
         requireNonNull(coordinator, "coordinator");
         nodes = List.copyOf(requireNonNull(nodes, "nodes"));
         hinted = List.copyOf(requireNonNull(hinted, "hinted"));
+    }
+
+    /** Without {@code overwrote} and {@code rewritten}. */
+    public Report(
+            String coordinator,
+            int acknowledgements,
+            int primaries,
+            int required,
+            List<String> nodes,
+            List<String> hinted,
+            boolean alone,
+            boolean contested) {
+        this(coordinator, acknowledgements, primaries, required, nodes, hinted, alone, contested, false, false);
     }
 
     /** Of an operation without a condition. */

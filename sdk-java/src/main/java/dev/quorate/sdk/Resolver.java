@@ -14,7 +14,10 @@ import java.util.function.BinaryOperator;
 public interface Resolver<T> {
     T resolve(List<T> siblings);
 
-    /** Keeps the last write, and drops the others. */
+    /**
+     * Keeps the last write and drops the others, so {@code update} with this resolver is not atomic: of concurrent updates by different
+     * clients, all succeed and only one counts. Use {@link MergedType} for counters, sets and maps.
+     */
     static <T> Resolver<T> latest() {
         return siblings -> siblings.get(siblings.size() - 1);
     }

@@ -6,7 +6,6 @@ import com.google.protobuf.ByteString;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +31,7 @@ public final class ScanOptions {
 
     /** Only keys that begin with it. Nodes still read every record. */
     public ScanOptions withPrefix(String prefix) {
-        return withPrefix(requireNonNull(prefix, "prefix").getBytes(StandardCharsets.UTF_8));
+        return withPrefix(Utf8.encode("prefix", requireNonNull(prefix, "prefix")));
     }
 
     public ScanOptions withPrefix(byte[] prefix) {
@@ -61,7 +60,7 @@ public final class ScanOptions {
         return with(request.toBuilder().setFirstHash(bytes(first)).setLastHash(bytes(last)));
     }
 
-    /** One of {@code count} equal hash ranges, numbered from 0, for scans side by side. Together they give every key once. */
+    /** One of {@code count} equal hash ranges, numbered from 0, for scans side by side. Together they give every key once. It replaces an earlier range. */
     public ScanOptions withPart(int index, int count) {
         if (count < 1) {
             throw new IllegalArgumentException("count is " + count + ", below 1");

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * for the same request. Confined to the client's loop.
  */
 final class TopologyCheck {
-    private static final int LIFECYCLE_LEVEL = 3;
+    static final int LIFECYCLE_LEVEL = 3;
 
     private final RingFetcher fetcher;
     private final Consumer<Call<?>> dispatch;

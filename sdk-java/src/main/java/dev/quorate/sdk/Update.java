@@ -49,7 +49,11 @@ final class Update<T> {
         this.shape = shape;
         this.key = key;
         this.change = change;
-        this.reading = reading;
+        // A quorum of all owners need not overlap a local one, so such a read could miss the previous update.
+        boolean local = writing.consistency() == Consistency.LOCAL_QUORUM
+                && writing.w() == null
+                && reading.consistency() == Consistency.DEFAULT;
+        this.reading = local ? reading.withConsistency(Consistency.LOCAL_QUORUM) : reading;
         this.writing = writing;
         this.changeRunsOn = changeRunsOn;
         this.deadlineNanos = engine.deadlineNanos(startNanos, writing.timeout());
@@ -65,7 +69,12 @@ final class Update<T> {
     }
 
     private CompletableFuture<Versioned<T>> round(int number, WriteLanes.Lane lane) {
-        ReadCall<T> read = new ReadCall<>(engine, shape, key, reading, System.nanoTime(), deadlineNanos);
+        long nowNanos = System.nanoTime();
+        long leftNanos = deadlineNanos - nowNanos;
+        long readNanos = reading.timeout() == null
+                ? leftNanos
+                : Math.min(leftNanos, reading.timeout().toNanos());
+        ReadCall<T> read = new ReadCall<>(engine, shape, key, reading, nowNanos, nowNanos + readNanos);
         read.persistent = true;
         engine.submitAdmitted(read);
         return read.result
@@ -110,6 +119,7 @@ final class Update<T> {
                 System.nanoTime(),
                 deadlineNanos);
         write.repetition = new Repetition<>(shape, step(), writing.allowDuplicates(), changeRunsOn);
+        write.keepExpiryOf(seen);
         write.persistent = true;
         write.lane = lane;
         WriteCall<T> before = lastWrite;

@@ -174,7 +174,14 @@ public final class Versioned<T> {
                 report.getNodesList(),
                 report.getHintedList(),
                 report.getAlone(),
-                report.getContested());
+                report.getContested(),
+                report.getOverwrote(),
+                report.getRewritten());
+    }
+
+    /** The siblings as the node sent them; no codec runs. */
+    List<dev.quorate.proto.kv.v1.Sibling> stored() {
+        return stored;
     }
 
     private Sibling<T> decode(dev.quorate.proto.kv.v1.Sibling sibling) {
@@ -189,7 +196,7 @@ public final class Versioned<T> {
                 sibling.hasExpireTime() ? instant(sibling.getExpireTime()) : null);
     }
 
-    private static Instant instant(Timestamp time) {
+    static Instant instant(Timestamp time) {
         return Instant.ofEpochSecond(time.getSeconds(), time.getNanos());
     }
 

@@ -10,6 +10,7 @@ import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.Report;
 import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.sdk.transport.NodeConnection;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +27,10 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     @Nullable
     Repetition<T> repetition;
 
-    /** The node did not take the context that this client remembered. */
-    private boolean contextRefused;
+    /** The put is to keep the key's expiry, and no read has shown that yet. */
+    private boolean needsExpiry;
+
+    private long pauseNanos;
 
     /**
      * @param value null to delete
@@ -66,6 +69,63 @@ final class WriteCall<T> extends Call<Versioned<T>> {
         if (encoded != null && options.expireAfter() != null) {
             wireOptions.setExpireAfter(Options.toWire(options.expireAfter()));
         }
+        this.needsExpiry = encoded != null && options.keepTtl() && !options.ifAbsent();
+    }
+
+    private WriteCall(WriteCall<T> earlier, long pauseNanos) {
+        super(earlier.engine, earlier.bucket, earlier.keyBytes, false, System.nanoTime(), earlier.deadlineNanos);
+        this.shape = earlier.shape;
+        this.value = earlier.value;
+        this.encoded = earlier.encoded;
+        this.explicitContext = earlier.explicitContext;
+        this.options = earlier.options;
+        this.wireOptions = earlier.wireOptions.clone().setRequestId(engine.newRequestId());
+        this.pauseNanos = pauseNanos;
+    }
+
+    /** A new write of the same bytes with the same deadline, for a caller that holds the key's lane. */
+    WriteCall<T> againAfter(long pauseNanos) {
+        return new WriteCall<>(this, pauseNanos);
+    }
+
+    /** Takes over the expiry that this read showed, if the options ask for it. */
+    void keepExpiryOf(Versioned<T> read) {
+        if (needsExpiry) {
+            needsExpiry = false;
+            KeptExpiries.keep(read.stored(), Instant.now(), wireOptions);
+        }
+    }
+
+    @Override
+    void proceed() {
+        if (needsExpiry) {
+            readExpiry();
+        } else if (pauseNanos > 0) {
+            stage = Stage.DELAY;
+            resumeAtNanos = startNanos + pauseNanos;
+        } else {
+            engine.dispatch(this);
+        }
+    }
+
+    // The read starts only when it is this write's turn, so it sees the expiry of the client's earlier writes.
+    private void readExpiry() {
+        stage = Stage.EXPIRY;
+        ReadCall<T> read =
+                new ReadCall<>(engine, shape, keyBytes, Options.readingLike(options), System.nanoTime(), deadlineNanos);
+        var unused = read.result.whenComplete((answer, failure) -> {
+            if (failure != null) {
+                engine.fail(this, (QuorateException) failure);
+            } else if (stage == Stage.EXPIRY) {
+                keepExpiryOf(answer);
+                engine.dispatch(this);
+            }
+        });
+        engine.start(read);
+    }
+
+    boolean hasValue(ByteString bytes) {
+        return bytes.equals(encoded);
     }
 
     int valueBytes() {
@@ -118,7 +178,6 @@ final class WriteCall<T> extends Call<Versioned<T>> {
             return false;
         }
         lane.forget();
-        contextRefused = true;
         return true;
     }
 
@@ -139,8 +198,11 @@ final class WriteCall<T> extends Call<Versioned<T>> {
         int possiblyApplied = possiblyAppliedAttempts();
         boolean ifAbsent = requiresAbsence(possiblyApplied);
         ByteString context = ifAbsent ? ByteString.EMPTY : context();
-        boolean seenNothing = context.isEmpty() && !ifAbsent && (explicitContext != null || contextRefused);
-        wireOptions.setIfAbsent(ifAbsent).setAttempt((seenNothing ? 2 : 1) + possiblyApplied);
+        boolean seenNothing = context.isEmpty() && !ifAbsent && explicitContext != null;
+        wireOptions
+                .setIfAbsent(ifAbsent)
+                .setCarried(explicitContext == null && !context.isEmpty())
+                .setAttempt((seenNothing ? 2 : 1) + possiblyApplied);
         if (encoded == null) {
             return DeleteRequest.newBuilder()
                     .setBucket(bucket)

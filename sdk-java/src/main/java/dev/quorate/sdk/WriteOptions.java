@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeout the deadline of the whole call, retries included
  * @param ifAbsent refuse with {@link QuorateException.Reason#PRECONDITION_FAILED} when R owners know a value, whatever this client
  *     has seen of the key before. Not a lock: two writers may both be accepted, and {@link Report#contested()} tells. Both values stay
- *     then, as siblings; {@link Bucket#putIfAbsent(String, Object)} deletes its own
+ *     then, as siblings; {@link Bucket#putIfAbsent(String, Object)} lets at most one writer succeed
  * @param returnSiblings answer with what the coordinator holds after the write, and a context that has seen all of it
  * @param allowDuplicates retry at another node although an earlier attempt may have been applied. Such a retry never replaces another
  *     write, but the key may come to hold the value twice, as siblings, or again after another client has replaced it; without it the call ends
@@ -21,10 +21,13 @@ import org.jspecify.annotations.Nullable;
  * @param carryContext whether a write without a context of its own continues this client's previous write of the key (see
  *     {@link Bucket}); false sends it blind, neither waiting for earlier writes of the key nor remembered for later ones
  * @param mode which nodes count
- * @param expireAfter the value is not shown after this time, 1 s to 3650 days. A write inherits no expiry from the values that it replaces.
- *     Deletes ignore it. Needs cluster level 3
+ * @param expireAfter the value is not shown after this time, 1 s to 3650 days. A write inherits no expiry from the values that it replaces,
+ *     unless {@code keepTtl} is set. Deletes ignore it. Needs cluster level 3
  * @param ifCurrent refuse with {@link QuorateException.Reason#PRECONDITION_FAILED} when R owners know a value that the {@link Versioned}
  *     of the put or delete has not seen; {@code update} then reads again. Needs cluster level 3
+ * @param keepTtl the new value expires when the key's present value would have, or never if that has no expiry; of siblings, the one that lives
+ *     longest counts. A put reads the key first, with the write's consistency and within its deadline, and so needs the right to read;
+ *     {@code update} uses its own read. {@code expireAfter}, or else the bucket's default, then applies only if the key is absent. Deletes ignore it
  */
 public record WriteOptions(
         Consistency consistency,
@@ -37,7 +40,8 @@ public record WriteOptions(
         boolean carryContext,
         Mode mode,
         @Nullable Duration expireAfter,
-        boolean ifCurrent) {
+        boolean ifCurrent,
+        boolean keepTtl) {
     public static final WriteOptions DEFAULT =
             new WriteOptions(Consistency.DEFAULT, null, null, null, false, false, false, true, Mode.DEFAULT);
 
@@ -54,7 +58,35 @@ public record WriteOptions(
         }
     }
 
-    /** Without {@code expireAfter} and {@code ifCurrent}. */
+    /** Without {@code keepTtl}. */
+    public WriteOptions(
+            Consistency consistency,
+            @Nullable Integer w,
+            @Nullable Integer pw,
+            @Nullable Duration timeout,
+            boolean ifAbsent,
+            boolean returnSiblings,
+            boolean allowDuplicates,
+            boolean carryContext,
+            Mode mode,
+            @Nullable Duration expireAfter,
+            boolean ifCurrent) {
+        this(
+                consistency,
+                w,
+                pw,
+                timeout,
+                ifAbsent,
+                returnSiblings,
+                allowDuplicates,
+                carryContext,
+                mode,
+                expireAfter,
+                ifCurrent,
+                false);
+    }
+
+    /** Without {@code expireAfter}, {@code ifCurrent} and {@code keepTtl}. */
     public WriteOptions(
             Consistency consistency,
             @Nullable Integer w,
@@ -80,7 +112,8 @@ public record WriteOptions(
                 carryContext,
                 mode,
                 expireAfter,
-                ifCurrent);
+                ifCurrent,
+                keepTtl);
     }
 
     public WriteOptions withW(int replicas) {
@@ -95,7 +128,8 @@ public record WriteOptions(
                 carryContext,
                 mode,
                 expireAfter,
-                ifCurrent);
+                ifCurrent,
+                keepTtl);
     }
 
     public WriteOptions withPw(int owners) {
@@ -110,7 +144,8 @@ public record WriteOptions(
                 carryContext,
                 mode,
                 expireAfter,
-                ifCurrent);
+                ifCurrent,
+                keepTtl);
     }
 
     /** Null for the client's. */
@@ -126,7 +161,8 @@ public record WriteOptions(
                 carryContext,
                 mode,
                 expireAfter,
-                ifCurrent);
+                ifCurrent,
+                keepTtl);
     }
 
     public WriteOptions withIfAbsent(boolean only) {
@@ -141,7 +177,8 @@ public record WriteOptions(
                 carryContext,
                 mode,
                 expireAfter,
-                ifCurrent);
+                ifCurrent,
+                keepTtl);
     }
 
     public WriteOptions withReturnSiblings(boolean wanted) {
@@ -156,7 +193,8 @@ public record WriteOptions(
                 carryContext,
                 mode,
                 expireAfter,
-                ifCurrent);
+                ifCurrent,
+                keepTtl);
     }
 
     public WriteOptions withAllowDuplicates(boolean allowed) {
@@ -171,7 +209,8 @@ public record WriteOptions(
                 carryContext,
                 mode,
                 expireAfter,
-                ifCurrent);
+                ifCurrent,
+                keepTtl);
     }
 
     public WriteOptions withCarryContext(boolean carried) {
@@ -186,7 +225,8 @@ public record WriteOptions(
                 carried,
                 mode,
                 expireAfter,
-                ifCurrent);
+                ifCurrent,
+                keepTtl);
     }
 
     public WriteOptions withMode(Mode mode) {
@@ -201,7 +241,8 @@ public record WriteOptions(
                 carryContext,
                 mode,
                 expireAfter,
-                ifCurrent);
+                ifCurrent,
+                keepTtl);
     }
 
     /** Null for the bucket's default, if it has one. */
@@ -217,7 +258,8 @@ public record WriteOptions(
                 carryContext,
                 mode,
                 expireAfter,
-                ifCurrent);
+                ifCurrent,
+                keepTtl);
     }
 
     public WriteOptions withIfCurrent(boolean only) {
@@ -232,6 +274,23 @@ public record WriteOptions(
                 carryContext,
                 mode,
                 expireAfter,
-                only);
+                only,
+                keepTtl);
+    }
+
+    public WriteOptions withKeepTtl(boolean kept) {
+        return new WriteOptions(
+                consistency,
+                w,
+                pw,
+                timeout,
+                ifAbsent,
+                returnSiblings,
+                allowDuplicates,
+                carryContext,
+                mode,
+                expireAfter,
+                ifCurrent,
+                kept);
     }
 }

@@ -46,6 +46,7 @@ class ContextCarryingLawTest {
         List<List<String>> ofClient = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         List<@Nullable Versioned<String>> read = new ArrayList<>(Arrays.asList(null, null, null));
         cluster.replicates = false;
+        cluster.plainWrites = false;
         for (int client = 0; client < 3; client++) {
             // Each begins with a write that has seen nothing, so that no policy for blind writes blurs the law.
             String value = "c" + client;

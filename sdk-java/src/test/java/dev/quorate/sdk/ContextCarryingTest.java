@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a write supersedes, told story by story; {@link ContextCarryingLawTest} mixes them. */
+/** What the remembered context alone supersedes, as where writes are not plain; {@link ContextCarryingLawTest} mixes them. */
 class ContextCarryingTest {
     private FakeCluster cluster;
     private QuorateClient alice;
@@ -24,6 +24,7 @@ class ContextCarryingTest {
     @BeforeEach
     void start() {
         cluster = new FakeCluster(1);
+        cluster.plainWrites = false;
         alice = cluster.client();
         bob = cluster.client();
         ofAlice = alice.bucket("default", Codec.utf8());
@@ -77,7 +78,7 @@ class ContextCarryingTest {
     }
 
     @Test
-    void aPlainPutDoesNotReplaceWhatOthersWroteSinceTheClientsOwnWrite() {
+    void aPutDoesNotReplaceWhatOthersWroteSinceTheClientsOwnWrite() {
         ofAlice.put("k", "a1");
         ofBob.put("k", "b1"); // Bob's first: by the bucket's policy it replaces a1
         ofAlice.put("k", "a2");
@@ -86,15 +87,13 @@ class ContextCarryingTest {
     }
 
     @Test
-    void aGetDoesNotLetALaterPlainPutReplaceWhatItSaw() {
+    void aGetDoesNotLetALaterPutReplaceWhatItSaw() {
         ofAlice.put("k", "a1");
         ofBob.put("k", "b1");
         assertThat(ofAlice.get("k").value()).isEqualTo("b1");
         ofAlice.put("k", "a2");
 
-        assertThat(stored("k"))
-                .as("plain puts continue the client's own writes only")
-                .containsExactly("a2", "b1");
+        assertThat(stored("k")).as("puts continue the client's own writes only").containsExactly("a2", "b1");
     }
 
     @Test
@@ -110,7 +109,7 @@ class ContextCarryingTest {
     }
 
     @Test
-    void aPlainPutContinuesAPutOfWhatWasRead() {
+    void aPutContinuesAPutOfWhatWasRead() {
         ofBob.put("k", "b1");
         ofAlice.put("k", ofAlice.get("k").with("a1"));
         ofAlice.put("k", "a2");
@@ -199,7 +198,7 @@ class ContextCarryingTest {
     }
 
     @Test
-    void aRememberedContextThatTheClusterRefusesIsDroppedAndReplacesNothing() {
+    void aRememberedContextThatTheClusterRefusesIsDroppedAndTheWriteStaysAFirstAttempt() {
         ofAlice.put("k", "a1");
         ofBob.put("k", "b1");
         cluster.nodes.get(0).reaction = request -> request.context().isEmpty()
@@ -208,6 +207,7 @@ class ContextCarryingTest {
 
         ofAlice.put("k", "a2");
 
-        assertThat(stored("k")).containsExactly("a2", "b1");
+        assertThat(stored("k")).containsExactly("a2");
+        assertThat(last().attempt()).isEqualTo(1);
     }
 }

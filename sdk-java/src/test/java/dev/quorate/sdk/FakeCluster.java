@@ -31,6 +31,8 @@ final class FakeCluster implements AutoCloseable {
     private final List<FakeNode> former = new CopyOnWriteArrayList<>();
 
     volatile boolean replicates = true;
+    /** Whether a write with a carried context is plain. It is not in buckets with another policy than the default, nor on older nodes. */
+    volatile boolean plainWrites = true;
     /** Whether a read of a key that was never written is answered with a context, as older nodes do not. */
     volatile boolean contextsOfAbsentKeys = true;
 

@@ -53,6 +53,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.awaitility.Awaitility;
 
@@ -114,6 +115,8 @@ final class FakeNode {
     volatile Timestamp expireTime;
     /** Written right after a conditional put was accepted, as by another coordinator at the same time; null for none. */
     volatile String rival;
+    /** Has the last word on the report of each put. */
+    volatile Consumer<Report.Builder> putReport = report -> {};
 
     volatile Duration topologyDelay = Duration.ZERO;
     private volatile Reaction lastReaction = new Reaction.Serve();
@@ -351,7 +354,9 @@ final class FakeNode {
                 return Optional.empty();
             }
             String dot = "%s.%d.%06d".formatted(id, boot, sequence.incrementAndGet());
-            FakeStore.Written written = store.write(key, value.orElse(null), context, options.getAttempt() <= 1, dot);
+            boolean plain = context.isEmpty() || (options.getCarried() && cluster.plainWrites);
+            FakeStore.Written written =
+                    store.write(key, value.orElse(null), context, plain && options.getAttempt() <= 1, dot);
             known.put(options.getRequestId(), written);
             cluster.replicate(this, key);
             return Optional.of(written);
@@ -443,6 +448,7 @@ final class FakeNode {
                                 FakeStore.Read read = store.read(key(put.getBucket(), put.getKey()));
                                 response.addAllSiblings(read.siblings()).setContext(read.context());
                             }
+                            putReport.accept(response.getReportBuilder());
                             outcome.setPut(response);
                         },
                         () -> outcome.setError(PRECONDITION_FAILED));

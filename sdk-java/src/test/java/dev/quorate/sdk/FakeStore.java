@@ -38,7 +38,10 @@ final class FakeStore {
     synchronized Written write(
             ObjectKey key, @Nullable ByteString value, ByteString context, boolean mayReplaceUnseen, String dot) {
         Stored stored = objects.computeIfAbsent(key, absent -> new Stored());
-        Set<String> effective = new TreeSet<>(context.isEmpty() && mayReplaceUnseen ? stored.seen : decode(context));
+        Set<String> effective = new TreeSet<>(decode(context));
+        if (mayReplaceUnseen) {
+            effective.addAll(stored.seen);
+        }
         stored.values.keySet().removeAll(effective);
         stored.deletions.removeAll(effective);
         stored.seen.addAll(effective);
