@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>I3: nodes hold only values that were written
  *   <li>I4: contexts stay within their limits
- *   <li>I8: a dot names one write for ever, and all attempts at a write at one boot of one node have one dot
+ *   <li>I8: a dot names one write for ever, and all attempts at a write at one boot of one node have one dot. Only the first attempt at a plain write may get a second one, before its answer
  *   <li>I15: a node sends its peers nothing that comes from a damaged record
  * </ul>
  */
@@ -110,9 +110,18 @@ final class DotWitness {
             situations.happened(Situation.WRITTEN_OVER_A_DELETION);
         }
         if (sibling.kind() == Sibling.Content.TOMBSTONE) {
+            if (mayRewriteADelete(after, sibling.dot())) {
+                replaced.or(pastOf(after));
+            }
             history.key(key).removedByUnknownDeletes.put(sibling.dot().toString(), replaced);
         } else if (write == null) {
             findings.violated("I3", key, "never written: " + sibling);
+        } else if (mayBeRewritten(write, sibling.dot())) {
+            replaced.set(write.index);
+            write = history.rewritten(write);
+            dotOfWrite.put(write, sibling.dot());
+            replaced.or(pastOf(after));
+            write.coordinatorHeld(replaced);
         } else {
             Dot earlier = dotOfWrite.put(write, sibling.dot());
             if (earlier != null) {
@@ -125,7 +134,7 @@ final class DotWitness {
                 findings.violated(
                         "I8", key, request + " was written twice: " + otherAttempt.dot() + " and " + sibling.dot());
             }
-            if (write.intent.seen() == null && write.intent.supersedesHeld()) {
+            if (write.replacesUnseen()) {
                 write.coordinatorHeld(replaced);
                 if (!replaced.isEmpty()) {
                     situations.happened(Situation.BLIND_WRITE_SUPERSEDED);
@@ -134,6 +143,43 @@ final class DotWitness {
         }
         minted.put(sibling.dot(), new Minted(key, sibling, write, replaced));
         dotsOfKey.computeIfAbsent(key, absent -> new ArrayList<>()).add(sibling.dot());
+    }
+
+    private boolean mayBeRewritten(Write put, Dot second) {
+        Dot first = dotOfWrite.get(put);
+        return first != null
+                && first.actor().node() == second.actor().node()
+                && put.replacesUnseen()
+                && put.secondCopy == null
+                && put.overwrite == null;
+    }
+
+    /** Tombstones have no value by which their write is known. A second one of a delete is alone, and follows another of the same node. */
+    private boolean mayRewriteADelete(StoredRecord after, Dot dot) {
+        return after.object().siblingCount() == 1
+                && deletionIn(
+                                after.key(),
+                                after.object().context(),
+                                new NodeId(dot.actor().node()))
+                        != null;
+    }
+
+    /** What a second copy replaces: also writes that its coordinator has only read from other owners. */
+    private BitSet pastOf(StoredRecord rewritten) {
+        List<Write> writes = history.key(rewritten.key().bytes().utf8()).writes;
+        BitSet covered = covered(rewritten.key(), rewritten.object().context());
+        BitSet past = (BitSet) covered.clone();
+        covered.stream().forEach(index -> past.or(writes.get(index).past()));
+        return past;
+    }
+
+    /** The value of a sibling in an answer, as the history names it: a second copy has a name of its own. */
+    String nameOf(Sibling sibling) {
+        String value = sibling.value().utf8();
+        Minted birth = minted.get(sibling.dot());
+        Write first = birth == null ? null : history.writeOf(birth.key, value);
+        Write second = first == null ? null : first.secondCopy;
+        return second != null && sibling.dot().equals(dotOfWrite.get(second)) ? second.value() : value;
     }
 
     private static boolean replacedDeletion(@Nullable StoredRecord before, StoredRecord after) {
@@ -255,7 +301,7 @@ final class DotWitness {
     void accountFor(Key key, Dot dot, Write delete) {
         dotOfWrite.put(delete, dot);
         BitSet removed = history.key(key.bytes().utf8()).removedByUnknownDeletes.remove(dot.toString());
-        if (removed != null && delete.intent.seen() == null && delete.intent.supersedesHeld()) {
+        if (removed != null && delete.replacesUnseen()) {
             delete.coordinatorHeld(removed);
         }
     }

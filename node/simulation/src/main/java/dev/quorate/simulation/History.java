@@ -1,5 +1,6 @@
 package dev.quorate.simulation;
 
+import dev.quorate.core.operation.Overwrite;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A {@linkplain Evidence#BLACK_BOX black box} history has only that. A {@linkplain Evidence#WHITE_BOX white box} one
  * also has the observations of a witness inside the nodes. Then a write without a context supersedes exactly what its
  * coordinator held ({@link Write#coordinatorHeld}); otherwise it may have superseded anything written before it ended.
+ *
+ * <p>A plain write may be made twice, and a write in between can supersede its first copy and be superseded by its second. A white box history tells the
+ * copies apart by their dots, and has a {@link Write} for each. In a black box one, a client that may have read only the first copy need not replace it.
  */
 public final class History {
     /** The kind of observations in the history. */
@@ -97,6 +101,21 @@ public final class History {
         /** What its session had seen before; null for a write that need not continue from that. */
         private @Nullable BitSet sessionPast;
 
+        /** Whether its context is one that an SDK remembered, so that it replaces as much as a write without one. */
+        private boolean carried;
+
+        /** What its report said; null until then. */
+        @Nullable
+        Overwrite overwrite;
+
+        /** White box: the writes that the context of its answer covers, or that were collected by then. */
+        @Nullable
+        BitSet covered;
+
+        /** White box: the second copy of a put that was rewritten. */
+        @Nullable
+        Write secondCopy;
+
         private Write(KeyHistory key, int index, Intent intent, long invoked, Evidence evidence) {
             this.key = key;
             this.index = index;
@@ -121,6 +140,39 @@ public final class History {
                 outcome = Outcome.OK;
                 returned = Math.min(returned, now);
                 acknowledgedBy = List.copyOf(nodes);
+            }
+        }
+
+        /** White box: its context is marked as carried. Call this before the write is sent. */
+        void carriesItsContext() {
+            carried = true;
+        }
+
+        /** The flags in the report of a write that had only this attempt. */
+        public void reported(boolean overwrote, boolean rewritten) {
+            synchronized (key.history) {
+                overwrite = rewritten ? Overwrite.REWRITTEN : overwrote ? Overwrite.AT_ONCE : Overwrite.UNKNOWN;
+            }
+        }
+
+        boolean overwrote() {
+            return overwrite != null && overwrite != Overwrite.UNKNOWN;
+        }
+
+        /** Whether it may replace writes that its client has not seen. */
+        boolean replacesUnseen() {
+            return intent.supersedesHeld() && (intent.seen() == null || carried);
+        }
+
+        /** Black box: whether the answer may show a first copy of this write, which a second one outlives. */
+        private boolean mayBeFirstCopyIn(Answer answer) {
+            synchronized (key.history) {
+                boolean once = pastKnown || overwrite != null && overwrite != Overwrite.REWRITTEN;
+                boolean settled = outcome == Outcome.OK
+                        && returned <= answer.invoked
+                        && answer.r + byOwners > key.history.replicas;
+                boolean own = !answer.read && answer.invoked == invoked && answer.client.equals(intent.client());
+                return !once && !settled && !own;
             }
         }
 
@@ -216,7 +268,8 @@ public final class History {
 
         @Override
         public String toString() {
-            return (isDelete() ? "delete " : "") + value() + (intent.seen() == null ? " (no context)" : "") + " by "
+            return (isDelete() ? "delete " : "") + value()
+                    + (intent.seen() == null ? " (no context)" : carried ? " (carried)" : "") + " by "
                     + intent.client() + " " + outcome + " [" + invoked / 1_000 + "-"
                     + (returned == Long.MAX_VALUE ? "" : returned / 1_000) + "us]";
         }
@@ -276,7 +329,7 @@ public final class History {
                 writes.or(value.past);
                 uncovered.or(partial ? value.past : value.uncovered);
             }
-            values.forEach(value -> uncovered.clear(value.index));
+            values.forEach(value -> uncovered.set(value.index, value.mayBeFirstCopyIn(this)));
             return new Seen(writes, uncovered);
         }
 
@@ -374,6 +427,14 @@ public final class History {
         Write write = new Write(key, key.writes.size(), intent, now, evidence);
         key.writes.add(write);
         return write;
+    }
+
+    /** White box: the coordinator has minted a second dot for a put. Only that copy can be acknowledged. */
+    synchronized Write rewritten(Write first) {
+        Write second = invoke(first.intent, first.invoked);
+        second.carried = first.carried;
+        first.secondCopy = second;
+        return second;
     }
 
     /** A read returned these values. {@code r} owners answered: as many as required, or fewer with fallbacks. */

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *       they answer, a later one never shows less than an earlier one
  *   <li>I7: once all replicas are equal, each of them alone answers as all do together
  *   <li>I12: values covered by an acknowledged deletion do not come back
+ *   <li>I23: a write that reports {@code overwrote} supersedes every write that a majority of the owners had acknowledged before it began
  *   <li>D3: I5 holds between local quorums of one datacenter
  * </ul>
  *
@@ -80,6 +81,7 @@ public final class HistoryChecker {
                 }
             }
             key.writes.forEach(this::sessionGoesOn);
+            key.writes.stream().filter(Write::overwrote).forEach(this::earlierWritesAreGone);
             if (history.monotonicReads()) {
                 readsAreMonotonic();
             }
@@ -295,6 +297,41 @@ public final class HistoryChecker {
             }
         }
 
+        /** I23. */
+        private void earlierWritesAreGone(Write plain) {
+            BitSet earlier = new BitSet();
+            for (Write write : key.writes) {
+                if (write != plain
+                        && write.outcome() == Outcome.OK
+                        && write.returned() <= plain.invoked
+                        && majoritiesMeet(write, plain)) {
+                    earlier.set(write.index);
+                    if (plain.covered != null && !plain.covered.get(write.index)) {
+                        violated("I23", plain + " overwrote, but its context does not cover " + write);
+                    }
+                }
+            }
+            for (Answer answer : key.answers) {
+                boolean mustKnow = answer.isRead()
+                        && plain.returned() <= answer.invoked
+                        && (answer.r + ownersLeft(plain, answer.returned) > history.replicas()
+                                || meetLocally(plain, answer));
+                for (Write value : mustKnow ? answer.values : List.<Write>of()) {
+                    if (earlier.get(value.index)) {
+                        violated("I23", value + " is still there after " + plain + " overwrote: " + answer);
+                    }
+                }
+            }
+        }
+
+        /** Whether each majority that the plain write can have asked has a copy of the earlier one. */
+        private boolean majoritiesMeet(Write earlier, Write plain) {
+            if (plain.localQuorumIn.isEmpty()) {
+                return 2 * ownersLeft(earlier, plain.returned()) > history.replicas();
+            }
+            return plain.localQuorumIn.equals(earlier.localQuorumIn) && copiesLost(earlier, plain.returned()) == 0;
+        }
+
         /** D3. It ignores the sizes of the two quorums, since these are what the nodes have to get right. */
         private boolean meetLocally(Write write, Answer answer) {
             return !answer.localQuorumIn.isEmpty()
@@ -378,6 +415,12 @@ public final class HistoryChecker {
                 if (acknowledged || foundAndBefore.get(write.index)) {
                     effective.set(write.index);
                 }
+            }
+            if (last.values.isEmpty()
+                    && !effective.isEmpty()
+                    && key.writes.stream().noneMatch(Write::isDelete)) {
+                // Each of two plain writes may have replaced the other, but not both at once.
+                violated("I1", "lost: the key was written and never deleted, but is empty: " + last);
             }
             BitSet superseded = new BitSet();
             for (int i = effective.nextSetBit(0); i >= 0; i = effective.nextSetBit(i + 1)) {

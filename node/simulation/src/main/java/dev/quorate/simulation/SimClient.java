@@ -8,6 +8,7 @@ import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -80,6 +82,7 @@ final class SimClient {
     private boolean busy;
     private long apiOperations;
     private String lastFailure = "";
+    private boolean lastOverwrote;
 
     SimClient(
             int number,
@@ -124,6 +127,11 @@ final class SimClient {
     /** The reason for the last failed write, for messages. */
     String lastFailure() {
         return lastFailure;
+    }
+
+    /** Whether the last write that was acknowledged at its first attempt reported {@code overwrote}. */
+    boolean lastOverwrote() {
+        return lastOverwrote;
     }
 
     /** Reads and writes so far, without retries. */
@@ -173,8 +181,8 @@ final class SimClient {
                         token -> done(token != null));
             case READ_MODIFY_WRITE -> readAndWrite(operation, false, this::done);
             case READ_AND_DELETE -> readAndWrite(operation, true, this::done);
-            case BLIND_PUT -> write(operation, operation.node(), false, false, null, this::done);
-            case BLIND_DELETE -> write(operation, operation.node(), true, false, null, this::done);
+            case BLIND_PUT -> plainWrite(operation, false, carries(operation), this::done);
+            case BLIND_DELETE -> plainWrite(operation, true, carries(operation), this::done);
             case PUT_IF_ABSENT -> write(operation, operation.node(), false, true, null, this::done);
             case STALE_PUT -> write(operation, operation.node(), false, false, staleToken(operation), this::done);
             case STALE_DELETE -> write(operation, operation.node(), true, false, staleToken(operation), this::done);
@@ -200,9 +208,18 @@ final class SimClient {
         return tokens.get(index);
     }
 
-    /** Like {@link #readAndWrite}, if no read is possible. */
-    void blindWrite(ClientOp operation, Ending end) {
-        write(operation, operation.node(), false, false, null, end);
+    /** Half of the writes without a context come from an SDK. None does in the plans that regression seeds use. */
+    private boolean carries(ClientOp operation) {
+        return operation.pick() % 2 == 1 && !cluster.deployment().equals(Deployment.PLAIN);
+    }
+
+    /** @param carries whether the context of this client's last write of the key goes with it, as from an SDK */
+    void plainWrite(ClientOp operation, boolean delete, boolean carries, Ending end) {
+        apiOperations++;
+        Token token = carries ? lastWrite.get(operation.key()) : null;
+        Attempts attempts = new Attempts(operation, delete, false, token, end);
+        attempts.carried = token != null;
+        attempts.attempt(operation.node());
     }
 
     /** {@code end} receives whether the write was acknowledged. */
@@ -281,8 +298,8 @@ final class SimClient {
                 : null;
     }
 
-    private static List<String> values(ClientAnswer answer) {
-        return answer.siblings().stream().map(sibling -> sibling.value().utf8()).toList();
+    private List<String> values(ClientAnswer answer) {
+        return answer.siblings().stream().map(cluster.witness().dots()::nameOf).toList();
     }
 
     private Token remember(int key, Bytes bytes, Answer answer) {
@@ -310,6 +327,7 @@ final class SimClient {
         private final Bytes requestId;
         private final Ending end;
         private final List<Write> attempts = new ArrayList<>();
+        private boolean carried;
 
         Attempts(ClientOp operation, boolean delete, boolean ifAbsent, @Nullable Token token, Ending end) {
             this.end = end;
@@ -330,6 +348,10 @@ final class SimClient {
                     new History.Intent(key.bytes().utf8(), name(), delete, seen, operation.w(), first), world.now());
             write.attemptAt(requestId.utf8());
             attempts.add(write);
+            if (carried) {
+                write.carriesItsContext();
+                situations.happened(Situation.CONTEXT_CARRIED);
+            }
             if (inSession()) {
                 history.goesOnFromWhatItsClientSaw(write);
             }
@@ -346,7 +368,11 @@ final class SimClient {
                     ifAbsent,
                     requestId,
                     attempts.size(),
-                    null);
+                    null,
+                    false,
+                    null,
+                    OptionalLong.empty(),
+                    carried);
             SimProcess asked = cluster.process(node);
             Duration timeout = Duration.ofNanos(operation.timeoutNanos());
             call(node, operation.timeoutNanos(), process -> process.router().write(request, timeout), true, reply -> {
@@ -429,7 +455,7 @@ final class SimClient {
 
         /** The checker cannot tell which attempt at a delete without a context took effect. */
         private boolean mayRepeat() {
-            return !(delete && seen == null);
+            return !(delete && (seen == null || carried));
         }
 
         private void again(int node) {
@@ -449,6 +475,28 @@ final class SimClient {
             write.acknowledgedByOwners(report.primaries());
         }
 
+        private Write latestCopy(Write put, CausalContext context) {
+            Write second = put.secondCopy;
+            return second != null
+                            && cluster.witness().dots().covered(key, context).get(second.index)
+                    ? second
+                    : put;
+        }
+
+        /** The promise of a plain write ends where that of a strict read of as many owners does. */
+        private void reported(Write write, Report report, CausalContext context) {
+            lastOverwrote = report.overwrite() != Overwrite.UNKNOWN;
+            boolean promised = lastOverwrote
+                    && (local
+                            ? report.strict() && cluster.ring().stayedInItsDatacenters(key)
+                            : cluster.isFenced(setup.n() / 2 + 1) || !history.wasAnyRemoved(0, world.now()));
+            write.reported(promised, promised && report.overwrite() == Overwrite.REWRITTEN);
+            if (promised) {
+                write.covered = cluster.witness().coveredOrCollected(key, context);
+                situations.happened(Situation.OVERWROTE);
+            }
+        }
+
         private void acknowledged(Write asked, int node, ClientAnswer received, boolean returnSiblings) {
             Witness witness = cluster.witness();
             CausalContext context = witness.dots().open(key, received.contextToken());
@@ -464,7 +512,8 @@ final class SimClient {
                     situations.happened(Situation.DELETE_ACKNOWLEDGED);
                 }
             } else {
-                for (Write attempt : attempts) {
+                for (Write sent : attempts) {
+                    Write attempt = latestCopy(sent, context);
                     Dot dot = witness.dots().dotOf(attempt);
                     if (dot != null && context.covers(dot)) {
                         // A first attempt that a suspended node executes last replaces the later ones, and determines
@@ -484,6 +533,9 @@ final class SimClient {
                                 "I2", key.bytes().utf8(), "the context answered to " + asked + " does not cover it"));
                 end.ended(false);
                 return;
+            }
+            if (attempts.size() == 1) {
+                reported(acknowledged, received.report(), context);
             }
             Answer answer = returnSiblings
                     ? history.siblings(key.bytes().utf8(), name(), asked.invoked, world.now(), values(received))

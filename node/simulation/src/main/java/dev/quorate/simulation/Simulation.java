@@ -71,6 +71,7 @@ public final class Simulation {
     private int lastReadsDone;
     private int lastWritesDone;
     private int probesOutstanding;
+    private int plainProbes;
     private long repairsBeforeHealing;
 
     private Simulation(Plan plan, Subject subject) {
@@ -117,6 +118,7 @@ public final class Simulation {
             readAll();
             becomeEqual();
             exchangeRootsOnly();
+            overwriteThroughOneOwner();
         } catch (RuntimeException | AssertionError defect) {
             violations.add(new Violation(
                     Violation.DEFECT, "", "at " + world.now() / 1_000 + "us: " + defect + stackOf(defect)));
@@ -210,6 +212,9 @@ public final class Simulation {
             if (acknowledged) {
                 probesOutstanding--;
                 situations.happened(Situation.SERVED_WITHOUT_THE_LOST);
+                if (2 * copies > setup.n() && judgesPlainWrites()) {
+                    overwrite(key, node);
+                }
             } else if (attempt < ATTEMPTS_WITHOUT_THE_LOST) {
                 world.after(
                         SECOND / 4,
@@ -226,9 +231,48 @@ public final class Simulation {
             }
         };
         if (copies == 0) {
-            lastClient.blindWrite(operation, ending);
+            lastClient.plainWrite(operation, false, false, ending);
         } else {
             lastClient.readAndWrite(operation, false, ending);
+        }
+    }
+
+    private boolean judgesPlainWrites() {
+        return plan.setup().blindWrites() == Bucket.BlindWrites.OVERWRITE_SEEN
+                && plan.deployment().level() >= Feature.CONDITIONS.level();
+    }
+
+    /** I23: while a majority of the owners is healthy, a plain write reports that it overwrote. */
+    private void overwrite(int key, int node) {
+        int majority = plan.setup().n() / 2 + 1;
+        probesOutstanding++;
+        lastClient.plainWrite(
+                lastOperation(3_000_000 + plainProbes++, key, node, majority, majority), false, true, acknowledged -> {
+                    probesOutstanding--;
+                    if (!acknowledged || !lastClient.lastOverwrote()) {
+                        violations.add(new Violation(
+                                acknowledged ? "I23" : Violation.AVAILABILITY,
+                                "k" + key,
+                                "a plain write through n" + node
+                                        + " did not overwrite, although a majority is healthy"));
+                    }
+                });
+    }
+
+    /** I23: without faults, plain writes that follow each other at one coordinator never read. They use a key of their own, and so hide no loss. */
+    private void overwriteThroughOneOwner() {
+        if (!judgesPlainWrites()) {
+            return;
+        }
+        int key = plan.setup().keys();
+        long before = metrics.total("plain_writes_read_total");
+        for (int i = 0; i < 3; i++) {
+            overwrite(key, cluster.owners(SimClient.key(key)).get(0).number());
+            runUntilProbed();
+        }
+        if (metrics.total("plain_writes_read_total") != before) {
+            violations.add(
+                    new Violation("I23", "k" + key, "plain writes through one owner of a healthy cluster had to read"));
         }
     }
 
@@ -460,6 +504,8 @@ public final class Simulation {
                 metrics.total("retries_attached_total") + metrics.total("retries_answered_total"));
         situations.add(Situation.RETRY_DRIVEN_AGAIN, metrics.total("retries_driven_total"));
         situations.add(Situation.BOOT_RENEWED, metrics.total("boot_renewals_total"));
+        situations.add(Situation.REWRITTEN, metrics.total("plain_writes_rewritten_total"));
+        situations.add(Situation.NOT_REWRITTEN, metrics.total("plain_writes_unconfirmed_total"));
         situations.add(Situation.FORWARDED, metrics.total("forwarded_total"));
         situations.add(Situation.DAMAGED_RECORD_MET, metrics.total("records_damaged_total"));
         situations.add(Situation.DAMAGED_RECORD_RESCUED, metrics.total("records_rescued_total"));

@@ -130,6 +130,11 @@ final class Witness {
         return knows.union(context).equals(knows);
     }
 
+    /** The writes of the key, deletes too, that the context covers or that have been collected. */
+    BitSet coveredOrCollected(Key key, CausalContext context) {
+        return dots.survivors(key, context.union(collected.getOrDefault(storageKey(key), CausalContext.EMPTY)));
+    }
+
     /** The knowledge about dots and contexts. */
     DotWitness dots() {
         return dots;

@@ -131,6 +131,41 @@ class HistoryCheckerTest {
     }
 
     @Test
+    void seesAValueSurviveAWriteThatOverwrote() {
+        Write a = put("c1", Seen.NOTHING);
+        Write plain = put("c2", null);
+        lastRead(a, plain);
+        plain.reported(false, false);
+        assertThat(check()).isEmpty();
+
+        plain.reported(true, false);
+        assertThat(check()).containsExactly("I23");
+    }
+
+    @Test
+    void seesTwoPlainWritesRemoveEachOther() {
+        Write a = invoke("c1", null);
+        put("c2", null);
+        a.acknowledged(++now, List.of());
+        lastRead();
+
+        assertThat(check()).containsExactly("I1");
+    }
+
+    @Test
+    void aRewrittenValueOutlivesOnlyWritesThatReadItBeforeItsAnswer() {
+        Write plain = invoke("c1", null);
+        Write early = put("c2", read(2, plain));
+        plain.acknowledged(++now, List.of());
+        plain.reported(true, true);
+        Write late = put("c3", read(2, plain, early));
+        assertThat(check()).isEmpty();
+
+        read(2, plain, late);
+        assertThat(check()).contains("I3");
+    }
+
+    @Test
     void seesFalseSiblings() {
         Write a = put("c1", Seen.NOTHING);
         Write b = put("c2", read(2, a));

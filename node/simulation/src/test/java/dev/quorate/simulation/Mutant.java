@@ -4,7 +4,11 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.replica.HintRules;
+import dev.quorate.core.replica.PlainWriteRules;
 import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.replica.TransferRules;
 import dev.quorate.core.ring.Bucket;
@@ -27,7 +31,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plausible mistakes, each a single change, that the checker has to find. Those named A1 to A12 break the rule of that
+ * Plausible mistakes, each a single change, that the checker has to find. Those named A1 to A12 and O1 to O6 break the rule of that
  * number in docs/internals/rules.md.
  */
 enum Mutant {
@@ -417,6 +421,63 @@ enum Mutant {
                     return ~0;
                 }
             })),
+    O1_CARRIED(
+            "a carried context counts as the caller's",
+            () -> plainWrites(new PlainWriteRules() {
+                @Override
+                public boolean isPlain(WriteCommand command, Bucket.BlindWrites policy) {
+                    return super.isPlain(command, policy) && !command.carried();
+                }
+            })),
+    O1_EMPTY(
+            "the context of an absent key makes a write plain",
+            () -> plainWrites(new PlainWriteRules() {
+                @Override
+                public boolean isPlain(WriteCommand command, Bucket.BlindWrites policy) {
+                    return super.isPlain(command, policy)
+                            || command.seen() != null && command.seen().isEmpty();
+                }
+            })),
+    O2(
+            "an owner calls a write alone beside a tombstone that it was not sent",
+            () -> plainWrites(new PlainWriteRules() {
+                @Override
+                public boolean ignoresEndedSiblings() {
+                    return true;
+                }
+            })),
+    O3(
+            "a plain write that was not alone reads one owner",
+            () -> plainWrites(new PlainWriteRules() {
+                @Override
+                public int ownersToRead(int owners) {
+                    return 1;
+                }
+            })),
+    O4(
+            "a plain write whose first copy was replaced is not made again",
+            () -> plainWrites(new PlainWriteRules() {
+                @Override
+                public boolean needsRewrite(VersionedObject read, Dot first) {
+                    return super.needsRewrite(read, first) && read.dots().contains(first);
+                }
+            })),
+    O5(
+            "a plain write fails with its read",
+            () -> plainWrites(new PlainWriteRules() {
+                @Override
+                public Result<WriteCommand.WriteAnswer> withoutRewrite(WriteCommand.WriteAnswer first, Failure cause) {
+                    return Result.failed(cause);
+                }
+            })),
+    O6(
+            "a retry of a plain write replaces what other owners hold",
+            () -> plainWrites(new PlainWriteRules() {
+                @Override
+                public boolean mayRewrite(int attempt) {
+                    return true;
+                }
+            })),
     A12_ALONE(
             "an old owner acknowledges, and later deletes, a change that the next one did not store",
             () -> transfers(new TransferRules() {
@@ -444,6 +505,9 @@ enum Mutant {
 
     /** Datacenters and upgrades only for the mistakes that need them, so that the same seeds keep catching the others. */
     Plan plan(long seed) {
+        if (name().startsWith("O")) {
+            return PlainWritePlans.plan(seed);
+        }
         return this == U1 || this == D3_HALF || this == D3_FAR
                 ? PlanGenerator.plan(seed)
                 : PlanGenerator.basePlan(seed);
@@ -474,6 +538,15 @@ enum Mutant {
                         SafetyRules.production(metrics, Runnable::run).versions());
             }
         };
+    }
+
+    private static Subject plainWrites(PlainWriteRules mutation) {
+        return rules(versions -> new SafetyRules(versions) {
+            @Override
+            public PlainWriteRules plainWrites() {
+                return mutation;
+            }
+        });
     }
 
     private static Subject hints(HintRules mutation) {

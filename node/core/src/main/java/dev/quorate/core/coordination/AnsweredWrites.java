@@ -5,6 +5,7 @@ import dev.quorate.core.model.Check;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.Contest;
+import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.CausalContext;
@@ -39,8 +40,8 @@ final class AnsweredWrites {
         private final int[] coordinators = new int[PAGE_ENTRIES];
         private final int[] required = new int[PAGE_ENTRIES];
         private final boolean[] removed = new boolean[PAGE_ENTRIES];
-        // The details of entry i end at ends[i]: u8 number of owners, u8 number of nodes, i32 each, the same for hinted
-        // nodes, then the encoded context.
+        // The details of entry i end at ends[i]: u8 number of owners, u8 contest, u8 overwrite, u8 number of nodes,
+        // i32 each, the same for hinted nodes, then the encoded context.
         private final int[] ends = new int[PAGE_ENTRIES];
         private byte[] details = new byte[USUAL_DETAIL_BYTES];
         private int size;
@@ -127,12 +128,14 @@ final class AnsweredWrites {
         Bytes context = write.effective().encoded();
         Report report = write.report();
         int nodes = report.acknowledged().size() + report.hinted().size();
-        int needed = start + 4 + nodes * Integer.BYTES + context.length();
+        int needed = start + 5 + nodes * Integer.BYTES + context.length();
         if (needed > page.details.length) {
             page.details = Arrays.copyOf(page.details, Math.max(needed, 2 * page.details.length));
         }
         ByteBuffer buffer = ByteBuffer.wrap(page.details, start, needed - start);
-        buffer.put((byte) report.primaries()).put((byte) report.contest().ordinal());
+        buffer.put((byte) report.primaries())
+                .put((byte) report.contest().ordinal())
+                .put((byte) report.overwrite().ordinal());
         putNodes(buffer, report.acknowledged());
         putNodes(buffer, report.hinted());
         context.putInto(buffer);
@@ -172,13 +175,15 @@ final class AnsweredWrites {
         ByteBuffer details = ByteBuffer.wrap(page.details, start, page.ends[entry] - start);
         int primaries = details.get() & 0xff;
         Contest contest = Contest.values()[details.get()];
+        Overwrite overwrite = Overwrite.values()[details.get()];
         Report report = new Report(
                 new NodeId(page.coordinators[entry]),
                 getNodes(details),
                 page.required[entry],
                 primaries,
                 getNodes(details),
-                contest);
+                contest,
+                overwrite);
         return new AnsweredWrite(
                 new Dot(actor, page.sequences[entry]),
                 CausalContext.decode(Bytes.copyOf(details)),

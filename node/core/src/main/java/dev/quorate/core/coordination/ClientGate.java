@@ -155,7 +155,9 @@ final class ClientGate {
                 throw invalid("if_current", "it needs the context of a read, and cannot be combined with if_absent");
             }
         }
-        int expireAfterSeconds = expireAfterSeconds(write, bucket);
+        int expirySeconds = keptExpirySeconds(write);
+        int expireAfterSeconds =
+                write.keptExpiry().isPresent() ? secondsLeft(expirySeconds, bucket) : expireAfterSeconds(write, bucket);
         Sibling.Content kind = value == null ? Sibling.Content.TOMBSTONE : Sibling.Content.VALUE;
         Bytes stored = value == null ? Bytes.EMPTY : value;
         if (value != null && bucket.compresses()) {
@@ -180,7 +182,37 @@ final class ClientGate {
                 write.mode() == null ? bucket.writeMode() : write.mode(),
                 localQuorum,
                 write.ifCurrent(),
-                expireAfterSeconds);
+                expireAfterSeconds,
+                expirySeconds,
+                write.carried());
+    }
+
+    /** Since 2020; 0 if the write keeps no expiry, or keeps that the value has none. */
+    private int keptExpirySeconds(ClientWrite write) throws RefusedException {
+        if (write.keptExpiry().isPresent() && write.value() == null) {
+            throw invalid("kept_expiry", "a delete has no expiry");
+        }
+        long kept = write.keptExpiry().orElse(ClientWrite.NEVER);
+        if (kept == ClientWrite.NEVER) {
+            return 0;
+        }
+        require(Feature.EXPIRY, "kept_expiry");
+        if (kept <= Sibling.EPOCH_SECONDS || kept - Sibling.EPOCH_SECONDS >= Sibling.NO_EXPIRY) {
+            throw invalid(
+                    "kept_expiry",
+                    "no value can expire " + kept + " s after 1970: pass the expire_time of a read, unchanged");
+        }
+        return (int) (kept - Sibling.EPOCH_SECONDS);
+    }
+
+    /** The life that comes closest to a kept expiry. A coordinator of a release without kept expiries goes by it. */
+    private int secondsLeft(int expirySeconds, Bucket bucket) {
+        int longest = bucket.longestLifeSeconds();
+        if (expirySeconds == 0) {
+            return longest;
+        }
+        int left = Math.max(1, expirySeconds - local.lifetimes().expiryAfter(0));
+        return Math.min(left, longest == 0 ? Bucket.MAX_LIFE_SECONDS : longest);
     }
 
     private int expireAfterSeconds(ClientWrite write, Bucket bucket) throws RefusedException {

@@ -1,28 +1,35 @@
 package dev.quorate.core.coordination;
 
 import dev.quorate.core.operation.Contest;
-import org.jspecify.annotations.Nullable;
 
-/** What the owners say about one conditional write, by position in the row. Confined to the coordinator's event loop. */
+/** What the owners say about one conditional or plain write, by position in the row. Confined to the coordinator's event loop. */
 final class ContestTally {
     private final int owners;
     private final int required;
     // One bit for each position.
+    private final int indispensable;
     private int heard;
     private int alone;
     private boolean contested;
-    // The others compare with what the coordinator sent, and a wiped owner gets the write back from it. So its own word
-    // is needed.
-    private @Nullable Contest coordinator;
 
-    ContestTally(int owners, int required) {
+    private ContestTally(int owners, int required, int indispensable) {
         this.owners = owners;
         this.required = required;
+        this.indispensable = indispensable;
+    }
+
+    /** The others compare with what the coordinator sent, and a wiped owner gets the write back from it. So its own word is needed. */
+    static ContestTally ofConditional(int owners, int required, int coordinatorPosition) {
+        return new ContestTally(owners, required, 1 << coordinatorPosition);
+    }
+
+    /** A plain write is sent without siblings, so any majority can tell, and the answer need not wait for a slow disk of the coordinator. */
+    static ContestTally ofPlain(int owners, int required) {
+        return new ContestTally(owners, required, 0);
     }
 
     /** @param contest UNKNOWN also if the owner did not store the write */
-    void add(int position, Contest contest, boolean ofCoordinator) {
-        coordinator = ofCoordinator ? contest : coordinator;
+    void add(int position, Contest contest) {
         heard |= 1 << position;
         alone |= contest == Contest.ALONE ? 1 << position : 0;
         contested |= contest == Contest.CONTESTED;
@@ -32,13 +39,13 @@ final class ContestTally {
         if (contested) {
             return Contest.CONTESTED;
         }
-        return coordinator == Contest.ALONE && Integer.bitCount(alone) >= required ? Contest.ALONE : Contest.UNKNOWN;
+        return (indispensable & ~alone) == 0 && Integer.bitCount(alone) >= required ? Contest.ALONE : Contest.UNKNOWN;
     }
 
     /** Whether further answers could still make the write alone. */
     boolean isOpen() {
         return outcome() == Contest.UNKNOWN
-                && coordinator != Contest.UNKNOWN
+                && (indispensable & heard & ~alone) == 0
                 && Integer.bitCount(alone) + owners - Integer.bitCount(heard) >= required;
     }
 }

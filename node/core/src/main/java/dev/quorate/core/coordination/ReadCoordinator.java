@@ -83,7 +83,13 @@ final class ReadCoordinator {
     void read(GetCommand command, KeyHash hash, Duration timeout, Consumer<Result<GetAnswer>> done) {
         reads.increment();
         hedges.accrue(local.config().hedgeBudget());
-        new ReadAttempt(command, hash, timeout, false, done).begin();
+        new ReadAttempt(command, hash, timeout, false, done).begin(false);
+    }
+
+    /** Like {@link #read}, but asks all reachable owners at once: a silent one cannot fail this read when the budget for hedges is spent. */
+    void readFromFastest(GetCommand command, KeyHash hash, Duration timeout, Consumer<Result<GetAnswer>> done) {
+        reads.increment();
+        new ReadAttempt(command, hash, timeout, false, done).begin(true);
     }
 
     private final class ReadAttempt {
@@ -113,6 +119,7 @@ final class ReadCoordinator {
         private int reachableOwners;
         private final List<NodeId> corrupt = new ArrayList<>(0);
         private int nextSpare;
+        private boolean asksAll;
         private boolean waitedForRepair;
         /** Further answers of replicas are ignored. */
         private boolean abandoned;
@@ -168,7 +175,8 @@ final class ReadCoordinator {
             this.timer = node.timers().after(timeout, this::expire);
         }
 
-        void begin() {
+        void begin(boolean askAll) {
+            asksAll = askAll;
             if (spare.size() < required || reachableOwners < command.pr()) {
                 finish(Result.failed(Failure.of(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE)
                         .with("required", required)
@@ -178,7 +186,7 @@ final class ReadCoordinator {
             }
             // Peers first: their round trip overlaps with the local look-up.
             int first = nextSpare;
-            nextSpare = first + required;
+            nextSpare = askAll ? spare.size() : first + required;
             for (int i = nextSpare - 1; i >= first; i--) {
                 ask(i);
             }
@@ -330,7 +338,7 @@ final class ReadCoordinator {
                     timer.cancel();
                     hedge.cancel();
                     long left = Math.max(0, deadlineNanos - node.clock().nanos());
-                    new ReadAttempt(command, hash, Duration.ofNanos(left), true, done).begin();
+                    new ReadAttempt(command, hash, Duration.ofNanos(left), true, done).begin(asksAll);
                 }
             });
         }

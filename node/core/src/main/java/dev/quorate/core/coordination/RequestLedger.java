@@ -3,6 +3,7 @@ package dev.quorate.core.coordination;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
@@ -46,6 +47,7 @@ final class RequestLedger {
         private @Nullable Dot dot;
         private CausalContext effective = CausalContext.EMPTY;
         private @Nullable WriteAnswer answer;
+        private Overwrite overwrite = Overwrite.UNKNOWN;
         private boolean underWay = true;
 
         private KnownWrite(KeyHash id, long content, long sinceNanos) {
@@ -71,7 +73,7 @@ final class RequestLedger {
             return dot != null && seen != null && seen.covers(dot);
         }
 
-        /** Null until the write was minted. */
+        /** Null until the write was minted; the second one of a write that was rewritten. */
         @Nullable
         Dot dot() {
             return dot;
@@ -82,8 +84,15 @@ final class RequestLedger {
             return effective;
         }
 
-        void minted(Dot minted, CausalContext superseded) {
-            Check.state(dot == null, "one request got a second dot");
+        /** What is known of the dot, for the report of a retry. */
+        Overwrite overwrite() {
+            return overwrite;
+        }
+
+        void minted(Dot minted, CausalContext superseded, Overwrite achieved) {
+            boolean rewrites = achieved == Overwrite.REWRITTEN && overwrite != Overwrite.REWRITTEN;
+            Check.state(dot == null || rewrites, "one request got another dot");
+            this.overwrite = achieved;
             this.dot = minted;
             this.effective = superseded;
         }
@@ -141,6 +150,7 @@ final class RequestLedger {
         entry.dot = known.dot();
         entry.underWay = false;
         entry.effective = known.effective();
+        entry.overwrite = known.report().overwrite();
         // This also covers what the write superseded: an owner that has not received the write may still hold that.
         CausalContext context = versions.answerContext(known.effective(), known.dot(), nowSeconds);
         entry.answer = new WriteAnswer(context, null, known.report());

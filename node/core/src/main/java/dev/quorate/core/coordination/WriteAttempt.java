@@ -7,6 +7,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.Contest;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt at one write: decides by this node's record what the write supersedes, mints its dot, and answers when
- * {@link WriteFanOut} has stored it on W nodes. Confined to the event loop.
+ * {@link WriteFanOut} has stored it on W nodes. A plain write that was not alone continues in {@link Rewrites}. Confined to the event loop.
  */
 final class WriteAttempt implements WriteFanOut.QuorumListener {
     private static final String TOO_MANY_WRITES = "too many writes of this key are waiting";
@@ -55,8 +56,15 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
     private final long deadlineNanos;
     private @Nullable ReplicaTimes times;
     private DeadlineWheel.Handle timer;
-    // Null unless the write has a condition, and the ring lets owners judge it.
-    private final @Nullable ContestTally tally;
+    private final Bucket.BlindWrites policy;
+    private final boolean plain;
+    private long asOf;
+    // Null unless the owners judge the write.
+    private @Nullable ContestTally tally;
+    private Overwrite overwrite = Overwrite.UNKNOWN;
+    // Null until this attempt has minted a dot, or has taken over that of an earlier one.
+    private @Nullable Dot ownDot;
+    private int expirySeconds;
     private CausalContext alsoSuperseded = CausalContext.EMPTY;
     private boolean quorumMet;
     private @Nullable CausalContext answerContext;
@@ -82,9 +90,10 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         this.owners = local.ownership().owners(key, hash);
         this.begunNanos = node.clock().nanos();
         this.deadlineNanos = begunNanos + timeout.toNanos();
-        this.tally = command.isConditional() && local.rules().allows(ring, Feature.CONDITIONS)
-                ? new ContestTally(owners.size(), local.rules().lifecycle().ownersForAlone(owners.size()))
-                : null;
+        this.asOf = ring.version().packed();
+        Bucket bucket = local.keyspace().bucketOf(key);
+        this.policy = bucket == null ? Bucket.BlindWrites.SIBLING : bucket.blindWrites();
+        this.plain = local.rules().plainWrites().isPlain(command, policy);
         this.fanOut = new WriteFanOut(
                 coordinator,
                 key,
@@ -94,6 +103,10 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
                 deadlineNanos,
                 coordinator.quorumFor(command.localQuorum(), command.w(), command.pw(), owners),
                 this);
+        this.tally = command.isConditional() && local.rules().allows(ring, Feature.CONDITIONS)
+                ? ContestTally.ofConditional(
+                        owners.size(), local.rules().lifecycle().ownersForAlone(owners.size()), fanOut.ownPosition())
+                : null;
         this.timer = node.timers().after(timeout, this::expire);
     }
 
@@ -110,6 +123,9 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         Failure early = refuseEarly();
         if (early != null) {
             finish(Result.failed(early));
+        } else if (plain) {
+            tally = plainTally();
+            write(retryOfUnknown);
         } else if (tally == null) {
             write(retryOfUnknown);
         } else {
@@ -125,6 +141,32 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         }
     }
 
+    /** Null if the owners do not judge this plain write. With W below a majority, its client does not want to wait for one. */
+    private @Nullable ContestTally plainTally() {
+        int counting = countingOwners().size();
+        int majority = local.rules().lifecycle().ownersForAlone(counting);
+        boolean judged = command.w() >= majority
+                && local.rules().plainWrites().mayRewrite(command.attempt())
+                && local.rules().allows(ring, Feature.CONDITIONS);
+        return judged ? ContestTally.ofPlain(counting, majority) : null;
+    }
+
+    /**
+     * Makes the second copy of a plain write, which supersedes {@code read} and this node's record, and is not judged. A failure that says that nothing
+     * was written refers to this copy alone.
+     */
+    void rewrite(CausalContext read, long firstAsOf) {
+        alsoSuperseded = read;
+        asOf = firstAsOf;
+        overwrite = Overwrite.REWRITTEN;
+        Failure early = refuseEarly();
+        if (early != null) {
+            finish(Result.failed(early));
+        } else {
+            write(false);
+        }
+    }
+
     private void write(boolean retryOfUnknown) {
         boolean accepted = local.records().update(key, hash, lookup -> apply(lookup, retryOfUnknown, false));
         if (!accepted) {
@@ -137,6 +179,8 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
      * the same dot.
      */
     void replicateAgain(RequestLedger.KnownWrite known) {
+        ownDot = known.dot();
+        overwrite = known.overwrite();
         boolean accepted = local.records().update(key, hash, lookup -> {
             if (finished) {
                 return;
@@ -205,6 +249,11 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
             // The deadline passed while the write waited for its turn. No dot was minted, so nothing was written.
             return;
         }
+        if (plain && node.clock().nanos() > deadlineNanos) {
+            // The timer is late, as after a pause. The client has given up, and may have written the key again.
+            expire();
+            return;
+        }
         if (lookup instanceof Lookup.Damaged && !local.rules().damageIsAbsence()) {
             coordinator.replicaSide.rescue().start(key, hash);
             finish(Result.failed(Failure.of(Failure.Kind.RECORD_CORRUPT).with("node", node.self())));
@@ -258,10 +307,10 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
                         command.kind(),
                         command.value(),
                         local.nowSeconds());
-        if (command.expireAfterSeconds() != 0) {
-            int expiry = local.lifetimes().expiryAfter(command.expireAfterSeconds());
-            VersionedObject expiring =
-                    record.object().map(sibling -> sibling.dot().equals(dot) ? sibling.withExpiry(expiry) : sibling);
+        expirySeconds = local.lifetimes().expiryOf(command);
+        if (expirySeconds != 0) {
+            VersionedObject expiring = record.object()
+                    .map(sibling -> sibling.dot().equals(dot) ? sibling.withExpiry(expirySeconds) : sibling);
             record = new StoredRecord(key, expiring, record.own(), record.hints());
         }
         if (!local.fits(record)) {
@@ -270,9 +319,10 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         }
         Dot minted = mint.mint();
         Check.state(minted.equals(dot), "another write took the dot of this one");
+        ownDot = dot;
         record = fanOut.plan(record);
         if (entry != null) {
-            entry.minted(dot, effective);
+            entry.minted(dot, effective, overwrite);
         }
         local.work().written(hash, record.object().valueBytes(), 1);
         replicate(record, dot, effective, local.marks().commitMarked(hash, held, record));
@@ -304,15 +354,16 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
     /** What the write supersedes; null if the bucket requires a context and there is none. */
     private @Nullable CausalContext effectiveContext(@Nullable StoredRecord held, boolean retryOfUnknown) {
         CausalContext seen = command.seen();
-        if (seen != null && local.rules().tellsWhatWasSeen(seen)) {
+        if (seen != null && !plain && local.rules().tellsWhatWasSeen(seen)) {
             return seen;
         }
-        Bucket bucket = local.keyspace().bucketOf(key);
-        Bucket.BlindWrites policy = bucket == null ? Bucket.BlindWrites.SIBLING : bucket.blindWrites();
         CausalContext heldContext =
                 held == null ? CausalContext.EMPTY : held.object().context();
         return switch (policy) {
-            case OVERWRITE_SEEN, SIBLING -> local.rules().blindContext(policy, heldContext, retryOfUnknown);
+            case OVERWRITE_SEEN, SIBLING -> {
+                CausalContext blind = local.rules().blindContext(policy, heldContext, retryOfUnknown);
+                yield seen == null ? blind : blind.union(seen);
+            }
             // With this condition a client can create a key that it has never read.
             case REJECT -> command.ifAbsent() ? CausalContext.EMPTY : null;
         };
@@ -403,7 +454,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
             answerContext = local.rules().answerContext(effective, dot, object, local.nowSeconds());
             answerObject = command.returnSiblings() ? itselfAlone(object, dot, answerContext) : null;
         }
-        fanOut.start(object, ring.version().packed(), tally != null);
+        fanOut.start(object, asOf, tally != null);
         Runnable heldHere = () -> {
             if (tally != null) {
                 heard(fanOut.ownPosition(), local.contest(key, hash, object, List.of(dot)));
@@ -419,8 +470,9 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
 
     @Override
     public void heard(int position, Contest contest) {
-        if (tally != null) {
-            tally.add(position, contest, position == fanOut.ownPosition());
+        // A condition is judged by the whole row, a plain write by the owners that count for its quorum.
+        if (tally != null && (!plain || fanOut.quorum().counts(position))) {
+            tally.add(position, contest);
             if (quorumMet && !tally.isOpen()) {
                 answer();
             }
@@ -440,7 +492,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
                 : "";
     }
 
-    /** A conditional write waits a moment longer for owners that could make it alone. */
+    /** A judged write waits a moment longer for owners that could make it alone. */
     private void met() {
         quorumMet = true;
         if (tally == null || !tally.isOpen()) {
@@ -455,10 +507,24 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
 
     private void answer() {
         CausalContext context = answerContext;
-        if (context != null) {
-            Report report = fanOut.report(command.w(), tally == null ? Contest.UNKNOWN : tally.outcome());
-            finish(Result.of(
-                    new WriteAnswer(context, answerObject, times == null ? report : report.withTimes(timesIfSlow()))));
+        Dot dot = ownDot;
+        if (finished || context == null || dot == null) {
+            return;
+        }
+        Contest contest = tally == null ? Contest.UNKNOWN : tally.outcome();
+        Report report = plain
+                ? fanOut.report(command.w(), Contest.UNKNOWN, contest == Contest.ALONE ? Overwrite.AT_ONCE : overwrite)
+                : fanOut.report(command.w(), contest, Overwrite.UNKNOWN);
+        WriteAnswer answer =
+                new WriteAnswer(context, answerObject, times == null ? report : report.withTimes(timesIfSlow()));
+        if (plain && tally != null && contest != Contest.ALONE) {
+            end();
+            coordinator.rewrites.complete(
+                    new Rewrites.FirstCopy(
+                            command.withExpiry(expirySeconds), hash, dot, asOf, deadlineNanos, entry, answer),
+                    done);
+        } else {
+            finish(Result.of(answer));
         }
     }
 
@@ -490,10 +556,9 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
                         .toList());
     }
 
-    /** This attempt minted no dot and never will. The entry tells whether an earlier one did. */
+    /** This attempt minted no dot and never will. If it was to replicate that of an earlier one, the outcome is unknown. */
     private Result<WriteAnswer> neverBegan(String cause) {
-        boolean minted = entry != null && entry.dot() != null;
-        return minted
+        return ownDot != null
                 ? unknown(node.self(), Failure.Kind.QUORUM_NOT_MET, cause)
                 : Result.failed(Failure.of(Failure.Kind.OVERLOADED).with("cause", cause));
     }
@@ -510,15 +575,15 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
     }
 
     private void finish(Result<WriteAnswer> result) {
-        if (finished) {
-            return;
+        if (!finished) {
+            end();
+            done.accept(result);
         }
+    }
+
+    private void end() {
         finished = true;
         timer.cancel();
         fanOut.over();
-        if (entry != null) {
-            coordinator.ledger.close(entry, result);
-        }
-        done.accept(result);
     }
 }

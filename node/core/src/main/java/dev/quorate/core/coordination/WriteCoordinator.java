@@ -36,11 +36,12 @@ final class WriteCoordinator {
     final Fallbacks fallbacks;
     final LocalDatacenter datacenter;
     final FallbackTimer fallbackTimer;
-    final RequestLedger ledger;
+    final Rewrites rewrites;
     final WriteCondition conditions;
     final Metrics.Counter siblingsRefused;
 
     private final NodeContext node;
+    private final RequestLedger ledger;
     private final Metrics.Counter retriesAttached;
     private final Metrics.Counter retriesDriven;
     private final Metrics.Counter retriesAnswered;
@@ -70,11 +71,12 @@ final class WriteCoordinator {
         this.retriesAnswered = metrics.counter("retries_answered_total", "Retries answered with the first outcome");
         this.retriesRefused = metrics.counter("retries_refused_total", "Retries refused: too many");
         this.siblingsRefused = metrics.counter("siblings_refused_total", "Writes refused: too many siblings");
+        this.rewrites = new Rewrites(this, local, reads);
     }
 
     /** {@code done} is called exactly once, at the latest when {@code timeout} has passed. */
     void write(WriteCommand asked, KeyHash hash, Duration timeout, Consumer<Result<WriteAnswer>> done) {
-        WriteCommand command = asked.localQuorum() ? underPresentRow(asked, hash) : asked;
+        WriteCommand command = underPresentRow(asked, hash);
         boolean retry = command.attempt() > 1;
         if (command.requestId().isEmpty()) {
             new WriteAttempt(this, command, hash, timeout, null, done).begin(retry);
@@ -84,7 +86,7 @@ final class WriteCoordinator {
                 local.rules().remembersRequests() ? ledger.find(command, hash, local.nowSeconds()) : null;
         if (known == null || known.wasReadBy(command)) {
             RequestLedger.KnownWrite entry = ledger.open(command, hash);
-            new WriteAttempt(this, command, hash, timeout, entry, done).begin(retry);
+            new WriteAttempt(this, command, hash, timeout, entry, closing(entry, done)).begin(retry);
             return;
         }
         if (command.attempt() <= 1 && !known.isOf(command)) {
@@ -113,13 +115,22 @@ final class WriteCoordinator {
         } else {
             retriesDriven.increment();
             ledger.reopen(known);
-            new WriteAttempt(this, command, hash, timeout, known, done).replicateAgain(known);
+            new WriteAttempt(this, command, hash, timeout, known, closing(known, done)).replicateAgain(known);
         }
     }
 
+    private Consumer<Result<WriteAnswer>> closing(RequestLedger.KnownWrite entry, Consumer<Result<WriteAnswer>> done) {
+        return result -> {
+            ledger.close(entry, result);
+            done.accept(result);
+        };
+    }
+
     /** The datacenter may have gained or lost an owner since the command was checked. */
-    private WriteCommand underPresentRow(WriteCommand command, KeyHash hash) {
-        return command.withW(localQuorum(local.ownership().owners(command.key(), hash)));
+    WriteCommand underPresentRow(WriteCommand command, KeyHash hash) {
+        return command.localQuorum()
+                ? command.withW(localQuorum(local.ownership().owners(command.key(), hash)))
+                : command;
     }
 
     int localQuorum(List<NodeId> owners) {

@@ -7,6 +7,7 @@ import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.Contest;
+import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
@@ -259,7 +260,7 @@ final class WriteFanOut {
         return ownPosition;
     }
 
-    Report report(int required, Contest contest) {
+    Report report(int required, Contest contest, Overwrite overwrite) {
         List<NodeId> keptFor = List.of();
         for (Position position : positions()) {
             if (position.hint == HintState.STORED) {
@@ -268,7 +269,13 @@ final class WriteFanOut {
             }
         }
         return new Report(
-                node.self(), List.copyOf(quorum.acknowledged()), required, quorum.primaries(), keptFor, contest);
+                node.self(),
+                List.copyOf(quorum.acknowledged()),
+                required,
+                quorum.primaries(),
+                keptFor,
+                contest,
+                overwrite);
     }
 
     /** Owners have not answered for so long that fallbacks are asked as well. */

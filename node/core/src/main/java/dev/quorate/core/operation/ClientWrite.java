@@ -4,6 +4,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
 import java.time.Duration;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param attempt 0 or 1 for the first
  * @param mode null for the bucket's default
  * @param expireAfter null for the bucket's default
+ * @param keptExpiry overrides {@code expireAfter}: in seconds since 1970, or {@link #NEVER}
+ * @param carried whether an SDK has remembered the context, and the caller gave none
  */
 public record ClientWrite(
         String bucket,
@@ -30,9 +33,49 @@ public record ClientWrite(
         int attempt,
         @Nullable Mode mode,
         boolean ifCurrent,
-        @Nullable Duration expireAfter) {
+        @Nullable Duration expireAfter,
+        OptionalLong keptExpiry,
+        boolean carried) {
     /** In bytes. */
     public static final int MAX_REQUEST_ID = 64;
+
+    /** The kept expiry of a value that does not expire. */
+    public static final long NEVER = Long.MAX_VALUE;
+
+    /** Without a kept expiry or a carried context. */
+    public ClientWrite(
+            String bucket,
+            Bytes key,
+            @Nullable Bytes value,
+            Bytes contextToken,
+            Consistency consistency,
+            OptionalInt w,
+            OptionalInt pw,
+            boolean returnSiblings,
+            boolean ifAbsent,
+            Bytes requestId,
+            int attempt,
+            @Nullable Mode mode,
+            boolean ifCurrent,
+            @Nullable Duration expireAfter) {
+        this(
+                bucket,
+                key,
+                value,
+                contextToken,
+                consistency,
+                w,
+                pw,
+                returnSiblings,
+                ifAbsent,
+                requestId,
+                attempt,
+                mode,
+                ifCurrent,
+                expireAfter,
+                OptionalLong.empty(),
+                false);
+    }
 
     /** Without what needs level 3. */
     public ClientWrite(
@@ -81,6 +124,8 @@ public record ClientWrite(
                 Math.max(2, attempt),
                 mode,
                 ifCurrent,
-                expireAfter);
+                expireAfter,
+                keptExpiry,
+                carried);
     }
 }

@@ -1,8 +1,8 @@
 package dev.quorate.core.operation;
 
-/** Whether a conditional write met another value: on one owner, or on all that a report counts. */
+/** Whether a conditional or plain write met another value: on one owner, or on all that a report counts. */
 public enum Contest {
-    /** The write has no condition, or too few owners could tell. */
+    /** The owners were not asked, or too few owners could tell. */
     UNKNOWN,
     /** It met none. In a report: on more than half of the owners, which no concurrent write can achieve as well (rules.md W2). */
     ALONE,

@@ -19,6 +19,7 @@ public record Report(
         int primaries,
         List<NodeId> hinted,
         Contest contest,
+        Overwrite overwrite,
         String replicaTimes) {
     public Report(
             NodeId coordinator,
@@ -26,17 +27,22 @@ public record Report(
             int required,
             int primaries,
             List<NodeId> hinted,
-            Contest contest) {
-        this(coordinator, acknowledged, required, primaries, hinted, contest, "");
+            Contest contest,
+            Overwrite overwrite) {
+        this(coordinator, acknowledged, required, primaries, hinted, contest, overwrite, "");
     }
 
-    /** For all operations but conditional writes. */
+    /** For all operations but writes. */
     public Report(NodeId coordinator, List<NodeId> acknowledged, int required, int primaries, List<NodeId> hinted) {
-        this(coordinator, acknowledged, required, primaries, hinted, Contest.UNKNOWN);
+        this(coordinator, acknowledged, required, primaries, hinted, Contest.UNKNOWN, Overwrite.UNKNOWN);
     }
 
     public Report withTimes(String times) {
-        return new Report(coordinator, acknowledged, required, primaries, hinted, contest, times);
+        return new Report(coordinator, acknowledged, required, primaries, hinted, contest, overwrite, times);
+    }
+
+    public Report with(Overwrite achieved) {
+        return new Report(coordinator, acknowledged, required, primaries, hinted, contest, achieved, replicaTimes);
     }
 
     /** How many fallbacks took part in place of owners. */

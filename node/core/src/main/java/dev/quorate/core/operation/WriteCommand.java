@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param attempt 1 for the first attempt
  * @param localQuorum whether only nodes of the coordinator's datacenter count; the coordinator then takes {@code w} from its own ring
  * @param expireAfterSeconds 0 if the value does not expire
+ * @param expirySeconds since 2020: a fixed expiry, which overrides {@code expireAfterSeconds}; 0 for none
+ * @param carried whether an SDK has remembered {@code seen}, and the caller gave no context
  */
 public record WriteCommand(
         Key key,
@@ -33,8 +35,22 @@ public record WriteCommand(
         Mode mode,
         boolean localQuorum,
         boolean ifCurrent,
-        int expireAfterSeconds) {
+        int expireAfterSeconds,
+        int expirySeconds,
+        boolean carried) {
     public WriteCommand withW(int required) {
+        return with(required, requestId, expirySeconds);
+    }
+
+    public WriteCommand withRequestId(Bytes id) {
+        return with(w, id, expirySeconds);
+    }
+
+    public WriteCommand withExpiry(int seconds) {
+        return with(w, requestId, seconds);
+    }
+
+    private WriteCommand with(int required, Bytes id, int expiry) {
         return new WriteCommand(
                 key,
                 kind,
@@ -44,30 +60,14 @@ public record WriteCommand(
                 pw,
                 ifAbsent,
                 returnSiblings,
-                requestId,
-                attempt,
-                mode,
-                localQuorum,
-                ifCurrent,
-                expireAfterSeconds);
-    }
-
-    public WriteCommand withRequestId(Bytes id) {
-        return new WriteCommand(
-                key,
-                kind,
-                value,
-                seen,
-                w,
-                pw,
-                ifAbsent,
-                returnSiblings,
                 id,
                 attempt,
                 mode,
                 localQuorum,
                 ifCurrent,
-                expireAfterSeconds);
+                expireAfterSeconds,
+                expiry,
+                carried);
     }
 
     public boolean isConditional() {
@@ -86,5 +86,9 @@ public record WriteCommand(
      * @param object the coordinator's record after the write; null unless siblings were requested
      */
     public record WriteAnswer(
-            CausalContext context, @Nullable VersionedObject object, Report report) {}
+            CausalContext context, @Nullable VersionedObject object, Report report) {
+        public WriteAnswer with(Overwrite achieved) {
+            return new WriteAnswer(context, object, report.with(achieved));
+        }
+    }
 }

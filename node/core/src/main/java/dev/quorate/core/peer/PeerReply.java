@@ -32,7 +32,7 @@ public sealed interface PeerReply {
 
     /** To {@link PeerRequest.Replicate}: the object is merged into the replica's record, durably. */
     record Replicated(Contest contest) implements PeerReply {
-        /** For all but conditional writes. */
+        /** For writes that the owners do not judge. */
         public static final Replicated INSTANCE = new Replicated(Contest.UNKNOWN);
     }
 

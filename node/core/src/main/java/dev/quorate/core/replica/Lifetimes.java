@@ -3,6 +3,7 @@ package dev.quorate.core.replica;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.HybridClock;
@@ -47,6 +48,16 @@ public final class Lifetimes {
     /** Rounded up, so that no value expires early. */
     public int expiryAfter(int seconds) {
         return (int) Math.min(nowSeconds() + 1L + seconds, Sibling.NO_EXPIRY - 1);
+    }
+
+    /** The expiry of a value that is written now; 0 if it has none. A fixed one ends with the bucket's longest life too, on which forgetting relies. */
+    public int expiryOf(WriteCommand command) {
+        if (command.expirySeconds() == 0) {
+            return command.expireAfterSeconds() == 0 ? 0 : expiryAfter(command.expireAfterSeconds());
+        }
+        Bucket bucket = keyspace.bucketOf(command.key());
+        int longest = bucket == null ? 0 : bucket.longestLifeSeconds();
+        return Math.min(command.expirySeconds(), expiryAfter(longest == 0 ? Bucket.MAX_LIFE_SECONDS : longest));
     }
 
     /** The values that have not expired, ascending by dot, in a list of the caller's own. */

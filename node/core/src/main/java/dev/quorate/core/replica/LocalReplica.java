@@ -17,6 +17,7 @@ import dev.quorate.core.storage.MerkleTree;
 import dev.quorate.core.storage.ReplicaTable;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.RecordCodec;
+import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
@@ -138,14 +139,20 @@ public final class LocalReplica {
         return old;
     }
 
-    /** Whether this node, which has stored a conditional write with these dots, knows another value of the key. */
+    /** Whether this node, which has stored a conditional or plain write with these dots, knows another value of the key. */
     public Contest contest(Key key, KeyHash hash, VersionedObject held, List<Dot> written) {
-        if (rules.lifecycle().holdsAnother(lifetimes.shown(held), written)) {
-            return Contest.CONTESTED;
-        }
-        if (held.siblings().stream().anyMatch(sibling -> !sibling.isValue() && !written.contains(sibling.dot()))) {
-            // A concurrent delete, which may have had the same condition. It leaves no sibling to resolve.
-            return Contest.UNKNOWN;
+        // Nearly every write finds only itself.
+        if (!held.dots().equals(written)) {
+            List<Sibling> shown = lifetimes.shown(held);
+            if (rules.lifecycle().holdsAnother(shown, written)) {
+                return Contest.CONTESTED;
+            }
+            boolean holdsEnded = held.siblings().stream()
+                    .anyMatch(sibling -> !written.contains(sibling.dot()) && !shown.contains(sibling));
+            if (holdsEnded && !rules.plainWrites().ignoresEndedSiblings()) {
+                // A concurrent delete or an expired value. The write is not alone, but leaves no sibling to resolve.
+                return Contest.UNKNOWN;
+            }
         }
         // The receiver of a slot may own it already, and have taken other writes.
         boolean mayLackWrites = recovering.mayLack(hash) || moving.proxyOf(ownership.slot(hash)) != null;

@@ -32,6 +32,7 @@ public class SafetyRules {
     private final LoopRules loops = new LoopRules();
     private final LinkRules links = new LinkRules();
     private final LifecycleRules lifecycle = new LifecycleRules();
+    private final PlainWriteRules plainWrites = new PlainWriteRules();
 
     public SafetyRules(VersionRules versions) {
         this(versions, new HintRules());
@@ -72,6 +73,10 @@ public class SafetyRules {
 
     public LifecycleRules lifecycle() {
         return lifecycle;
+    }
+
+    public PlainWriteRules plainWrites() {
+        return plainWrites;
     }
 
     public LinkRules links() {

@@ -16,6 +16,7 @@ import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
+import dev.quorate.proto.kv.v1.KeptExpiry;
 import dev.quorate.proto.kv.v1.Mode;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
@@ -26,6 +27,7 @@ import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import java.time.Duration;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Translates between the messages of the client API and core's requests and answers. Core checks the values. */
@@ -151,7 +153,21 @@ final class KvCodec {
                 options.getAttempt() < 0 ? Integer.MAX_VALUE : options.getAttempt(),
                 mode(options.getMode()),
                 options.getIfCurrent(),
-                ProtoValues.duration(options.hasExpireAfter(), options.getExpireAfter())));
+                ProtoValues.duration(options.hasExpireAfter(), options.getExpireAfter()),
+                keptExpiry(options),
+                options.getCarried()));
+    }
+
+    private static OptionalLong keptExpiry(WriteOptions options) {
+        if (!options.hasKeptExpiry()) {
+            return OptionalLong.empty();
+        }
+        KeptExpiry kept = options.getKeptExpiry();
+        // Reads show whole seconds.
+        return OptionalLong.of(
+                kept.hasExpireTime()
+                        ? Math.min(kept.getExpireTime().getSeconds(), ClientWrite.NEVER - 1)
+                        : ClientWrite.NEVER);
     }
 
     /**

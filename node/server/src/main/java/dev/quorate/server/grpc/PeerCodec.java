@@ -9,6 +9,7 @@ import dev.quorate.core.operation.Contest;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
+import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
@@ -400,6 +401,13 @@ final class PeerCodec {
         return alone ? Contest.ALONE : Contest.UNKNOWN;
     }
 
+    private static Overwrite overwrite(Forwarded message) {
+        if (message.getRewritten()) {
+            return Overwrite.REWRITTEN;
+        }
+        return message.getOverwrote() ? Overwrite.AT_ONCE : Overwrite.UNKNOWN;
+    }
+
     /** No node has number 0. */
     private static int number(@Nullable NodeId node) {
         return node == null ? 0 : node.number();
@@ -427,6 +435,8 @@ final class PeerCodec {
                 .setIfAbsent(command.ifAbsent())
                 .setIfCurrent(command.ifCurrent())
                 .setExpireAfterSeconds(command.expireAfterSeconds())
+                .setExpirySeconds(command.expirySeconds())
+                .setCarried(command.carried())
                 .setReturnSiblings(command.returnSiblings())
                 .setRequestId(ProtoValues.wrap(command.requestId()))
                 .setAttempt(command.attempt())
@@ -443,7 +453,9 @@ final class PeerCodec {
     }
 
     private static WriteCommand command(ForwardWrite message) {
-        Check.argument(message.hasValue() || message.getExpireAfterSeconds() == 0, "a delete that expires");
+        Check.argument(
+                message.hasValue() || message.getExpireAfterSeconds() == 0 && message.getExpirySeconds() == 0,
+                "a delete that expires");
         return new WriteCommand(
                 key(message.getKey()),
                 kind(message),
@@ -458,7 +470,9 @@ final class PeerCodec {
                 mode(message.getSloppy()),
                 message.getLocalQuorum(),
                 message.getIfCurrent(),
-                notNegative(message.getExpireAfterSeconds()));
+                notNegative(message.getExpireAfterSeconds()),
+                notNegative(message.getExpirySeconds()),
+                message.getCarried());
     }
 
     private static Sibling.Content kind(ForwardWrite message) {
@@ -505,7 +519,9 @@ final class PeerCodec {
                 .setPrimaries(report.primaries())
                 .setReplicaTimes(report.replicaTimes())
                 .setAlone(report.contest() == Contest.ALONE)
-                .setContested(report.contest() == Contest.CONTESTED);
+                .setContested(report.contest() == Contest.CONTESTED)
+                .setOverwrote(report.overwrite() != Overwrite.UNKNOWN)
+                .setRewritten(report.overwrite() == Overwrite.REWRITTEN);
         for (NodeId node : report.acknowledged()) {
             account.addAcknowledged(node.number());
         }
@@ -547,6 +563,7 @@ final class PeerCodec {
                 notNegative(message.getPrimaries()),
                 nodes(message.getHintedList()),
                 contest(message.getAlone(), message.getContested()),
+                overwrite(message),
                 message.getReplicaTimes());
     }
 

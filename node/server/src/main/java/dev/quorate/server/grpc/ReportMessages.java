@@ -3,6 +3,7 @@ package dev.quorate.server.grpc;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.Contest;
+import dev.quorate.core.operation.Overwrite;
 import dev.quorate.proto.kv.v1.Report;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,7 +41,9 @@ final class ReportMessages {
                 .setRequired(report.required())
                 .setStrict(report.strict())
                 .setAlone(report.contest() == Contest.ALONE)
-                .setContested(report.contest() == Contest.CONTESTED);
+                .setContested(report.contest() == Contest.CONTESTED)
+                .setOverwrote(report.overwrite() != Overwrite.UNKNOWN)
+                .setRewritten(report.overwrite() == Overwrite.REWRITTEN);
         for (NodeId node : report.acknowledged()) {
             message.addNodesBytes(name(node));
         }

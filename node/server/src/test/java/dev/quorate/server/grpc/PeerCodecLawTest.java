@@ -15,6 +15,7 @@ import dev.quorate.core.operation.Contest;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
+import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
@@ -257,7 +258,9 @@ class PeerCodecLawTest {
                                 anyMode(random),
                                 random.nextBoolean(),
                                 random.nextBoolean(),
-                                kind == Sibling.Content.TOMBSTONE ? 0 : random.nextInt(1000)),
+                                kind == Sibling.Content.TOMBSTONE ? 0 : random.nextInt(1000),
+                                kind == Sibling.Content.TOMBSTONE ? 0 : random.nextInt(1000),
+                                random.nextBoolean()),
                         random.nextInt(100));
             }
         };
@@ -438,7 +441,9 @@ class PeerCodecLawTest {
                 anyNodes(random),
                 1 + random.nextInt(5),
                 random.nextInt(5),
-                anyNodes(random));
+                anyNodes(random),
+                Contest.values()[random.nextInt(3)],
+                Overwrite.values()[random.nextInt(3)]);
     }
 
     private static List<NodeId> anyNodes(Random random) {

@@ -373,7 +373,9 @@ class PeerGrpcServiceTest {
                         Mode.STRICT,
                         false,
                         false,
-                        0),
+                        0,
+                        0,
+                        false),
                 1);
         for (int id = 1; id <= 20; id++) {
             caller.out.onNext(ExchangeRequest.newBuilder()
