@@ -78,7 +78,7 @@ class BackupCommandsTest {
                         .get(1)
                         .getExpireTime()
                         .getSeconds())
-                .isBetween(expiry.getEpochSecond() - 2, expiry.getEpochSecond() + 2);
+                .isEqualTo(expiry.getEpochSecond());
         assertThat(target.buckets.get("carts").getSettings())
                 .isEqualTo(source.buckets.get("carts").getSettings());
         // The default expiry would have ended the values that have none.

@@ -90,6 +90,8 @@ final class FakeBuckets implements AutoCloseable {
     final Map<String, User> users = new ConcurrentSkipListMap<>();
     /** By key: the error of its next put among many. */
     final Map<String, StatusRuntimeException> refusals = new ConcurrentHashMap<>();
+    /** By key: the error of its reads. */
+    final Map<String, StatusRuntimeException> unreadable = new ConcurrentHashMap<>();
     /** The peer n2 in the next answers about repair; the last one stays. */
     final Queue<GetRepairStatusResponse.Peer> comparisons = new ConcurrentLinkedQueue<>();
 
@@ -300,9 +302,8 @@ final class FakeBuckets implements AutoCloseable {
                 ServerMethodDefinition.create(
                         KvServiceGrpc.getMultiGetMethod(), ServerCalls.asyncServerStreamingCall((request, answers) -> {
                             for (int i = 0; i < request.getKeysCount(); i++) {
-                                answers.onNext(MultiGetResponse.newBuilder()
+                                answers.onNext(outcome(request.getBucket(), request.getKeys(i))
                                         .setIndex(i)
-                                        .setResponse(get(request.getBucket(), request.getKeys(i)))
                                         .build());
                             }
                             answers.onCompleted();
@@ -319,7 +320,19 @@ final class FakeBuckets implements AutoCloseable {
                         })));
     }
 
+    private MultiGetResponse.Builder outcome(String bucket, ByteString key) {
+        try {
+            return MultiGetResponse.newBuilder().setResponse(get(bucket, key));
+        } catch (StatusRuntimeException refusal) {
+            return MultiGetResponse.newBuilder().setError(StatusProto.fromThrowable(refusal));
+        }
+    }
+
     private GetResponse get(String bucket, ByteString key) {
+        StatusRuntimeException refusal = unreadable.get(key.toStringUtf8());
+        if (refusal != null) {
+            throw refusal;
+        }
         List<Sibling> siblings = siblings(bucket, key);
         return GetResponse.newBuilder()
                 .addAllSiblings(siblings)
@@ -347,7 +360,9 @@ final class FakeBuckets implements AutoCloseable {
                         .filter(sibling -> !seen.isEmpty() && !seen.contains("," + sibling.getVersionId() + ","))
                         .toList());
         Sibling.Builder sibling = Sibling.newBuilder().setValue(put.getValue());
-        if (put.getOptions().hasExpireAfter()) {
+        if (put.getOptions().getKeptExpiry().hasExpireTime()) {
+            sibling.setExpireTime(put.getOptions().getKeptExpiry().getExpireTime());
+        } else if (put.getOptions().hasExpireAfter()) {
             sibling.getExpireTimeBuilder()
                     .setSeconds(Instant.now().getEpochSecond()
                             + put.getOptions().getExpireAfter().getSeconds());

@@ -237,7 +237,7 @@ class KeyCommandsTest {
     void jsonOfAWriteIsStable() {
         assertThat(kvctl("put", "k", "v", "-o", "json").out())
                 .isEqualTo(
-                        "{\"bucket\":\"default\",\"key\":\"k\",\"context\":\"YWZ0ZXI\",\"report\":{\"coordinator\":\"n1\",\"acknowledgements\":2,\"primaries\":2,\"required\":2,\"nodes\":[\"n1\",\"n3\"],\"fallbacks\":0,\"strict\":true,\"hinted\":[]}}\n");
+                        "{\"bucket\":\"default\",\"key\":\"k\",\"context\":\"YWZ0ZXI\",\"report\":{\"coordinator\":\"n1\",\"acknowledgements\":2,\"primaries\":2,\"required\":2,\"nodes\":[\"n1\",\"n3\"],\"fallbacks\":0,\"strict\":true,\"hinted\":[],\"overwrote\":false,\"rewritten\":false}}\n");
     }
 
     @Test

@@ -7,6 +7,8 @@ import dev.quorate.proto.admin.v1.GetRepairStatusResponse.Peer;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.WriteOptions;
+import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -55,6 +57,84 @@ class LifecycleCommandsTest {
         kvctl("key resolve k --value w --ttl 1s");
         kvctl("put k v");
         assertThat(lifetimes()).containsExactly(1800L, 315_360_000L, 315_360_000L, 1L, 0L);
+    }
+
+    private WriteOptions onlyPut() {
+        assertThat(node.received(PutRequest.class)).hasSize(1);
+        return node.received(PutRequest.class).get(0).getOptions();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "put k v --keep-ttl --ttl 1m",
+        "mput k=v --keep-ttl",
+        "key resolve k --value v",
+        "key resolve k --pick 2"
+    })
+    void aKeptExpiryIsThatOfTheValueThatLivesLongest(String line) {
+        Instant latest = Instant.now().plusSeconds(600);
+        node.store("default", "k", "a", latest.minusSeconds(200));
+        node.store("default", "k", "b", latest);
+        node.store("default", "k", "c", latest.minusSeconds(100));
+        assertThat(kvctl(line).exitCode()).isZero();
+        assertThat(onlyPut().getKeptExpiry().getExpireTime().getSeconds()).isEqualTo(latest.getEpochSecond());
+        assertThat(onlyPut().getExpireAfter().getSeconds()).isBetween(540L, 600L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"put k v --keep-ttl --ttl 1m", "mput k=v --keep-ttl --ttl 1m", "key resolve k --value v"})
+    void aKeyWithAValueThatDoesNotExpireStaysSo(String line) {
+        node.store("default", "k", "a", Instant.parse(EXPIRY));
+        node.store("default", "k", "b");
+        assertThat(kvctl(line).exitCode()).isZero();
+        assertThat(onlyPut().hasKeptExpiry()).isTrue();
+        assertThat(onlyPut().getKeptExpiry().hasExpireTime()).isFalse();
+        assertThat(onlyPut().hasExpireAfter()).isFalse();
+    }
+
+    @Test
+    void keepTtlLeavesTheWritePlainAndGivesOnlyAbsentKeysTheTtl() {
+        node.store("default", "present", "a");
+        kvctl("put a v --keep-ttl --ttl 1m");
+        kvctl("put present v --keep-ttl --ttl 1m");
+        kvctl("mput present=w b=v --keep-ttl --ttl 1m -c all");
+        assertThat(lifetimes()).containsExactly(60L, 0L, 0L, 60L);
+        assertThat(node.received(PutRequest.class))
+                .allMatch(put -> put.getContext().isEmpty());
+    }
+
+    @Test
+    void aKeyWhoseExpiryCannotBeReadIsNotWritten() {
+        node.unreadable.put("k", FakeNode.refusal(Status.Code.PERMISSION_DENIED, "RIGHT_MISSING", "no right to read"));
+        assertThat(kvctl("put k v --keep-ttl").err()).contains("the read for --keep-ttl failed; nothing was written");
+        Run many = kvctl("mput k=v other=v --keep-ttl");
+        assertThat(many.exitCode()).isEqualTo(9);
+        assertThat(many.err()).contains("k: not written", "no right to read");
+        assertThat(node.values("default", "k")).isEmpty();
+        assertThat(node.values("default", "other")).containsExactly("v");
+    }
+
+    @Test
+    void aCopySendsTheRemainingLifeWhichNodesRefuseRatherThanShorten() {
+        Instant expiry = Instant.now().plusSeconds(600);
+        node.add("copy");
+        node.store("default", "k", "a", expiry);
+        assertThat(kvctl("bucket copy default copy").exitCode()).isZero();
+        assertThat(onlyPut().hasKeptExpiry()).isFalse();
+        assertThat(onlyPut().getExpireAfter().getSeconds()).isBetween(540L, 600L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"put k v, true", "del k, false"})
+    void aPlainWriteReportsThatItOverwrote(String line, boolean rewritten) {
+        node.report = FakeNode.report().toBuilder()
+                .setOverwrote(true)
+                .setRewritten(rewritten)
+                .build();
+        String report = kvctl(line + " --report").err();
+        assertThat(report).contains("overwrote");
+        assertThat(report.contains("rewritten")).isEqualTo(rewritten);
+        assertThat(kvctl(line + " -o json").out()).contains("\"overwrote\":true,\"rewritten\":" + rewritten);
     }
 
     @Test

@@ -261,7 +261,8 @@ final class BackupRestoreCommand extends KvctlCommand {
         // Only the attempt that succeeds counts.
         CopyTally tally = cluster.patiently(connection -> {
             CopyTally attempt = total.newPart();
-            new CopyTarget(connection, topology, target.name(), false, attempt).store(keys);
+            new CopyTarget(connection, topology, target.name(), false, CopyTarget.Expiry.SAME_TIME, attempt)
+                    .store(keys);
             return attempt;
         });
         total.add(tally);

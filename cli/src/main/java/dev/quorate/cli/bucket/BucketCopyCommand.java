@@ -103,7 +103,11 @@ final class BucketCopyCommand extends KvctlCommand {
             Topology targetTopology = target.topology();
             check(source.topology(), targetTopology);
             try {
-                copy(source, new CopyTarget(target, targetTopology, to, overwrite, tally), position, tally);
+                copy(
+                        source,
+                        new CopyTarget(target, targetTopology, to, overwrite, CopyTarget.Expiry.REMAINING_LIFE, tally),
+                        position,
+                        tally);
             } catch (CommandFailure failure) {
                 say("so far: " + tally.line("copied"));
                 throw position.withCommand(failure);

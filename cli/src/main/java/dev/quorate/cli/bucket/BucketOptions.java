@@ -73,8 +73,8 @@ final class BucketOptions {
     @Option(
             names = "--blind-writes",
             paramLabel = "POLICY",
-            description = "The effect of a write without a context. overwrite-seen: it replaces what its coordinator"
-                    + " holds. sibling: it becomes a sibling. reject: it is refused, unless it has --if-absent.")
+            description = "The effect of a write without a context. overwrite-seen: it replaces all earlier"
+                    + " values. sibling: it becomes a sibling. reject: it is refused, unless it has --if-absent.")
     private @Nullable BlindPolicy blindWrites;
 
     @Option(

@@ -1,5 +1,7 @@
 package dev.quorate.cli.bucket;
 
+import static dev.quorate.cli.key.Lifetimes.endSeconds;
+
 import com.google.protobuf.ByteString;
 import com.google.rpc.Code;
 import com.google.rpc.Status;
@@ -45,7 +47,16 @@ public final class CopyTarget {
     private final Topology topology;
     private final String bucket;
     private final boolean overwrite;
+    private final Expiry expiry;
     private final CopyTally tally;
+
+    /** How a copy gets the expiry of its original. */
+    public enum Expiry {
+        /** Exact, but nodes cut it to the bucket's longest life without an error, so the caller has to check that limit first. */
+        SAME_TIME,
+        /** By the clock of this machine. Nodes refuse a value that would exceed the bucket's longest life. */
+        REMAINING_LIFE
+    }
 
     /** One key in one round. */
     private static final class KeyCopy {
@@ -66,11 +77,18 @@ public final class CopyTarget {
 
     private record ValueCopy(KeyCopy key, PutRequest put) {}
 
-    public CopyTarget(ClusterConnection cluster, Topology topology, String bucket, boolean overwrite, CopyTally tally) {
+    public CopyTarget(
+            ClusterConnection cluster,
+            Topology topology,
+            String bucket,
+            boolean overwrite,
+            Expiry expiry,
+            CopyTally tally) {
         this.cluster = cluster;
         this.topology = topology;
         this.bucket = bucket;
         this.overwrite = overwrite;
+        this.expiry = expiry;
         this.tally = tally;
     }
 
@@ -137,7 +155,10 @@ public final class CopyTarget {
             }
             if (sibling.hasExpireTime()) {
                 requireExpiry(key);
-                put.getOptionsBuilder().setExpireAfter(Lifetimes.remaining(sibling, now));
+                switch (expiry) {
+                    case SAME_TIME -> Lifetimes.keep(List.of(sibling), now, put.getOptionsBuilder());
+                    case REMAINING_LIFE -> put.getOptionsBuilder().setExpireAfter(Lifetimes.remaining(sibling, now));
+                }
             }
             values.add(new ValueCopy(key, put.build()));
             key.unansweredPuts++;
@@ -168,10 +189,6 @@ public final class CopyTarget {
             }
         }
         return living;
-    }
-
-    private static long endSeconds(Sibling sibling) {
-        return sibling.hasExpireTime() ? sibling.getExpireTime().getSeconds() : Long.MAX_VALUE;
     }
 
     /** For example after a touch of the original. */

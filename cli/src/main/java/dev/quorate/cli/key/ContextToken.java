@@ -23,7 +23,7 @@ final class ContextToken {
             throw CommandFailure.usage(
                     "--context is empty; nothing was written",
                     "check the exit code of kvctl get KEY --context-only; without --context, the write replaces"
-                            + " what the coordinator holds");
+                            + " all earlier values");
         }
         try {
             return ByteString.copyFrom(Base64.getUrlDecoder().decode(text.strip()));

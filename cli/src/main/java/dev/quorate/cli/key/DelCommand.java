@@ -8,11 +8,14 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Deletes exactly the values that the context covers; a value written concurrently stays. */
+/** Deletes one key, or with a context exactly the values that it covers; a value written concurrently stays. */
 @Command(
         name = "del",
         description = "Delete a key.",
         footer = {
+            "",
+            "Without --context, it deletes all values that were acknowledged before it began,"
+                    + WriteCommand.PLAIN_TERMS,
             "",
             "Succeeds also if the key does not exist.",
             "",

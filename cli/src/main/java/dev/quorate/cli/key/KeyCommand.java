@@ -21,6 +21,10 @@ abstract class KeyCommand extends KvctlCommand {
     static final String TTL =
             "Let the value expire after this time, 1s to 3650d, for example 30m. Default: the bucket's.";
 
+    static final String KEEP_TTL =
+            "Read the key first, and let the new value expire when the present one does, or never if"
+                    + " that has no expiry. --ttl then applies only if the key is absent.";
+
     @Option(
             names = {"-b", "--bucket"},
             paramLabel = "NAME",
@@ -62,6 +66,19 @@ abstract class KeyCommand extends KvctlCommand {
 
     static GetResponse read(ClusterConnection cluster, GetRequest request) {
         return cluster.call(Effect.READS, stubs -> stubs.kv().get(request));
+    }
+
+    /** The read of {@code --keep-ttl}, which comes before any write. */
+    static <A> A readForExpiry(ClusterConnection cluster, ClusterConnection.Call<A> read) {
+        try {
+            return cluster.call(Effect.READS, read);
+        } catch (CommandFailure failure) {
+            throw new CommandFailure(
+                    failure.exitCode(),
+                    failure.text() + "\nthe read for --keep-ttl failed; nothing was written",
+                    failure.nextStep(),
+                    failure);
+        }
     }
 
     final JsonObject readJson(Key key, GetResponse response) {

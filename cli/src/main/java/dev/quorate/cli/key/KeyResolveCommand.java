@@ -38,7 +38,7 @@ public final class KeyResolveCommand extends WriteCommand {
             names = "--ttl",
             paramLabel = "DURATION",
             description = "Let the value expire after this time, 1s to 3650d. Default: with --pick, when the picked"
-                    + " value expires; else the bucket's.")
+                    + " value expires; with --value, when the last of the present values does.")
     private @Nullable Duration ttl;
 
     static final class Resolution {
@@ -83,8 +83,8 @@ public final class KeyResolveCommand extends WriteCommand {
             if (!chosen.hasValue()) {
                 return printResolved(key, delete(cluster, key, found.getContext(), false), found.getPartial());
             }
-            if (ttl == null && chosen.hasExpireTime()) {
-                writing.setExpireAfter(Lifetimes.remaining(chosen, Instant.now()));
+            if (ttl == null) {
+                Lifetimes.keep(merged == null ? List.of(chosen) : siblings, Instant.now(), writing);
             }
             PutRequest resolved = PutRequest.newBuilder()
                     .setBucket(bucket())

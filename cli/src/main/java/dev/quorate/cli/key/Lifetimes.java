@@ -3,8 +3,12 @@ package dev.quorate.cli.key;
 import com.google.protobuf.Duration;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
+import dev.quorate.proto.kv.v1.KeptExpiry;
 import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.proto.kv.v1.WriteOptions;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
 
 /** The times after which values expire, between the command line and the API. Nodes count them in seconds. */
 public final class Lifetimes {
@@ -22,6 +26,29 @@ public final class Lifetimes {
                     + DurationConverter.text(lifetime) + "; nothing was written");
         }
         return Duration.newBuilder().setSeconds(lifetime.toSeconds()).build();
+    }
+
+    /** Gives a put the expiry of the value that lives longest. Without a value among the siblings, the options stay as they are. */
+    public static void keep(List<Sibling> siblings, Instant now, WriteOptions.Builder options) {
+        Sibling longest = siblings.stream()
+                .filter(Sibling::hasValue)
+                .max(Comparator.comparingLong(Lifetimes::endSeconds))
+                .orElse(null);
+        if (longest == null) {
+            return;
+        }
+        if (longest.hasExpireTime()) {
+            // Nodes of earlier releases ignore kept_expiry, and would store the value for ever without expire_after.
+            options.setKeptExpiry(KeptExpiry.newBuilder().setExpireTime(longest.getExpireTime()))
+                    .setExpireAfter(remaining(longest, now));
+        } else {
+            options.setKeptExpiry(KeptExpiry.getDefaultInstance()).clearExpireAfter();
+        }
+    }
+
+    /** Since the epoch; the largest long for a value that does not expire. */
+    public static long endSeconds(Sibling sibling) {
+        return sibling.hasExpireTime() ? sibling.getExpireTime().getSeconds() : Long.MAX_VALUE;
     }
 
     /** What is left to a value that expires, by the clock of this machine; at least the second that nodes require. */

@@ -8,14 +8,19 @@ import dev.quorate.cli.connect.NodeError;
 import dev.quorate.cli.key.WriteCommand.WriteAnswer;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.kv.v1.MultiGetRequest;
+import dev.quorate.proto.kv.v1.MultiGetResponse;
 import dev.quorate.proto.kv.v1.MultiWriteRequest;
 import dev.quorate.proto.kv.v1.MultiWriteRequest.Write;
 import dev.quorate.proto.kv.v1.MultiWriteResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,10 +53,13 @@ public final class MputCommand extends KeyCommand {
     @Option(names = "--ttl", paramLabel = "DURATION", description = KeyCommand.TTL)
     private @Nullable Duration ttl;
 
+    @Option(names = "--keep-ttl", description = KeyCommand.KEEP_TTL)
+    private boolean keepTtl;
+
     /** One argument of the command line and its outcome. */
     private static final class Item {
         final Key key;
-        final Write write;
+        Write write;
 
         @Nullable
         MultiWriteResponse outcome;
@@ -87,7 +95,7 @@ public final class MputCommand extends KeyCommand {
             if (ttl != null) {
                 Levels.requireLifecycle(cluster.topology(), "--ttl");
             }
-            write(cluster, items);
+            write(cluster, keepTtl ? keepExpiries(cluster, items, writing.build()) : items);
         }
         return report(items);
     }
@@ -109,6 +117,43 @@ public final class MputCommand extends KeyCommand {
             throw CommandFailure.usage("'" + assignment + "' is not KEY=VALUE; nothing was written");
         }
         return equals;
+    }
+
+    /** @return the items whose keys could be read; the others must not be written */
+    private List<Item> keepExpiries(ClusterConnection cluster, List<Item> items, WriteOptions writing) {
+        List<Item> kept = new ArrayList<>();
+        for (List<Item> batch : Batches.of(items, item -> item.key.bytes().size() + 8)) {
+            Map<Integer, MultiGetResponse> outcomes = readBatch(cluster, batch, writing);
+            for (int i = 0; i < batch.size(); i++) {
+                Item item = batch.get(i);
+                MultiGetResponse outcome = outcomes.get(i);
+                if (outcome != null && outcome.hasResponse()) {
+                    Write.Builder write = item.write.toBuilder();
+                    Lifetimes.keep(
+                            outcome.getResponse().getSiblingsList(),
+                            Instant.now(),
+                            write.getPutBuilder().getOptionsBuilder());
+                    item.write = write.build();
+                    kept.add(item);
+                } else {
+                    item.why = "not written, because the read for --keep-ttl failed: "
+                            + (outcome == null ? "the node sent no answer" : NodeError.describe(outcome.getError()));
+                }
+            }
+        }
+        return kept;
+    }
+
+    private Map<Integer, MultiGetResponse> readBatch(
+            ClusterConnection cluster, List<Item> batch, WriteOptions writing) {
+        MultiGetRequest.Builder request =
+                MultiGetRequest.newBuilder().setBucket(bucket()).setOptions(QuorumOptions.readingLike(writing));
+        batch.forEach(item -> request.addKeys(item.key.bytes()));
+        return readForExpiry(cluster, stubs -> {
+            Map<Integer, MultiGetResponse> outcomes = new HashMap<>();
+            stubs.kv().multiGet(request.build()).forEachRemaining(outcome -> outcomes.put(outcome.getIndex(), outcome));
+            return outcomes;
+        });
     }
 
     private static void write(ClusterConnection cluster, List<Item> items) {

@@ -5,22 +5,27 @@ import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.kv.v1.GetRequest;
+import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import java.time.Duration;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Writes one key, superseding exactly what the context has seen. */
+/** Writes one key. With a context, it supersedes exactly what that has seen. */
 @Command(
         name = "put",
         description = "Write a value to a key.",
         footer = {
             "",
-            "Without --context, the write replaces the values that its coordinator holds, unless the"
-                    + " bucket is configured otherwise. With --context, it replaces exactly the values that the"
+            "Without --context, the write replaces all values that were acknowledged before it began,"
+                    + WriteCommand.PLAIN_TERMS,
+            "",
+            "With --context, it replaces exactly the values that the"
                     + " read returned; a value written since then stays as a sibling.",
             "",
             "With a condition, standard error and -o json say whether the writer is alone: of writers that did"
@@ -31,6 +36,7 @@ import picocli.CommandLine.Parameters;
             "  kvctl put hello world",
             "  kvctl put photo @photo.jpg",
             "  kvctl put session alice --ttl 30m",
+            "  kvctl put session bob --keep-ttl",
             "  kvctl put owner alice --if-absent",
             "  date | kvctl put now -",
             "  kvctl put hello moon --context \"$(kvctl get hello --context-only)\""
@@ -58,6 +64,9 @@ public final class PutCommand extends WriteCommand {
     @Option(names = "--ttl", paramLabel = "DURATION", description = KeyCommand.TTL)
     private @Nullable Duration ttl;
 
+    @Option(names = "--keep-ttl", description = KeyCommand.KEEP_TTL)
+    private boolean keepTtl;
+
     @Override
     protected ExitCode run() {
         CommandFailure.require(
@@ -69,21 +78,33 @@ public final class PutCommand extends WriteCommand {
         if (ttl != null) {
             writing.setExpireAfter(Lifetimes.of("--ttl", ttl));
         }
-        PutRequest request = PutRequest.newBuilder()
+        PutRequest.Builder request = PutRequest.newBuilder()
                 .setBucket(bucket())
                 .setKey(key.bytes())
                 .setValue(values().value(value))
                 .setContext(seen)
-                .setOptions(writing)
-                .build();
+                .setOptions(writing);
         try (ClusterConnection cluster = connect()) {
             if (ifCurrent || ttl != null) {
                 Levels.requireLifecycle(cluster.topology(), ifCurrent ? "--if-current" : "--ttl");
             }
-            WriteAnswer answer = write(cluster, request);
+            if (keepTtl && !ifAbsent) {
+                keepExpiry(cluster, request);
+            }
+            WriteAnswer answer = write(cluster, request.build());
             return ifAbsent || ifCurrent
                     ? printConditional(key, answer, "this one is its sibling now")
                     : printWritten(key, answer);
         }
+    }
+
+    private static void keepExpiry(ClusterConnection cluster, PutRequest.Builder put) {
+        GetRequest get = GetRequest.newBuilder()
+                .setBucket(put.getBucket())
+                .setKey(put.getKey())
+                .setOptions(QuorumOptions.readingLike(put.getOptions()))
+                .build();
+        GetResponse found = readForExpiry(cluster, stubs -> stubs.kv().get(get));
+        Lifetimes.keep(found.getSiblingsList(), Instant.now(), put.getOptionsBuilder());
     }
 }

@@ -18,6 +18,14 @@ abstract class QuorumOptions {
     @Nullable
     QuorumMode mode;
 
+    /** For a read that prepares this write. */
+    static ReadOptions readingLike(WriteOptions writing) {
+        return ReadOptions.newBuilder()
+                .setConsistency(writing.getConsistency())
+                .setMode(writing.getMode())
+                .build();
+    }
+
     /** Consistency levels, named as on the command line. */
     enum Level {
         one(Consistency.CONSISTENCY_ONE),

@@ -17,7 +17,16 @@ final class Reports {
                         : ", " + report.getFallbacks() + (report.getFallbacks() == 1 ? " fallback" : " fallbacks"))
                 + (report.getHintedCount() == 0
                         ? ""
-                        : ", hints stored for " + String.join(", ", report.getHintedList()));
+                        : ", hints stored for " + String.join(", ", report.getHintedList()))
+                + (report.getOverwrote() ? ", overwrote all earlier values" : "")
+                + (report.getRewritten() ? ", rewritten to replace a value that the coordinator lacked" : "");
+    }
+
+    static JsonObject jsonOfWrite(Report report) {
+        JsonObject json = json(report);
+        json.addProperty("overwrote", report.getOverwrote());
+        json.addProperty("rewritten", report.getRewritten());
+        return json;
     }
 
     static JsonObject json(Report report) {

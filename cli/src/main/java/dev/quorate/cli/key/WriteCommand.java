@@ -25,6 +25,11 @@ abstract class WriteCommand extends KeyCommand {
             "Context of a read, from kvctl get KEY --context-only: replace or delete only the values that"
                     + " it returned.";
 
+    static final String PLAIN_TERMS =
+            " whichever client wrote them. That needs the bucket's default policy for blind writes,"
+                    + " cluster level 3, and a majority of the owners for both writes. --report and -o json confirm it as"
+                    + " 'overwrote'.";
+
     static final String IF_CURRENT =
             "With --context: fail with exit code 6 if R owners know a value that the read did not return.";
 
@@ -155,7 +160,7 @@ abstract class WriteCommand extends KeyCommand {
             if (withSiblings) {
                 json.add("siblings", Json.array(siblings, Siblings::json));
             }
-            json.add("report", Reports.json(report));
+            json.add("report", Reports.jsonOfWrite(report));
             return json;
         }
     }
