@@ -84,6 +84,9 @@
     <test.tags>!full</test.tags>
     <it.tags>quick</it.tags>
     <all.tags>any() | none()</all.tags>
+    <!-- Scales the number of seeds of laws and simulations. Those beyond a factor of 1 are fresh in each run. -->
+    <seeds.factor>0.1</seeds.factor>
+    <test.sizes></test.sizes>
     <!-- A test that hangs shall say so by name, before the whole build is stopped. -->
     <test.timeout>5 m</test.timeout>
   </properties>
@@ -207,6 +210,7 @@
               <includes>
                 <include>src/main/java/**/*.java</include>
                 <include>src/test/java/**/*.java</include>
+                <include>.ci/*.java</include>
               </includes>
               <palantirJavaFormat>
                 <version>${palantir-java-format.version}</version>
@@ -232,7 +236,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${jvm.flags} ${test.memory} ${test.fork}</argLine>
+            <argLine>${jvm.flags} ${test.memory} ${test.fork} -Dseeds.factor=${seeds.factor} ${test.sizes}</argLine>
             <groups>${test.tags}</groups>
             <trimStackTrace>false</trimStackTrace>
             <properties>
@@ -245,7 +249,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${jvm.flags} ${test.memory} ${test.fork}</argLine>
+            <argLine>${jvm.flags} ${test.memory} ${test.fork} -Dseeds.factor=${seeds.factor} ${test.sizes}</argLine>
             <groups>${it.tags}</groups>
             <trimStackTrace>false</trimStackTrace>
             <properties>
@@ -380,12 +384,13 @@
         </plugins>
       </build>
     </profile>
-    <!-- Tests that are named with -Dtest or -Dit.test run whatever their tags are. -->
+    <!-- Tests that are named with -Dtest or -Dit.test run whatever their tags are, and with all their seeds. -->
     <profile>
       <id>named-tests</id>
       <activation><property><name>test</name></property></activation>
       <properties>
         <test.tags>${all.tags}</test.tags>
+        <seeds.factor>1</seeds.factor>
       </properties>
     </profile>
     <profile>
@@ -400,6 +405,7 @@
       <id>full</id>
       <properties>
         <test.tags>${all.tags}</test.tags>
+        <seeds.factor>1</seeds.factor>
         <it.tags>${all.tags}</it.tags>
       </properties>
       <build>
@@ -474,6 +480,20 @@
           </plugins>
         </pluginManagement>
       </build>
+    </profile>
+    <!-- All tests at full size, with fresh seeds and with every assertion about latency. It needs an idle machine for many hours. -->
+    <profile>
+      <id>soak</id>
+      <properties>
+        <test.tags>${all.tags}</test.tags>
+        <it.tags>${all.tags}</it.tags>
+        <seeds.factor>10</seeds.factor>
+        <test.timeout>2 h</test.timeout>
+        <test.sizes>
+          -Dautoscale.full=true -Dbackup.full=true -Dlifecycle.full=true -Dlifecycle.soak=true -Dlinks.full=true -Dsdk.full=true
+          -Ddistance.requests=200 -Dfuzz.seconds=30 -Dmutants.starts=3 -Dmachine.idle=true
+        </test.sizes>
+      </properties>
     </profile>
     <!-- ./mvnw -Prelease -pl bom,proto,sdk-java -am -DskipTests deploy: what a repository of artifacts wants besides. -->
     <profile>

@@ -2,26 +2,47 @@ package dev.quorate.core;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.SplittableRandom;
 import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a law over many seeds, and reports the first failing seed with the command that repeats it. */
+/**
+ * Runs a law over many seeds, and reports the first failing seed with the command that repeats it.
+ *
+ * <p>{@code -Dseeds.factor} scales the number of seeds that each test asks for. Below 1, a test runs the first of its
+ * seeds. Above 1, it runs all of them and then fresh ones, which differ from run to run.
+ */
 public final class Seeds {
+    private static final double FACTOR = Double.parseDouble(System.getProperty("seeds.factor", "1"));
+
     private Seeds() {}
 
-    /**
-     * Runs the law with the seeds 1 to {@code count}, or with the one given by {@code -Dseed=N}. The first failure ends
-     * the run with an error that holds the seed and the replay command.
-     */
+    /** Runs the law with {@link #seeds}. The first failure ends the run with an error that holds the seed and the replay command. */
     public static void forEachSeed(int count, LongConsumer law) {
-        @Nullable Long only = Long.getLong("seed");
-        if (only != null) {
-            run(only, law);
-            return;
-        }
-        for (long seed = 1; seed <= count; seed++) {
+        for (long seed : seeds(count)) {
             run(seed, law);
         }
+    }
+
+    /** The seeds 1 to {@code count}, scaled by the factor, or the one given by {@code -Dseed=N}. */
+    public static long[] seeds(int count) {
+        @Nullable Long only = Long.getLong("seed");
+        return only != null ? new long[] {only} : scaled(count, FACTOR, new SplittableRandom().nextLong(1L << 30));
+    }
+
+    /** Whether tests get all the seeds that they ask for. Only then can they demand that rare situations occurred. */
+    public static boolean runsAllSeeds() {
+        return FACTOR >= 1 && Long.getLong("seed") == null;
+    }
+
+    static long[] scaled(int count, double factor, long freshOffset) {
+        if (!(factor > 0)) {
+            throw new IllegalArgumentException("seeds.factor must be above 0, not " + factor);
+        }
+        return LongStream.rangeClosed(1, (long) Math.ceil(count * factor))
+                .map(seed -> seed <= count ? seed : seed + freshOffset)
+                .toArray();
     }
 
     private static void run(long seed, LongConsumer law) {

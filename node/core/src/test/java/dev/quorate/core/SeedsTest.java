@@ -16,14 +16,27 @@ class SeedsTest {
     void runsEverySeed() {
         List<Long> seen = new ArrayList<>();
 
-        forEachSeed(3, seen::add);
+        forEachSeed(1_000, seen::add);
 
-        assertThat(seen).containsExactly(1L, 2L, 3L);
+        assertThat(seen).startsWith(1L, 2L, 3L).hasSameSizeAs(Seeds.seeds(1_000));
+    }
+
+    @Test
+    void aSmallFactorLeavesTheFirstSeedsAndAtLeastOne() {
+        assertThat(Seeds.scaled(3, 1, 500)).containsExactly(1, 2, 3);
+        assertThat(Seeds.scaled(10, 0.2, 500)).containsExactly(1, 2);
+        assertThat(Seeds.scaled(3, 0.01, 500)).containsExactly(1);
+        assertThatThrownBy(() -> Seeds.scaled(3, 0, 500)).hasMessageContaining("above 0");
+    }
+
+    @Test
+    void aLargeFactorAddsFreshSeeds() {
+        assertThat(Seeds.scaled(2, 2, 500)).containsExactly(1, 2, 503, 504);
     }
 
     @Test
     void namesTheSeedAndTheReplayCommand() {
-        assertThatThrownBy(() -> forEachSeed(10, seed -> assertThat(seed).isLessThan(7)))
+        assertThatThrownBy(() -> forEachSeed(1_000, seed -> assertThat(seed).isLessThan(7)))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("seed 7, ")
                 .hasMessageContaining("-pl node/core ")

@@ -1,10 +1,12 @@
 package dev.quorate.core;
 
 import static dev.quorate.core.Seeds.forEachSeed;
+import static dev.quorate.core.Seeds.runsAllSeeds;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.fail;
 
 import dev.quorate.core.replica.TransferRules;
+import dev.quorate.simulation.CatchingSeeds;
+import dev.quorate.simulation.PlantedMistake;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -20,57 +22,53 @@ class MoveLawTest {
 
     /** Plausible mistakes, each of which a seed must find. */
     enum Mutant {
-        NO_PROXY(0, new TransferRules() {
+        NO_PROXY(new TransferRules() {
             @Override
             public boolean proxiesReads() {
                 return false;
             }
         }),
-        ACKNOWLEDGED_BEFORE_THE_RECEIVER_HAS_IT(0, new TransferRules() {
+        ACKNOWLEDGED_BEFORE_THE_RECEIVER_HAS_IT(new TransferRules() {
             @Override
             public boolean waitsForReceiver() {
                 return false;
             }
         }),
-        NO_COMPARISON_AFTER_SYNC(0, new TransferRules() {
+        NO_COMPARISON_AFTER_SYNC(new TransferRules() {
             @Override
             public boolean comparesAfterSync() {
                 return false;
             }
         }),
-        FLIPPING_FORGOTTEN_BY_A_RESTART(0, new TransferRules() {
+        FLIPPING_FORGOTTEN_BY_A_RESTART(new TransferRules() {
             @Override
             public boolean persistsFlipping() {
                 return false;
             }
         }),
-        UNKNOWN_MOVE_NOT_REFUSED(0, new TransferRules() {
+        UNKNOWN_MOVE_NOT_REFUSED(new TransferRules() {
             @Override
             public boolean refusesUnknownMoves() {
                 return false;
             }
         }),
-        ACKNOWLEDGED_ALONE_WHILE_FLIPPING(0, new TransferRules() {
+        ACKNOWLEDGED_ALONE_WHILE_FLIPPING(new TransferRules() {
             @Override
             public boolean mayAcknowledgeAlone(boolean flipping) {
                 return true;
             }
         }),
-        /** Rarely matters, since a purge is short: the first seeds are skipped. */
-        PURGE_GOES_ON(600, new TransferRules() {
+        /** Rarely matters, since a purge is short. */
+        PURGE_GOES_ON(new TransferRules() {
             @Override
             public boolean purgeGivesWay() {
                 return false;
             }
         });
 
-        private static final int SEEDS = 1000;
-
-        private final int leftOut;
         private final TransferRules rules;
 
-        Mutant(int leftOut, TransferRules rules) {
-            this.leftOut = leftOut;
+        Mutant(TransferRules rules) {
             this.rules = rules;
         }
     }
@@ -83,7 +81,7 @@ class MoveLawTest {
             assertThat(world.run(STEPS)).isEmpty();
             world.seen().forEach((what, times) -> seen.merge(what, times, Integer::sum));
         });
-        if (Long.getLong("seed") == null) {
+        if (runsAllSeeds()) {
             // Without these events the test would prove nothing.
             assertThat(seen).containsKeys("flips", "begun again", "cancels", "crashes", "disks lost");
         }
@@ -102,13 +100,11 @@ class MoveLawTest {
 
     @ParameterizedTest
     @EnumSource
+    @PlantedMistake
     void aMistakeIsCaught(Mutant mutant) {
-        for (long seed = mutant.leftOut + 1L; seed <= mutant.leftOut + Mutant.SEEDS; seed++) {
-            if (!new MoveWorld(seed, mutant.rules).run(STEPS).isEmpty()) {
-                System.out.println(mutant + " caught by seed " + seed);
-                return;
-            }
-        }
-        fail("%s was not caught in %d seeds", mutant, Mutant.SEEDS);
+        CatchingSeeds.of(MoveLawTest.class)
+                .find(
+                        mutant.name(),
+                        seed -> !new MoveWorld(seed, mutant.rules).run(STEPS).isEmpty());
     }
 }

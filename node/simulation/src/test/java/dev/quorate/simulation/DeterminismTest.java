@@ -1,31 +1,37 @@
 package dev.quorate.simulation;
 
+import static dev.quorate.core.Seeds.seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** One seed gives the same run in this process and in any other. */
 class DeterminismTest {
-    private static final int SEEDS = 20;
+    private static final long[] SEEDS = seeds(20);
 
     /** Prints the trace of each seed, in another process. */
     static final class Traces {
         private Traces() {}
 
         public static void main(String[] arguments) {
-            traces().forEach(System.out::println);
+            traces(Arrays.stream(arguments[0].split(",", -1))
+                            .mapToLong(Long::parseLong)
+                            .toArray())
+                    .forEach(System.out::println);
         }
     }
 
-    private static List<String> traces() {
+    private static List<String> traces(long[] seeds) {
         List<String> traces = new ArrayList<>();
-        for (long seed = 1; seed <= SEEDS; seed++) {
+        for (long seed : seeds) {
             RunReport report = Simulation.run(seed);
             traces.add(seed + " " + Long.toHexString(report.trace()) + " " + report.events());
         }
@@ -34,7 +40,7 @@ class DeterminismTest {
 
     @Test
     void aSeedRunsTheSameWayTwice() {
-        assertThat(traces()).isEqualTo(traces());
+        assertThat(traces(SEEDS)).isEqualTo(traces(SEEDS));
     }
 
     @Test
@@ -44,7 +50,8 @@ class DeterminismTest {
                         "-Xmx256m",
                         "-cp",
                         System.getProperty("java.class.path"),
-                        Traces.class.getName())
+                        Traces.class.getName(),
+                        Arrays.stream(SEEDS).mapToObj(Long::toString).collect(Collectors.joining(",")))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         List<String> there = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
@@ -52,7 +59,7 @@ class DeterminismTest {
                 .toList();
         assertThat(other.waitFor(60, TimeUnit.SECONDS)).isTrue();
         assertThat(other.exitValue()).isZero();
-        assertThat(there).isEqualTo(traces());
+        assertThat(there).isEqualTo(traces(SEEDS));
     }
 
     @Test

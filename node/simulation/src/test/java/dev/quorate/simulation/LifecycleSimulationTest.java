@@ -1,5 +1,7 @@
 package dev.quorate.simulation;
 
+import static dev.quorate.core.Seeds.runsAllSeeds;
+import static dev.quorate.core.Seeds.seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -18,7 +20,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,29 +29,31 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The mistakes that chance hardly ever reveals are in {@code CollectionTracesTest}, {@code ExpiryTest} and {@code ConditionalWritesTest}. */
 class LifecycleSimulationTest {
     private static final int SEEDS = 60;
-    private static final int MOST_SEEDS_FOR_A_MISTAKE = 1000;
+    private static final CatchingSeeds CATCHING = CatchingSeeds.of(LifecycleSimulationTest.class);
 
     @Test
     void nothingDeletedReturnsAndTheTablesShrink() {
         Map<String, Long> totals = new TreeMap<>();
-        for (long seed = 1; seed <= SEEDS; seed++) {
+        for (long seed : seeds(SEEDS)) {
             LinkReport report = new LifecycleSimulation(seed, new Subject()).run();
             assertThat(report.violations())
                     .as(ClustersSimCommand.replay("lifecycle", seed))
                     .isEmpty();
             report.counters().forEach((name, total) -> totals.merge(name, total, Long::sum));
         }
-        for (String counter : List.of(
-                "tombstones_collected_total",
-                "tombstones_postponed_total",
-                "objects_refused_old_total",
-                "sim_old_copies_turned_away_total",
-                "sim_touches_that_lost_to_a_write_total",
-                "sim_scans_resumed_after_a_split_total",
-                "sim_conditional_writes_alone_total",
-                "sim_conditional_writes_contested_total",
-                "sim_buckets_dropped_total")) {
-            assertThat(totals.get(counter)).as(counter).isPositive();
+        if (runsAllSeeds()) {
+            for (String counter : List.of(
+                    "tombstones_collected_total",
+                    "tombstones_postponed_total",
+                    "objects_refused_old_total",
+                    "sim_old_copies_turned_away_total",
+                    "sim_touches_that_lost_to_a_write_total",
+                    "sim_scans_resumed_after_a_split_total",
+                    "sim_conditional_writes_alone_total",
+                    "sim_conditional_writes_contested_total",
+                    "sim_buckets_dropped_total")) {
+                assertThat(totals.get(counter)).as(counter).isPositive();
+            }
         }
     }
 
@@ -62,13 +65,13 @@ class LifecycleSimulationTest {
 
     static Stream<Arguments> mistakes() {
         return Stream.of(
-                arguments("G6 objects below the floor are stored", "I18", 20, with(new LifecycleRules() {
+                arguments("G6 objects below the floor are stored", "I18", with(new LifecycleRules() {
                     @Override
                     public boolean isBelowFloor(long asOf, long floor) {
                         return false;
                     }
                 })),
-                arguments("G10 an old copy of a disk serves", "I18", 219, new Subject() {
+                arguments("G10 an old copy of a disk serves", "I18", new Subject() {
                     @Override
                     public RegisterRules registerRules() {
                         return new RegisterRules() {
@@ -79,25 +82,25 @@ class LifecycleSimulationTest {
                         };
                     }
                 }),
-                arguments("L10 a cluster collects alone", "I18", 19, with(new LifecycleRules() {
+                arguments("L10 a cluster collects alone", "I18", with(new LifecycleRules() {
                     @Override
                     public List<Integer> linksToAsk(List<Integer> links) {
                         return List.of();
                     }
                 })),
-                arguments("L10 two clusters of a chain collect", "I18", 894, with(new LifecycleRules() {
+                arguments("L10 two clusters of a chain collect", "I18", with(new LifecycleRules() {
                     @Override
                     public boolean asksAllOf(List<Integer> theirLinks, List<Integer> asked) {
                         return true;
                     }
                 })),
-                arguments("E1 expired values are shown", "I20", 5, with(new LifecycleRules() {
+                arguments("E1 expired values are shown", "I20", with(new LifecycleRules() {
                     @Override
                     public boolean isShown(Sibling sibling, int nowSeconds) {
                         return sibling.isValue();
                     }
                 })),
-                arguments("E2 the earlier expiry stays", "I20", 7, new Subject() {
+                arguments("E2 the earlier expiry stays", "I20", new Subject() {
                     @Override
                     public SafetyRules rules(Metrics metrics) {
                         return new SafetyRules(new VersionRules((kept, dropped) -> {}) {
@@ -108,26 +111,26 @@ class LifecycleSimulationTest {
                         });
                     }
                 }),
-                arguments("E3 a touch is a write", "I18", 69, with(new MintingTouch())),
-                arguments("E7 what is forgettable is exchanged", "I19", 1, with(new LifecycleRules() {
+                arguments("E3 a touch is a write", "I18", with(new MintingTouch())),
+                arguments("E7 what is forgettable is exchanged", "I19", with(new LifecycleRules() {
                     @Override
                     public boolean exchangesForgettable() {
                         return true;
                     }
                 })),
-                arguments("W1 the own record is not checked again", "I21", 1, with(new LifecycleRules() {
+                arguments("W1 the own record is not checked again", "I21", with(new LifecycleRules() {
                     @Override
                     public boolean checksAtMint() {
                         return false;
                     }
                 })),
-                arguments("W2 one owner is enough", "I21", 82, with(new LifecycleRules() {
+                arguments("W2 one owner is enough", "I21", with(new LifecycleRules() {
                     @Override
                     public int ownersForAlone(int owners) {
                         return 1;
                     }
                 })),
-                arguments("W3 an owner overlooks what arrived first", "I21", 1, with(new LifecycleRules() {
+                arguments("W3 an owner overlooks what arrived first", "I21", with(new LifecycleRules() {
                     @Override
                     public boolean holdsAnother(List<Sibling> shown, List<Dot> sent) {
                         return false;
@@ -138,22 +141,19 @@ class LifecycleSimulationTest {
     /** The general simulation and that of links have the same checks, in the seeds that run a {@link LifecycleWorkload}. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("commonMistakes")
-    void theOtherSimulationsCatchAPlantedMistakeToo(String mistake, String invariant, int unused, Subject subject) {
+    @PlantedMistake
+    void theOtherSimulationsCatchAPlantedMistakeToo(String mistake, String invariant, Subject subject) {
         Predicate<List<Violation>> caught = found ->
                 found.stream().anyMatch(violation -> violation.invariant().equals(invariant));
-        assertThat(LongStream.rangeClosed(1, MOST_SEEDS_FOR_A_MISTAKE)
-                        .mapToObj(PlanGenerator::plan)
-                        .filter(plan -> plan.deployment().expires())
-                        .anyMatch(plan ->
-                                caught.test(Simulation.run(plan, subject).violations())))
-                .as("sim")
-                .isTrue();
-        assertThat(LongStream.rangeClosed(1, MOST_SEEDS_FOR_A_MISTAKE)
-                        .filter(LinkSimulation::collects)
-                        .anyMatch(seed -> caught.test(
-                                new LinkSimulation(seed, subject).run().violations())))
-                .as("sim links")
-                .isTrue();
+        CATCHING.find(mistake + " (sim)", seed -> {
+            Plan plan = PlanGenerator.plan(seed);
+            return plan.deployment().expires()
+                    && caught.test(Simulation.run(plan, subject).violations());
+        });
+        CATCHING.find(
+                mistake + " (sim links)",
+                seed -> LinkSimulation.collects(seed)
+                        && caught.test(new LinkSimulation(seed, subject).run().violations()));
     }
 
     /** One for each invariant. */
@@ -194,20 +194,18 @@ class LifecycleSimulationTest {
         };
     }
 
-    /** @param lastFoundAt where the search begins: until the simulation changes, the first seed is a hit */
     @ParameterizedTest(name = "{0}")
     @MethodSource("mistakes")
-    void aPlantedMistakeIsCaught(String mistake, String invariant, int lastFoundAt, Subject subject) {
-        long first = LongStream.range(lastFoundAt, lastFoundAt + MOST_SEEDS_FOR_A_MISTAKE)
-                .filter(seed -> new LifecycleSimulation(seed, subject)
+    @PlantedMistake
+    void aPlantedMistakeIsCaught(String mistake, String invariant, Subject subject) {
+        long first = CATCHING.find(
+                mistake,
+                seed -> new LifecycleSimulation(seed, subject)
                         .run().violations().stream()
-                                .anyMatch(violation -> violation.invariant().equals(invariant)))
-                .findFirst()
-                .orElseThrow(() -> new AssertionError(mistake + ": no seed violates " + invariant));
+                                .anyMatch(violation -> violation.invariant().equals(invariant)));
 
         assertThat(new LifecycleSimulation(first, new Subject()).run().violations())
                 .as("seed %d without the mistake", first)
                 .isEmpty();
-        System.out.println(mistake + ": " + invariant + " at seed " + first);
     }
 }

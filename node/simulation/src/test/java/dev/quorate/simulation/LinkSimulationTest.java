@@ -1,5 +1,7 @@
 package dev.quorate.simulation;
 
+import static dev.quorate.core.Seeds.runsAllSeeds;
+import static dev.quorate.core.Seeds.seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -19,10 +21,8 @@ import dev.quorate.simulation.LinkSimulation.LinkReport;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,27 +32,28 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Linked clusters keep their promises under faults, and break one without each of the rules L1 to L10. */
 class LinkSimulationTest {
     private static final int SEEDS = 100;
-    private static final int MOST_SEEDS_FOR_A_MISTAKE = 1000;
 
     @Test
     void linkedClustersBecomeEqualAndLoseNothing() {
         Map<String, Long> totals = new TreeMap<>();
-        for (long seed = 1; seed <= SEEDS; seed++) {
+        for (long seed : seeds(SEEDS)) {
             LinkReport report = new LinkSimulation(seed, new Subject()).run();
             assertThat(report.violations())
                     .as(ClustersSimCommand.replay("links", seed))
                     .isEmpty();
             report.counters().forEach((name, total) -> totals.merge(name, total, Long::sum));
         }
-        for (String counter : List.of(
-                "link_refused_total",
-                "link_marks_evicted_total",
-                "link_differed_keys_total",
-                "tombstones_collected_total",
-                "sim_touches_total",
-                "sim_conditional_writes_alone_total",
-                "transfers_handed_over_total")) {
-            assertThat(totals.get(counter)).as(counter).isPositive();
+        if (runsAllSeeds()) {
+            for (String counter : List.of(
+                    "link_refused_total",
+                    "link_marks_evicted_total",
+                    "link_differed_keys_total",
+                    "tombstones_collected_total",
+                    "sim_touches_total",
+                    "sim_conditional_writes_alone_total",
+                    "transfers_handed_over_total")) {
+                assertThat(totals.get(counter)).as(counter).isPositive();
+            }
         }
     }
 
@@ -138,6 +139,7 @@ class LinkSimulationTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mistakes")
+    @PlantedMistake
     void aPlantedMistakeIsCaught(String mistake, String invariant, LinkRules wrong) {
         Subject subject = new Subject() {
             @Override
@@ -155,6 +157,7 @@ class LinkSimulationTest {
 
     /** The mistake is a collector that asks only the owners in its own cluster. */
     @Test
+    @PlantedMistake
     void aClusterThatCollectsTombstonesAloneIsCaught() {
         assertCaught(
                 "L10 one cluster collects alone",
@@ -190,13 +193,10 @@ class LinkSimulationTest {
     }
 
     private static void assertCaught(String mistake, String invariant, LongFunction<LinkReport> simulation) {
-        OptionalLong first = LongStream.rangeClosed(1, MOST_SEEDS_FOR_A_MISTAKE)
-                .filter(seed -> simulation.apply(seed).violations().stream()
-                        .anyMatch(violation -> violation.invariant().equals(invariant)))
-                .findFirst();
-        assertThat(first)
-                .as("%s: a seed that violates '%s'", mistake, invariant)
-                .isPresent();
-        System.out.println(mistake + ": '" + invariant + "' at seed " + first.getAsLong());
+        CatchingSeeds.of(LinkSimulationTest.class)
+                .find(
+                        mistake,
+                        seed -> simulation.apply(seed).violations().stream()
+                                .anyMatch(violation -> violation.invariant().equals(invariant)));
     }
 }

@@ -1,11 +1,13 @@
 package dev.quorate.simulation;
 
+import static dev.quorate.simulation.CatchingSeeds.MOST_SEEDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -15,15 +17,12 @@ import org.junit.jupiter.params.provider.EnumSource;
  * of which fails without the mistake. An exception in core does not count, nor does a cluster that stops serving.
  */
 class MutantsTest {
-    static final int MOST_SEEDS = 2_000;
-
     @ParameterizedTest
     @EnumSource
+    @PlantedMistake
     void isCaughtByANumberedInvariant(Mutant mutant) {
-        long seed = seedThatCatches(mutant, 1);
-        System.out.printf(
-                "%-16s caught at seed %4d by %-20s %s%n",
-                mutant, seed, invariants(run(mutant, seed)), mutant.mistake());
+        long seed = CatchingSeeds.of(MutantsTest.class).find(mutant.name(), each -> isCaught(mutant, each));
+        System.out.printf("%-16s breaks %-20s %s%n", mutant, invariants(run(mutant, seed)), mutant.mistake());
         assertThat(Simulation.run(mutant.plan(seed), new Subject()).violations())
                 .as("seed %d without the mistake", seed)
                 .isEmpty();
@@ -33,6 +32,7 @@ class MutantsTest {
     @ParameterizedTest
     @EnumSource
     @EnabledIfSystemProperty(named = "mutants.starts", matches = "[1-9][0-9]*")
+    @Tag("full")
     void isCaughtFromWhereverTheSeedsBegin(Mutant mutant) {
         int starts = Integer.getInteger("mutants.starts", 1);
         List<Long> seedsToCatch = new ArrayList<>();
@@ -49,14 +49,18 @@ class MutantsTest {
 
     private static long seedThatCatches(Mutant mutant, long first) {
         for (long seed = first; seed < first + MOST_SEEDS; seed++) {
-            RunReport report = run(mutant, seed);
-            boolean threw = report.invariants().contains(Violation.DEFECT);
-            if (!threw && !invariants(report).isEmpty()) {
+            if (isCaught(mutant, seed)) {
                 return seed;
             }
         }
         throw new AssertionError(
                 mutant + " was not caught in " + MOST_SEEDS + " seeds from " + first + ": " + mutant.mistake());
+    }
+
+    private static boolean isCaught(Mutant mutant, long seed) {
+        RunReport report = run(mutant, seed);
+        return !report.invariants().contains(Violation.DEFECT)
+                && !invariants(report).isEmpty();
     }
 
     private static RunReport run(Mutant mutant, long seed) {

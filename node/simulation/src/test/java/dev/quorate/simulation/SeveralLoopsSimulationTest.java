@@ -1,5 +1,7 @@
 package dev.quorate.simulation;
 
+import static dev.quorate.core.Seeds.runsAllSeeds;
+import static dev.quorate.core.Seeds.seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.KeyHash;
@@ -154,17 +156,19 @@ class SeveralLoopsSimulationTest {
     @Test
     void noSeedBreaksAnInvariant() {
         Map<String, Long> counters = new TreeMap<>();
-        for (long seed = 1; seed <= SEEDS; seed++) {
+        for (long seed : seeds(SEEDS)) {
             RunReport report = run(seed, new Subject());
             assertThat(report.violations()).as(SimCommand.replay(report.plan())).isEmpty();
             report.counters().forEach((name, count) -> counters.merge(name, count, Long::sum));
         }
-        for (String name : List.of(
-                "operations_passed_total",
-                "transfers_handed_over_total",
-                "hints_delivered_total",
-                "boot_renewals_total")) {
-            assertThat(counters.get(name)).as(name).isPositive();
+        if (runsAllSeeds()) {
+            for (String name : List.of(
+                    "operations_passed_total",
+                    "transfers_handed_over_total",
+                    "hints_delivered_total",
+                    "boot_renewals_total")) {
+                assertThat(counters.get(name)).as(name).isPositive();
+            }
         }
     }
 
@@ -194,12 +198,9 @@ class SeveralLoopsSimulationTest {
 
     @ParameterizedTest
     @EnumSource
+    @PlantedMistake
     void catches(Mistake mistake) {
-        long seed = 1;
-        while (!mistake.isCaughtBy(seed)) {
-            assertThat(++seed).as("seeds tried for %s", mistake).isLessThanOrEqualTo(MutantsTest.MOST_SEEDS);
-        }
-        System.out.printf("%-16s caught at seed %4d by %s%n", mistake, seed, mistake.invariant);
+        long seed = CatchingSeeds.of(SeveralLoopsSimulationTest.class).find(mistake.name(), mistake::isCaughtBy);
         assertThat(runBase(seed, new Subject()).violations())
                 .as("seed %d without the mistake", seed)
                 .isEmpty();

@@ -1,5 +1,7 @@
 package dev.quorate.simulation;
 
+import static dev.quorate.core.Seeds.runsAllSeeds;
+import static dev.quorate.core.Seeds.seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ring.Feature;
@@ -18,7 +20,7 @@ class SimulationTest {
         Sweep sweep = new Sweep();
         List<String> broken = new ArrayList<>();
         List<Plan> plans = new ArrayList<>(
-                LongStream.rangeClosed(1, SEEDS).mapToObj(PlanGenerator::plan).toList());
+                LongStream.of(seeds(SEEDS)).mapToObj(PlanGenerator::plan).toList());
         // HINT_DROPPED_BY_A_MEMBER occurs only once in some hundred seeds.
         plans.add(PlanGenerator.basePlan(267));
         for (Plan plan : plans) {
@@ -31,6 +33,9 @@ class SimulationTest {
         }
 
         assertThat(broken).isEmpty();
+        if (!runsAllSeeds()) {
+            return;
+        }
         for (Situation situation : Situation.values()) {
             assertThat(sweep.situations().count(situation))
                     .as("%s: %s", situation, situation.meaning())

@@ -1,6 +1,7 @@
 package dev.quorate.server.lmdb;
 
 import static dev.quorate.core.Seeds.forEachSeed;
+import static dev.quorate.core.Seeds.runsAllSeeds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,7 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Set;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,7 +30,7 @@ class CrashLawTest {
     void everyCrashLeavesAPrefixWithAllAcknowledgedBatchesLaw() {
         Seen seen = new Seen();
         forEachSeed(SEEDS, seed -> run(seed, Set.of(), seen));
-        if (Long.getLong("seed") == null) {
+        if (runsAllSeeds()) {
             assertThat(seen.batches).isPositive();
             assertThat(seen.powerLosses).isPositive();
             assertThat(seen.kills).isPositive();
@@ -41,8 +44,10 @@ class CrashLawTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void theLawNoticesMistake(Mistake mistake) {
-        assertThatThrownBy(() -> forEachSeed(SEEDS_TO_NOTICE, seed -> run(seed, Set.of(mistake), new Seen())))
+        assertThatThrownBy(() -> LongStream.rangeClosed(1, SEEDS_TO_NOTICE)
+                        .forEach(seed -> run(seed, Set.of(mistake), new Seen())))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("P");
     }

@@ -7,6 +7,7 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.simulation.SimMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With any loss of messages and any crashes, nodes adopt one chain of states, each made from the one before. */
@@ -30,6 +31,7 @@ class RegisterLawTest {
     }
 
     @Test
+    @Tag("full")
     void aVoterThatDoesNotAbstainAfterLosingItsDiskForks() {
         RegisterRules mistake = new RegisterRules() {
             @Override
@@ -82,6 +84,7 @@ class RegisterLawTest {
     }
 
     @Test
+    @Tag("full")
     void aVoterThatForgetsForks() {
         breaksWithin(500, new RegisterRules() {
             @Override
@@ -92,6 +95,7 @@ class RegisterLawTest {
     }
 
     @Test
+    @Tag("full")
     void changingVotersInOneStepForks() {
         breaksWithin(500, new RegisterRules() {
             @Override
@@ -102,6 +106,7 @@ class RegisterLawTest {
     }
 
     @Test
+    @Tag("full")
     void acceptingByTheNewVotersAloneForks() {
         breaksWithin(500, new RegisterRules() {
             @Override
@@ -112,6 +117,7 @@ class RegisterLawTest {
     }
 
     @Test
+    @Tag("full")
     void adoptingWhatAPrepareFindsAdoptsUncommittedStates() {
         breaksWithin(500, new RegisterRules() {
             @Override
@@ -122,6 +128,7 @@ class RegisterLawTest {
     }
 
     @Test
+    @Tag("full")
     void changingWhatAPrepareFindsForks() {
         breaksWithin(3_000, new RegisterRules() {
             @Override

@@ -1,6 +1,7 @@
 package dev.quorate.core.topology;
 
 import static dev.quorate.core.Seeds.forEachSeed;
+import static dev.quorate.core.Seeds.runsAllSeeds;
 import static dev.quorate.core.topology.TopologyWorld.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -168,6 +169,8 @@ class UsersTest {
                 }
             });
         });
-        assertThat(committed[0]).isGreaterThan(50);
+        if (runsAllSeeds()) {
+            assertThat(committed[0]).isGreaterThan(50);
+        }
     }
 }

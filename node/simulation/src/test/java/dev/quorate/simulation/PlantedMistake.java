@@ -1,0 +1,17 @@
+package dev.quorate.simulation;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+
+/** For tests that use {@link CatchingSeeds}. They run with {@code -Pfull}, and have time for a whole search. */
+@Tag("full")
+@Tag("mistake")
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Target(ElementType.METHOD)
+@Retention(RetentionPolicy.RUNTIME)
+public @interface PlantedMistake {}
