@@ -16,6 +16,8 @@
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-cli</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-simulation</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.quorate</groupId><artifactId>quorate-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
+    <!-- For DocumentedCommandsIT, which reads the options of kvctl bench too. -->
+    <dependency><groupId>dev.quorate</groupId><artifactId>quorate-benchmarks</artifactId><scope>test</scope></dependency>
     <!-- Built first, for OwnProjectIT. -->
     <dependency>
       <groupId>dev.quorate</groupId>
@@ -77,6 +79,8 @@
             <goals><goal>integration-test</goal></goals>
             <configuration>
               <groups>alone &amp; (${it.tags})</groups>
+              <!-- A class may have tests in both executions, and needs a report for each. -->
+              <reportNameSuffix>alone</reportNameSuffix>
             </configuration>
           </execution>
         </executions>

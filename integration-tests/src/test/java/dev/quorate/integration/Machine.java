@@ -41,8 +41,12 @@ final class Machine implements AutoCloseable {
         return foreignShare;
     }
 
+    /**
+     * A test that drops an assertion for this reason prints a line with the words "not judged", which {@code .ci/run}
+     * counts. With {@code -Dmachine.idle=true}, no assertion is dropped.
+     */
     boolean isBusyWithOtherThings() {
-        return foreignShare > TOO_MUCH;
+        return foreignShare > TOO_MUCH && !Boolean.getBoolean("machine.idle");
     }
 
     private void watchOn() {

@@ -180,8 +180,8 @@ final class Trial implements AutoCloseable {
                         + (failed.atNanos() - phaseOf(failed).beganNanos()) / 1_000_000 + " ms: " + failed)
                 .toList();
         if (machine.isBusyWithOtherThings()) {
-            System.out.println(
-                    name + ": other programs had much of this machine; not judged for that reason: " + unexpected);
+            System.out.println(name + ": " + unexpected.size()
+                    + " unexpected failures; not judged, since other programs had much of this machine: " + unexpected);
         } else {
             assertThat(unexpected).as("unexpected failures").isEmpty();
         }

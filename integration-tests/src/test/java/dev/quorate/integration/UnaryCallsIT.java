@@ -1,6 +1,7 @@
 package dev.quorate.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
@@ -16,30 +17,42 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The gRPC libraries of five languages get the same answers with and without {@code limits.unaryShortcut}. It needs {@code -Dsdk.full=true}, all these
- * languages, and Debian's {@code libgrpc++-dev}.
+ * The gRPC libraries of five languages get the same answers with and without {@code limits.unaryShortcut}. A language that is not
+ * installed is skipped; C++ needs Debian's {@code libgrpc++-dev}.
  *
  * <p>Each program in {@code src/test/calls} reads lines of method, request, compression, and name and value of a header. It prints the status, the answer
  * or the details of the error, and the error's message. Bytes and messages are in hex, behind an {@code x}.
  */
-@EnabledIfSystemProperty(named = "sdk.full", matches = "true")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class UnaryCallsIT {
     private static final HexFormat HEX = HexFormat.of();
     private static final String PLAIN = "identity x-trace 1";
+
+    /** For each program, a script that succeeds if its language is installed. */
+    private static final Map<String, String> PROBES = Map.of(
+            "Call.java",
+            "java -version",
+            "call.py",
+            "python3 -c 'import ensurepip'",
+            "call.go",
+            "go version",
+            "call.mjs",
+            "npm --version",
+            "call.cc",
+            "g++ --version; pkg-config --exists grpc++");
 
     private final List<Cluster> clusters = new ArrayList<>();
 
@@ -110,6 +123,10 @@ final class UnaryCallsIT {
             call.cc   | g++ -o call call.cc $(pkg-config --cflags --libs grpc++)     | ./call
             """)
     void theShortcutChangesNoAnswer(String file, String build, String run, @TempDir Path work) throws Exception {
+        String probe = PROBES.get(file);
+        assumeTrue(
+                Programs.run(List.of("sh", "-ec", probe), Map.of()).exitCode() == 0,
+                "'" + probe + "' does not work here");
         List<Call> calls = calls(ByteString.copyFromUtf8(file));
         Files.copy(Sdk.REPOSITORY.resolve("integration-tests/src/test/calls").resolve(file), work.resolve(file));
         Files.writeString(work.resolve("calls"), calls.stream().map(Call::line).collect(Collectors.joining()));
