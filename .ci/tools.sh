@@ -1,0 +1,65 @@
+# Read by .ci/run. Tests skip themselves when a tool is missing, so CI must have them all before it begins.
+
+tools=$PWD/target/tools
+PATH=$tools/usr/bin:$tools/kubectl/bin:$PATH:/usr/sbin:/sbin
+jdk=${JAVA_HOME:+$JAVA_HOME/bin/}
+
+# Prints the Debian packages of the tools that are missing.
+missing_packages() {
+    has "${jdk}javac" || echo default-jdk-headless
+    python3 -c 'import ensurepip' 2>/dev/null || echo python3-venv
+    has go || echo golang-go
+    has ip || echo iproute2
+    has mkfs.ext4 || echo e2fsprogs
+    has mkfs.btrfs || echo btrfs-progs
+    pkg-config --exists grpc++ 2>/dev/null || echo libgrpc++-dev
+    local tool
+    for tool in chromium curl g++ git npm openssl pkg-config; do
+        has "$tool" || echo "$tool"
+    done
+}
+
+has() {
+    command -v "$1" >/dev/null
+}
+
+# The kubectl of Debian 12 is too old for the manifests.
+has_kubectl() {
+    [[ $(kubectl version --client 2>/dev/null) == *'Kustomize Version'* ]]
+}
+
+apt_get() {
+    DEBIAN_FRONTEND=noninteractive apt-get -qq -o Acquire::Retries=3 -o DPkg::Lock::Timeout=300 "$@"
+}
+
+install_from_debian() {
+    local packages
+    mapfile -t packages < <(missing_packages)
+    [ ${#packages[@]} = 0 ] && has promtool && return
+    # This also fails for a source that is not needed here, so the installation is tried in any case.
+    apt_get update
+    [ ${#packages[@]} = 0 ] || apt_get install -y --no-install-recommends "${packages[@]}" >/dev/null
+    # Only unpacked: installing the package would start a server. From Debian 13 on, promtool has a package of its own.
+    has promtool || (cd "$tools" && { apt_get download promtool 2>/dev/null || apt_get download prometheus; } && dpkg -x ./*.deb .)
+}
+
+# Installs what it can, and ends the script if anything is still missing.
+need_tools() {
+    mkdir -p "$tools"
+    if [ "$(id -u)" = 0 ] && has apt-get; then
+        install_from_debian
+    fi
+    if ! has_kubectl && has micromamba; then
+        micromamba create -q -y -p "$tools/kubectl" -c conda-forge kubernetes-client
+    fi
+    local missing
+    missing=$(
+        missing_packages
+        has promtool || echo promtool
+        has_kubectl || echo 'kubectl 1.24 or newer'
+    )
+    [ -n "$missing" ] || return 0
+    echo "No test was run, because these are missing and could not be installed: ${missing//$'\n'/, }." >&2
+    echo 'Install them, or run ./mvnw verify -Pfull, which skips the tests that need them.' >&2
+    exit 1
+}
