@@ -18,7 +18,7 @@ class CarriedContextsLawTest {
     @Test
     void behavesAsAMapThatDropsItsOldestEntries() {
         long onlySeed = Long.getLong("seed", -1);
-        for (long seed = Math.max(0, onlySeed); seed <= (onlySeed < 0 ? 100 : onlySeed); seed++) {
+        for (long seed = Math.max(0, onlySeed); seed <= (onlySeed < 0 ? SeedCount.scaled(100) : onlySeed); seed++) {
             compareWithAMap(seed);
         }
     }

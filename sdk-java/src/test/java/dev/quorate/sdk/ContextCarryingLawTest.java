@@ -26,7 +26,9 @@ class ContextCarryingLawTest {
                 QuorateClient second = cluster.client();
                 QuorateClient third = cluster.client()) {
             List<QuorateClient> clients = List.of(first, second, third);
-            for (long seed = onlySeed >= 0 ? onlySeed : 0; seed < (onlySeed >= 0 ? onlySeed + 1 : 200); seed++) {
+            for (long seed = onlySeed >= 0 ? onlySeed : 0;
+                    seed < (onlySeed >= 0 ? onlySeed + 1 : SeedCount.scaled(200));
+                    seed++) {
                 run(seed, cluster, clients);
             }
         }

@@ -33,7 +33,7 @@ class MergedValuesLawTest {
 
     @Test
     void joiningIsCommutativeAssociativeAndIdempotentAndKeepsLaterChanges() {
-        for (long seed = 0; seed < 2_000; seed++) {
+        for (long seed = 0; seed < SeedCount.scaled(2_000); seed++) {
             Random random = new Random(seed);
             MergedValue base = edited(EMPTY, random);
             MergedValue a = edited(base, random);

@@ -25,7 +25,8 @@ class ControllerLawTest {
     @Test
     void noMachineWithDataIsReleasedAndTheClusterSettlesAtWhatIsWanted() {
         long first = Long.getLong("seed", 0);
-        for (long seed = first; seed < first + Integer.getInteger("seeds", 12); seed++) {
+        double factor = Double.parseDouble(System.getProperty("seeds.factor", "1"));
+        for (long seed = first; seed < first + Integer.getInteger("seeds", (int) Math.ceil(12 * factor)); seed++) {
             try {
                 new World(seed).run();
             } catch (AssertionError broken) {

@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 class FieldsMergeLawTest {
     @Test
     void mergeIsCommutativeAssociativeAndIdempotent() {
-        for (long seed = 0; seed < 1_000; seed++) {
+        double factor = Double.parseDouble(System.getProperty("seeds.factor", "1"));
+        for (long seed = 0; seed < 1_000 * factor; seed++) {
             Random random = new Random(seed);
             Fields a = any(random);
             Fields b = any(random);
