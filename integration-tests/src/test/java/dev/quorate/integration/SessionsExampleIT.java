@@ -1,0 +1,107 @@
+package dev.quorate.integration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.quorate.sdk.Consistency;
+import dev.quorate.sdk.QuorateClient;
+import dev.quorate.sdk.ReadOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the web application of {@code examples/sessions} with several worker processes while a node is killed and restarted. */
+@ExtendWith(NodeLogs.class)
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+final class SessionsExampleIT {
+    private static final String INSTALL = """
+            tar -C "$REPOSITORY" --exclude=venv --exclude='.*_cache' -c examples/sessions | tar -C "$QUORATE" -x
+            cd "$QUORATE/examples/sessions"
+            python3 -m venv venv
+            venv/bin/pip install --no-compile -r requirements.txt '../../sdk-python[check]'
+            """;
+
+    @TempDir
+    private static Path work;
+
+    private static Path example() {
+        return work.resolve("quorate/examples/sessions");
+    }
+
+    @BeforeAll
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    static void install() throws IOException, InterruptedException {
+        assumeTrue(Sdk.PYTHON.install(work, "", INSTALL) != null, "python3 or its registry is missing");
+    }
+
+    @Test
+    void passesItsLintersAndUnitTests() throws Exception {
+        String checks = "PATH=$PWD/venv/bin:$PATH; ruff check; ruff format --check; mypy; python -m unittest";
+        assertThat(Sdk.succeed(checks, work, example()).said()).containsPattern("Ran [1-9]\\d* tests");
+    }
+
+    @Test
+    void everyLogoutEndsItsSessionAndNoPageSeesAConflict() throws Exception {
+        try (Cluster cluster = Cluster.start(work.resolve("cluster"), ClusterPlan.of(3, 83));
+                SessionsShop shop = new SessionsShop(example(), cluster)) {
+            try {
+                List<Shopper> sessions = shopThroughACrash(cluster, shop);
+
+                // Reading all owners also spreads whatever only the restarted node holds.
+                assertNoOwnerHolds(cluster, sessions);
+                for (Shopper session : sessions) {
+                    session.assertLoggedOut();
+                }
+                long shared = shop.workersBySession().values().stream()
+                        .filter(workers -> workers.size() > 1)
+                        .count();
+                assertThat(shared).as("sessions that several workers changed").isGreaterThan(sessions.size() / 2);
+                System.out.printf(
+                        "SessionsExampleIT: %d sessions, %d changed by several workers, %d carts moved after an unknown outcome%n",
+                        sessions.size(),
+                        shared,
+                        sessions.stream().filter(Shopper::cartMoved).count());
+            } catch (Exception | AssertionError failure) {
+                throw new AssertionError(failure + "\nThe log of the shop:\n" + shop.log(), failure);
+            }
+        }
+    }
+
+    private static List<Shopper> shopThroughACrash(Cluster cluster, SessionsShop shop) throws Exception {
+        try (Shoppers shoppers = new Shoppers(shop.awaitAddress())) {
+            shoppers.shopUntil(
+                    "all workers have changed one session",
+                    () -> shop.workersBySession().values().stream()
+                            .anyMatch(workers -> workers.size() == SessionsShop.WORKERS));
+            shoppers.shopWhile("all nodes run");
+            cluster.node(2).kill();
+            shoppers.shopWhile("a node is down");
+            cluster.node(2).start();
+            cluster.awaitReady();
+            shoppers.shopWhile("the node is back");
+            return shoppers.logAllOut();
+        }
+    }
+
+    private static void assertNoOwnerHolds(Cluster cluster, List<Shopper> sessions) {
+        ReadOptions allOwners =
+                ReadOptions.DEFAULT.withConsistency(Consistency.ALL).withTimeout(Duration.ofSeconds(30));
+        try (QuorateClient client = cluster.client()) {
+            for (Shopper session : sessions) {
+                client.bucket("default")
+                        .multiGet(session.keys(), allOwners)
+                        .forEach((key, outcome) -> assertThat(
+                                        outcome.orElseThrow().siblings())
+                                .as(key)
+                                .isEmpty());
+            }
+        }
+    }
+}
