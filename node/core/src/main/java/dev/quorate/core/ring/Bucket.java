@@ -32,7 +32,7 @@ public record Bucket(
         Bytes dictionary,
         int expireAfterSeconds,
         int longestLifeSeconds) {
-    /** The effect of a write without a context on the values that its coordinator holds. */
+    /** The effect of a write without a context on the values that the key has. */
     public enum BlindWrites {
         /** Replaces them, so that {@code put a; put b; get} gives b. */
         OVERWRITE_SEEN,
