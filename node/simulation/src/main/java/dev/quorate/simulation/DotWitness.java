@@ -147,16 +147,14 @@ final class DotWitness {
 
     private boolean mayBeRewritten(Write put, Dot second) {
         Dot first = dotOfWrite.get(put);
-        return first != null
-                && first.actor().node() == second.actor().node()
-                && put.replacesUnseen()
-                && put.secondCopy == null
-                && put.overwrite == null;
+        return first != null && first.actor().node() == second.actor().node() && put.rewritable;
     }
 
     /** Tombstones have no value by which their write is known. A second one of a delete is alone, and follows another of the same node. */
     private boolean mayRewriteADelete(StoredRecord after, Dot dot) {
         return after.object().siblingCount() == 1
+                && history.key(after.key().bytes().utf8()).writes.stream()
+                        .anyMatch(write -> write.isDelete() && write.rewritable)
                 && deletionIn(
                                 after.key(),
                                 after.object().context(),

@@ -112,6 +112,9 @@ public final class History {
         @Nullable
         BitSet covered;
 
+        /** White box: whether it is the first attempt at a plain write with a majority as W, and its coordinator has not answered yet. */
+        boolean rewritable;
+
         /** White box: the second copy of a put that was rewritten. */
         @Nullable
         Write secondCopy;
@@ -434,6 +437,7 @@ public final class History {
         Write second = invoke(first.intent, first.invoked);
         second.carried = first.carried;
         first.secondCopy = second;
+        first.rewritable = false;
         return second;
     }
 

@@ -352,6 +352,10 @@ final class SimClient {
                 write.carriesItsContext();
                 situations.happened(Situation.CONTEXT_CARRIED);
             }
+            write.rewritable = write.replacesUnseen()
+                    && !ifAbsent
+                    && setup.blindWrites() == Bucket.BlindWrites.OVERWRITE_SEEN
+                    && (local || 2 * operation.w() > setup.n());
             if (inSession()) {
                 history.goesOnFromWhatItsClientSaw(write);
             }
@@ -402,6 +406,8 @@ final class SimClient {
 
         private void failed(Write write, Failure failure, int node, @Nullable SimProcess asked) {
             lastFailure = failure.toString();
+            // Only this failure can come from another node while the coordinator is still at work.
+            write.rewritable &= failure.kind() == Failure.Kind.DEADLINE;
             world.note(lane(), 6_000_017L + failure.kind().ordinal());
             if (!failure.kind().nothingWritten()) {
                 unknown(node, asked);
@@ -486,6 +492,14 @@ final class SimClient {
         /** The promise of a plain write ends where that of a strict read of as many owners does. */
         private void reported(Write write, Report report, CausalContext context) {
             lastOverwrote = report.overwrite() != Overwrite.UNKNOWN;
+            if (!delete && (report.overwrite() == Overwrite.REWRITTEN) != (attempts.get(0).secondCopy != null)) {
+                cluster.witness()
+                        .findings()
+                        .violated(
+                                "I8",
+                                key.bytes().utf8(),
+                                write + " reports " + report.overwrite() + ", which does not fit its dots");
+            }
             boolean promised = lastOverwrote
                     && (local
                             ? report.strict() && cluster.ring().stayedInItsDatacenters(key)
@@ -499,6 +513,7 @@ final class SimClient {
 
         private void acknowledged(Write asked, int node, ClientAnswer received, boolean returnSiblings) {
             Witness witness = cluster.witness();
+            asked.rewritable = false;
             CausalContext context = witness.dots().open(key, received.contextToken());
 
             @Nullable Write acknowledged = null;

@@ -180,6 +180,33 @@ class PlainWritesTest {
     }
 
     @Test
+    void aCoordinatorThatIsSuspendedBeyondTheDeadlineMintsNoSecondDot() {
+        var done = stoppedAtItsRead(ManualCluster.put("k", "new", Bytes.EMPTY));
+        cluster.node(world.b).pause();
+        releaseReads();
+        cluster.pass(Duration.ofMillis(2_100));
+
+        cluster.node(world.b).resume();
+        cluster.deliver();
+
+        assertThat(overwrite(done)).isEqualTo(Overwrite.UNKNOWN);
+    }
+
+    @Test
+    void theReadWaitsForNoRepairInABucketWhoseReadsDo() {
+        LifecycleWorld careful = new LifecycleWorld(ManualCluster.CAREFUL, LifecycleWorld.QUICK, new LifecycleRules());
+        careful.without(careful.b, () -> careful.put("old", null));
+
+        assertThat(overwrite(
+                        ClientCalls.write(careful.cluster, careful.b, carried(careful.bucket, "new", Bytes.EMPTY))))
+                .isEqualTo(Overwrite.REWRITTEN);
+        assertThat(careful.cluster.node(careful.b).count("reads_waited_for_repair_total"))
+                .isZero();
+        assertThat(careful.cluster.node(careful.b).count("reads_with_siblings_total"))
+                .isZero();
+    }
+
+    @Test
     void ifTheDiskRefusesTheSecondCopyTheFirstIsAcknowledged() {
         var done = stoppedAtItsRead(ClientCalls.identified("k", "new", "id", 1));
         cluster.node(world.b).storage.refuse(Storage.Pressure.STORAGE_FULL);

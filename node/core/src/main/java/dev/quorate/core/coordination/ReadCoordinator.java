@@ -86,8 +86,11 @@ final class ReadCoordinator {
         new ReadAttempt(command, hash, timeout, false, done).begin(false);
     }
 
-    /** Like {@link #read}, but asks all reachable owners at once: a silent one cannot fail this read when the budget for hedges is spent. */
-    void readFromFastest(GetCommand command, KeyHash hash, Duration timeout, Consumer<Result<GetAnswer>> done) {
+    /**
+     * Like {@link #read}, but asks all reachable owners at once, so that a silent one cannot fail it when the budget for hedges is spent. It repairs
+     * nothing, since the write replaces what it finds.
+     */
+    void readForRewrite(GetCommand command, KeyHash hash, Duration timeout, Consumer<Result<GetAnswer>> done) {
         reads.increment();
         new ReadAttempt(command, hash, timeout, false, done).begin(true);
     }
@@ -119,7 +122,7 @@ final class ReadCoordinator {
         private int reachableOwners;
         private final List<NodeId> corrupt = new ArrayList<>(0);
         private int nextSpare;
-        private boolean asksAll;
+        private boolean forRewrite;
         private boolean waitedForRepair;
         /** Further answers of replicas are ignored. */
         private boolean abandoned;
@@ -175,8 +178,8 @@ final class ReadCoordinator {
             this.timer = node.timers().after(timeout, this::expire);
         }
 
-        void begin(boolean askAll) {
-            asksAll = askAll;
+        void begin(boolean rewrite) {
+            forRewrite = rewrite;
             if (spare.size() < required || reachableOwners < command.pr()) {
                 finish(Result.failed(Failure.of(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE)
                         .with("required", required)
@@ -186,7 +189,7 @@ final class ReadCoordinator {
             }
             // Peers first: their round trip overlaps with the local look-up.
             int first = nextSpare;
-            nextSpare = askAll ? spare.size() : first + required;
+            nextSpare = rewrite ? spare.size() : first + required;
             for (int i = nextSpare - 1; i >= first; i--) {
                 ask(i);
             }
@@ -338,7 +341,7 @@ final class ReadCoordinator {
                     timer.cancel();
                     hedge.cancel();
                     long left = Math.max(0, deadlineNanos - node.clock().nanos());
-                    new ReadAttempt(command, hash, Duration.ofNanos(left), true, done).begin(asksAll);
+                    new ReadAttempt(command, hash, Duration.ofNanos(left), true, done).begin(forRewrite);
                 }
             });
         }
@@ -399,14 +402,19 @@ final class ReadCoordinator {
                     all = all == null ? object : local.rules().versions().merge(all, object);
                 }
             }
+            Report report = new Report(node.self(), acknowledged, required, quorum.primaries(), List.of());
+            GetAnswer answer = new GetAnswer(all, report);
+            if (forRewrite) {
+                abandoned = true;
+                finish(Result.of(answer));
+                return;
+            }
             merged = all;
             if (all != null
                     && all.siblingCount() > 1
                     && local.lifetimes().shown(all).size() > 1) {
                 conflicting.increment();
             }
-            Report report = new Report(node.self(), acknowledged, required, quorum.primaries(), List.of());
-            GetAnswer answer = new GetAnswer(all, report);
             if (all != null && mustRepairFirst(all)) {
                 waited.increment();
                 waitedForRepair = true;

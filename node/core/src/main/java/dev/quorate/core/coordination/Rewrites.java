@@ -68,7 +68,7 @@ final class Rewrites {
         WriteCommand command = first.command();
         int majority = rules.ownersToRead(owners(first).size());
         GetCommand get = new GetCommand(command.key(), majority, 0, Mode.STRICT, command.localQuorum(), 0);
-        reads.readFromFastest(get, first.hash(), timeLeft(first).dividedBy(2), result -> {
+        reads.readForRewrite(get, first.hash(), timeLeft(first).dividedBy(2), result -> {
             if (result instanceof Result.Failed<GetAnswer> failed) {
                 done.accept(withoutRewrite(first, failed.failure()));
             } else if (result instanceof Result.Answered<GetAnswer> answered) {

@@ -249,7 +249,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
             // The deadline passed while the write waited for its turn. No dot was minted, so nothing was written.
             return;
         }
-        if (plain && node.clock().nanos() > deadlineNanos) {
+        if (plain && node.clock().nanos() >= deadlineNanos) {
             // The timer is late, as after a pause. The client has given up, and may have written the key again.
             expire();
             return;

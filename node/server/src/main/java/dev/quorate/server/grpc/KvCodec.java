@@ -175,7 +175,7 @@ final class KvCodec {
      * value becomes a sibling, as in every later attempt. A delete is refused, because it would have no effect and report success.
      */
     static Result<ClientWrite> repeated(ClientWrite write) {
-        if (write.value() == null && write.contextToken().isEmpty()) {
+        if (write.value() == null && (write.contextToken().isEmpty() || write.carried())) {
             return Result.failed(StatusMapping.invalidField(
                     "context",
                     "missing in a delete that gRPC has repeated; an earlier attempt may have been applied,"

@@ -32,6 +32,20 @@ import org.junit.jupiter.api.Test;
 
 class KvCodecLawTest {
     @Test
+    void aCarriedContextDoesNotLetGrpcRepeatADelete() {
+        for (boolean carried : List.of(false, true)) {
+            DeleteRequest delete = DeleteRequest.newBuilder()
+                    .setContext(ByteString.copyFromUtf8("token"))
+                    .setOptions(WriteOptions.newBuilder().setCarried(carried))
+                    .build();
+
+            Result<ClientWrite> repeated = KvCodec.delete(delete).match(KvCodec::repeated, Result::<ClientWrite>failed);
+
+            assertThat(repeated).isInstanceOf(carried ? Result.Failed.class : Result.Answered.class);
+        }
+    }
+
+    @Test
     void everyFieldOfAGetArrives() {
         forEachSeed(500, seed -> {
             Random random = new Random(seed);

@@ -1,0 +1,27 @@
+package dev.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.Seeds;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Clients that mostly write without a context, on few keys and under faults. */
+class PlainWritesSimulationTest {
+    @Test
+    void noSeedBreaksAnInvariant() {
+        Sweep sweep = new Sweep();
+
+        Seeds.forEachSeed(150, seed -> {
+            RunReport report = Simulation.run(PlainWritePlans.plan(seed), new Subject());
+            assertThat(report.violations()).isEmpty();
+            sweep.add(report);
+        });
+
+        if (Seeds.runsAllSeeds()) {
+            assertThat(List.of(Situation.OVERWROTE, Situation.REWRITTEN, Situation.NOT_REWRITTEN))
+                    .allSatisfy(
+                            each -> assertThat(sweep.situations().count(each)).isGreaterThan(100));
+        }
+    }
+}
