@@ -86,7 +86,10 @@
     <all.tags>any() | none()</all.tags>
     <!-- Scales the number of seeds of laws and simulations. Those beyond a factor of 1 are fresh in each run. -->
     <seeds.factor>0.1</seeds.factor>
+    <!-- Further system properties, which the profile soak sets. -->
     <test.sizes></test.sizes>
+    <!-- Tests use file names and arguments beyond ASCII, which a JVM in the C locale cannot encode. -->
+    <test.locale>C.UTF-8</test.locale>
     <!-- A test that hangs shall say so by name, before the whole build is stopped. -->
     <test.timeout>5 m</test.timeout>
   </properties>
@@ -238,6 +241,7 @@
           <configuration>
             <argLine>${jvm.flags} ${test.memory} ${test.fork} -Dseeds.factor=${seeds.factor} ${test.sizes}</argLine>
             <groups>${test.tags}</groups>
+            <environmentVariables><LC_ALL>${test.locale}</LC_ALL></environmentVariables>
             <trimStackTrace>false</trimStackTrace>
             <properties>
               <configurationParameters>junit.jupiter.execution.timeout.default = ${test.timeout}</configurationParameters>
@@ -251,6 +255,7 @@
           <configuration>
             <argLine>${jvm.flags} ${test.memory} ${test.fork} -Dseeds.factor=${seeds.factor} ${test.sizes}</argLine>
             <groups>${it.tags}</groups>
+            <environmentVariables><LC_ALL>${test.locale}</LC_ALL></environmentVariables>
             <trimStackTrace>false</trimStackTrace>
             <properties>
               <configurationParameters>junit.jupiter.execution.timeout.default = ${test.timeout}</configurationParameters>
@@ -383,6 +388,14 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- Older versions of macOS have no C.UTF-8. -->
+    <profile>
+      <id>macos</id>
+      <activation><os><family>mac</family></os></activation>
+      <properties>
+        <test.locale>en_US.UTF-8</test.locale>
+      </properties>
     </profile>
     <!-- Tests that are named with -Dtest or -Dit.test run whatever their tags are, and with all their seeds. -->
     <profile>
