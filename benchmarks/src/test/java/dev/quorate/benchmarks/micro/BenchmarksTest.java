@@ -7,6 +7,7 @@ import dev.quorate.server.lmdb.MemoryTableBenchmark;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.results.RunResult;
@@ -17,6 +18,7 @@ import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 /** Whether the benchmarks still run. What they measure here means nothing. */
+@Tag("full")
 class BenchmarksTest {
     @Test
     void everyBenchmarkRunsToItsEnd() throws RunnerException {

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hints are delivered to their owner and deleted only then. Five nodes, three of which own the key. */
@@ -115,6 +116,7 @@ class HandoffTest {
     }
 
     @Test
+    @Tag("full")
     void fallbacksGiveOldHintsToTheOtherOwners() {
         stop(first, second, third);
         NodeId coordinator = others.get(0);
@@ -132,6 +134,7 @@ class HandoffTest {
     }
 
     @Test
+    @Tag("full")
     void aFallbackKeepsItsCopyUntilAllOtherOwnersHaveIt() {
         stop(third);
         put("v", 3);
@@ -148,6 +151,7 @@ class HandoffTest {
     }
 
     @Test
+    @Tag("full")
     void youngHintsCauseNoRepeatedPasses() {
         ManualCluster three = new ManualCluster(3, 3, BlindWrites.OVERWRITE_SEEN);
         ManualCluster.Node keeper = three.node(1);

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One seed gives the same run in this process and in any other. */
@@ -44,6 +45,7 @@ class DeterminismTest {
     }
 
     @Test
+    @Tag("full")
     void aSeedRunsTheSameWayInAnotherProcess() throws IOException, InterruptedException {
         Process other = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

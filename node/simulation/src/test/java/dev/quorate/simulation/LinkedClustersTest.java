@@ -29,6 +29,7 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -79,6 +80,7 @@ class LinkedClustersTest {
     }
 
     @Test
+    @Tag("full")
     void marksBeyondMemoryAreCountedAndSentAfterARestart() {
         linked(new LinkConfig(1 << 20, 4000, Duration.ofSeconds(1), Duration.ofMinutes(10)));
         lines.passComparisons(false);

@@ -7,6 +7,7 @@ import dev.quorate.core.ring.Bucket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -193,6 +194,7 @@ class RiakTracesTest {
      * sometimes both at once.
      */
     @Test
+    @Tag("full")
     void riakKv1754() {
         for (long seed = 1; seed <= 20; seed++) {
             Setup setup = new Setup(

@@ -190,7 +190,7 @@ class SeveralLoopsSimulationTest {
 
     @Test
     void aSeedRunsTheSameWayTwice() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed : seeds(5)) {
             assertThat(run(seed, new Subject()).trace())
                     .isEqualTo(run(seed, new Subject()).trace());
         }

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class AnsweredWritesLawTest {
@@ -84,6 +85,7 @@ class AnsweredWritesLawTest {
      * would take too much memory.
      */
     @Test
+    @Tag("full")
     void forgetsTheOldestWhenTheirContextsAreTooLarge() {
         CausalContext large = CausalContext.EMPTY;
         for (int boot = 1; boot <= 192; boot++) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** However often and wherever {@code cluster init} is run, there is one cluster (rules.md F1 to F4). */
@@ -108,6 +109,7 @@ class FoundingLawTest {
     }
 
     @Test
+    @Tag("full")
     void promisesThatAreNotOnDiskFoundTwoClusters() {
         isCaught(new FoundingRules() {
             @Override
