@@ -10,23 +10,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
-	"time"
 )
-
-// Consistency says how many replicas take part; 0 leaves it to the bucket.
-type Consistency uint64
-
-// The levels of consistency. LocalQuorum needs [Config.Datacenter] if the cluster has several.
-const One, Quorum, All, LocalQuorum Consistency = 1, 2, 3, 4
-
-// Options apply to all calls of a bucket that [Bucket.With] has made.
-type Options struct {
-	Consistency Consistency
-	TTL         time.Duration // written values expire after it
-	Context     []byte        // of a read: Put and Delete replace exactly what that has seen
-	IfAbsent    bool          // fail with PRECONDITION_FAILED if the key has a value; no lock
-	IfCurrent   bool          // the same if it has a value that Context has not seen
-}
 
 // ErrDelete deletes the key if the function of an update returns it.
 var ErrDelete = errors.New("quorate: delete the key")
@@ -44,11 +28,6 @@ type Bucket[T any] struct {
 // NewBucket names a bucket of the cluster: "default", or one from "kvctl bucket create".
 func NewBucket[T any](client *Client, name string, codec Codec[T]) Bucket[T] {
 	return Bucket[T]{client: client, name: cmp.Or(name, "default"), codec: codec}
-}
-
-// With returns the same bucket with other options.
-func (b Bucket[T]) With(options Options) Bucket[T] {
-	return Bucket[T]{b.client, b.name, b.codec, options}
 }
 
 // Get returns the value of a key, and whether it has one.
@@ -78,12 +57,18 @@ func (b Bucket[T]) request(key string) message {
 // quorum begins ReadOptions or WriteOptions. The writer of a counter must see its own last write, so it needs strict quorums.
 func (b Bucket[T]) quorum(modeField byte) message {
 	if b.codec.kind == counterKind {
-		return message{}.number(1, uint64(max(b.options.Consistency, Quorum))).number(modeField, 1)
+		return strictly(max(b.options.Consistency, Quorum), modeField)
 	}
 	return message{}.number(1, uint64(b.options.Consistency))
 }
 
-// Put writes a value. Without [Options.Context] it replaces this client's last write of the key, or at first what the node holds.
+// strictly begins ReadOptions or WriteOptions in which only owners count.
+func strictly(level Consistency, modeField byte) message {
+	return message{}.number(1, uint64(level)).number(modeField, 1)
+}
+
+// Put writes a value. Without [Options.Context] it replaces every write of the key that was acknowledged before.
+// The key's expiry is replaced too, unless [Options.KeepTTL] is set. docs/sdks.md has the terms of both, and of [Options.IfAbsent].
 func (b Bucket[T]) Put(ctx context.Context, key string, value T) error {
 	if b.codec.kind != 0 {
 		return keyError(key, "REQUEST_INVALID", errors.New("a put would drop concurrent changes of a set, map or counter; use Update"))
@@ -92,51 +77,83 @@ func (b Bucket[T]) Put(ctx context.Context, key string, value T) error {
 	if err != nil {
 		return keyError(key, "CODEC_FAILED", err)
 	}
-	return b.carry(ctx, key, opPut, data)
+	return b.putOrDelete(ctx, key, opPut, data)
 }
 
 // Delete removes what Put would replace; of a set, map or counter all that it reads first.
 func (b Bucket[T]) Delete(ctx context.Context, key string) (err error) {
 	if b.codec.kind == 0 || b.options.Context != nil {
-		return b.carry(ctx, key, opDelete, nil)
+		return b.putOrDelete(ctx, key, opDelete, nil)
 	}
 	_, err = b.Update(ctx, key, func(old T) (T, error) { return old, ErrDelete })
 	return err
 }
 
-func (b Bucket[T]) carry(ctx context.Context, key string, kind byte, data []byte) error {
+func (b Bucket[T]) putOrDelete(ctx context.Context, key string, kind byte, data []byte) error {
+	if b.options.Context != nil && len(b.options.Context) == 0 && !b.options.IfAbsent {
+		return keyError(key, "REQUEST_INVALID",
+			errors.New("the context is empty, which that of a read never is; nothing was written; omit it to replace whatever the key holds"))
+	}
 	return b.client.inLane(ctx, laneKey{b.name, key}, func(ctx context.Context, carried []byte) ([]byte, error) {
-		if b.options.Context != nil || b.options.IfAbsent || b.options.IfCurrent {
-			return b.write(ctx, &call{key: key, kind: kind}, data, b.options.Context)
+		if kind == opPut && b.options.IfAbsent {
+			return b.create(ctx, key, data)
 		}
-		next, err := b.write(ctx, &call{key: key, kind: kind}, data, carried)
-		if carried != nil && refused(err, "CONTEXT_INVALID") { // of a dropped bucket, say; a later attempt replaces nothing
-			return b.write(ctx, &call{key: key, kind: kind, number: 1}, data, nil)
+		on := basis{context: b.options.Context}
+		if on.context == nil && !b.options.IfAbsent && !b.options.IfCurrent {
+			on = basis{context: carried, carried: len(carried) > 0}
+		}
+		if kind == opPut && b.options.KeepTTL {
+			seen, err := b.Read(ctx, key)
+			if err != nil {
+				return nil, err
+			}
+			on.expiry = seen.expiry
+		}
+		next, _, err := b.write(ctx, &call{key: key, kind: kind}, data, on)
+		if on.carried && refused(err, "CONTEXT_INVALID") {
+			// The context is of a dropped bucket, say. Nothing was written, so this is a first attempt again.
+			next, _, err = b.write(ctx, &call{key: key, kind: kind}, data, basis{expiry: on.expiry})
 		}
 		return next, err
 	})
 }
 
-// write returns the context of its answer.
-func (b Bucket[T]) write(ctx context.Context, c *call, data, seen []byte) ([]byte, error) {
+// basis is what a write knows of the values that it replaces.
+type basis struct {
+	context []byte
+	carried bool // the client has remembered the context, and the caller gave none
+	expiry  expiry
+}
+
+// write returns the context and the Report of its answer.
+func (b Bucket[T]) write(ctx context.Context, c *call, data []byte, on basis) ([]byte, message, error) {
 	flag := map[bool]uint64{true: 1}
 	c.client, c.bucket, c.options = b.client, b.name, b.options
 	c.writeOptions = b.quorum(8).number(5, flag[b.options.IfAbsent]).bytes(6, []byte(rand.Text())).number(10, flag[b.options.IfCurrent])
-	request := b.request(c.key).bytes(3, seen)
+	c.writeOptions = c.writeOptions.number(11, flag[on.carried])
+	request := b.request(c.key).bytes(3, on.context)
 	if c.kind == opPut {
-		request = b.request(c.key).bytes(3, data).bytes(4, seen)
-		if b.options.TTL != 0 {
-			c.writeOptions = c.writeOptions.duration(9, b.options.TTL)
+		life, err := b.options.expiryFields(on.expiry)
+		if err != nil {
+			return nil, nil, keyError(c.key, "REQUEST_INVALID", err)
 		}
+		request, c.writeOptions = b.request(c.key).bytes(3, data).bytes(4, on.context), append(c.writeOptions, life...)
 	}
 	answer, err := c.run(ctx, request)
-	return bytes.Clone(answer.fields()[1].data), err
+	f := answer.fields()
+	return bytes.Clone(f[1].data), f[3].data, err
 }
 
-// Update reads, resolves, changes and writes a value, and returns the result. The function gets the zero value for an absent key,
+// Update reads, resolves, changes and writes a value, and returns the result. It is not atomic: with the resolver [Latest],
+// concurrent updates by other clients are lost. [Counter], [Set] and [Map] merge them.
+//
+// The key's expiry is replaced too, unless [Options.KeepTTL] is set. The function gets the zero value for an absent key,
 // and may run several times. If a node fails meanwhile, the update goes on through another one where that does no harm: for sets,
 // maps and counters, and if the function and the resolver leave the result as it is. Else it fails with OutcomeUnknown.
 func (b Bucket[T]) Update(ctx context.Context, key string, change func(T) (T, error)) (result T, err error) {
+	if len(b.options.Context) > 0 {
+		return result, keyError(key, "REQUEST_INVALID", errors.New("an update uses the context of its own read; nothing was written; give yours to Put"))
+	}
 	err = b.client.inLane(ctx, laneKey{b.name, key}, func(ctx context.Context, _ []byte) (next []byte, err error) {
 		var unsettled error
 		for round := 1; ; {
@@ -160,7 +177,7 @@ func (b Bucket[T]) Update(ctx context.Context, key string, change func(T) (T, er
 				return nil, cmp.Or(unsettled, err)
 			}
 			write.anywhere = b.codec.kind != 0 || write.kind == opDelete
-			switch next, err = b.write(ctx, write, data, seen.Context); {
+			switch next, _, err = b.write(ctx, write, data, basis{context: seen.Context, expiry: seen.expiry}); {
 			case err == nil && last:
 				return next, nil
 			case write.handedBack:

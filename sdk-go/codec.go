@@ -25,15 +25,17 @@ func Bytes() Codec[[]byte] {
 }
 
 // JSON stores values as JSON. The resolver may be nil, or [Latest].
+// Strings that are not UTF-8 and structs without exported fields fail with CODEC_FAILED, because JSON would lose their content.
 func JSON[T any](resolve func(oldestFirst []T) T) Codec[T] {
 	return Codec[T]{
-		Encode:  func(value T) ([]byte, error) { return json.Marshal(value) },
+		Encode:  encodeJSON[T],
 		Decode:  func(data []byte) (value T, err error) { err = json.Unmarshal(data, &value); return },
 		Resolve: resolve,
 	}
 }
 
 // Latest is a resolver that keeps the last write by the nodes' clocks, and drops the others.
+// With it, [Bucket.Update] loses concurrent updates by other clients. Count with [Counter], and collect with [Set] or [Map].
 func Latest[T any](oldestFirst []T) T { return oldestFirst[len(oldestFirst)-1] }
 
 // Set is a sorted set of strings, whose concurrent additions and removals merge. Change it with [Bucket.Update].

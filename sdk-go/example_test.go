@@ -79,6 +79,11 @@ func ExampleBucket_With() {
 	fmt.Println(profiles.With(quorate.Options{TTL: time.Hour, IfAbsent: true}).Put(ctx, "guest", Profile{}))
 }
 
+func ExampleBucket_WithOnly() {
+	guests := profiles.With(quorate.Options{TTL: time.Hour})
+	fmt.Println(guests.WithOnly(quorate.Options{Consistency: quorate.All}).Put(ctx, "member", Profile{})) // without the TTL
+}
+
 func ExampleBucket_Read() {
 	seen, _ := profiles.Read(ctx, "alice")
 	if siblings, err := seen.Siblings(); err == nil && seen.Found() {

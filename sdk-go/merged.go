@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"maps"
+	"math/big"
 	"slices"
 	"time"
 	"unicode/utf8"
@@ -22,8 +23,22 @@ func merged[T any](kind uint64, view func(map[string]string) T, entries func(T, 
 		if !valid {
 			return none, errors.New("the value is of another type, or has a string that is not UTF-8")
 		}
+		if kind == counterKind && !fitsInt64(entries) {
+			return none, errors.New("the counter, or one writer's share of it, is not an integer of 64 bits")
+		}
 		return view(entries), nil
 	}}
+}
+
+func fitsInt64(sums map[string]string) bool {
+	var total, sum big.Int
+	for _, digits := range sums {
+		if _, valid := sum.SetString(digits, 10); !valid || !sum.IsInt64() {
+			return false
+		}
+		total.Add(&total, &sum)
+	}
+	return total.IsInt64()
 }
 
 // mergedValue has the latest change of each name, by the rules in merged_value.proto. A removal has no data.

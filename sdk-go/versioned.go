@@ -16,6 +16,7 @@ type Versioned[T any] struct {
 
 	codec  Codec[T]
 	stored []message // oldest first
+	expiry expiry
 }
 
 func newVersioned[T any](codec Codec[T], key string, answer message, siblingsField, contextField uint64) Versioned[T] {
@@ -36,7 +37,8 @@ func newVersioned[T any](codec Codec[T], key string, answer message, siblingsFie
 			bytes.Compare(a.fields()[2].data, b.fields()[2].data))
 	})
 	for i, sibling := range v.stored {
-		v.stored[i] = sibling.fields()[1].data
+		f := sibling.fields()
+		v.stored[i], v.expiry = f[1].data, v.expiry.including(f[4].data)
 	}
 	return v
 }
@@ -63,7 +65,9 @@ func (v Versioned[T]) Value() (value T, err error) {
 	case len(siblings) == 1:
 		value = siblings[0]
 	case v.codec.kind != 0:
-		return v.codec.Decode(join(v.stored).encode(v.codec.kind))
+		if value, err = v.codec.Decode(join(v.stored).encode(v.codec.kind)); err != nil {
+			err = keyError(v.Key, "CODEC_FAILED", err)
+		}
 	case len(siblings) > 1 && v.codec.Resolve != nil:
 		value = v.codec.Resolve(siblings)
 	case len(siblings) > 1:

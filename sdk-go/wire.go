@@ -10,15 +10,19 @@ import (
 // Generated types would need another module, and clash with those of programs that also use the stubs.
 type message []byte
 
+func (m message) tag(field, wireType byte) message {
+	return binary.AppendUvarint(m, uint64(field)<<3|uint64(wireType))
+}
+
 func (m message) number(field byte, value uint64) message {
 	if value == 0 {
 		return m
 	}
-	return binary.AppendUvarint(append(m, field<<3), value)
+	return binary.AppendUvarint(m.tag(field, 0), value)
 }
 
 func (m message) bytes(field byte, value []byte) message {
-	return append(binary.AppendUvarint(append(m, field<<3|2), uint64(len(value))), value...)
+	return append(binary.AppendUvarint(m.tag(field, 2), uint64(len(value))), value...)
 }
 
 func (m message) duration(field byte, d time.Duration) message {
@@ -56,8 +60,8 @@ func (m message) each(yield func(uint64, field) bool) {
 	}
 }
 
-// fields has the last value of each field, by its number.
-func (m message) fields() (last [10]field) {
+// fields has the last value of each field up to number 12. Asking for a higher constant does not compile.
+func (m message) fields() (last [13]field) {
 	for number, value := range m.each {
 		if number < uint64(len(last)) {
 			last[number] = value

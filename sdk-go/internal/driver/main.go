@@ -12,6 +12,7 @@ import (
 	"log"
 	"os"
 	"slices"
+	"strconv"
 	"sync"
 	"time"
 
@@ -22,13 +23,13 @@ type step struct {
 	Op, Client, Bucket, Codec, Key, Prefix string
 	CA, Token, Writer, Datacenter          string
 	Consistency, Context, Append           string
-	Seeds, Keys, Add, Remove               []string
+	Seeds, Clients, Keys, Add, Remove      []string
 	Value, Values, To                      json.RawMessage
 	Assign                                 map[string]*string
 	Timeout, TTL                           time.Duration // in milliseconds
 	Times                                  int
 	Plus                                   int64
-	IfAbsent, IfCurrent                    bool
+	IfAbsent, IfCurrent, KeepTTL           bool
 }
 
 type result = map[string]any
@@ -128,11 +129,15 @@ func onBucket[T any](s step, codec quorate.Codec[T], change func(T) (T, error)) 
 	ctx, cancel := context.WithTimeout(context.Background(), s.Timeout*time.Millisecond)
 	defer cancel()
 	level := slices.Index([]string{"", "one", "quorum", "all", "local_quorum"}, s.Consistency)
-	options := quorate.Options{Consistency: quorate.Consistency(level), TTL: s.TTL * time.Millisecond, IfAbsent: s.IfAbsent, IfCurrent: s.IfCurrent}
+	options := quorate.Options{Consistency: quorate.Consistency(level), TTL: s.TTL * time.Millisecond, KeepTTL: s.KeepTTL}
 	if s.Context != "" {
 		options.Context = must(hex.DecodeString(s.Context))
 	}
-	bucket := quorate.NewBucket(clients[s.Client], s.Bucket, codec).With(options)
+	// With is called twice, so that every situation with an option also checks that the second call keeps it.
+	bucketOf := func(client string) quorate.Bucket[T] {
+		return quorate.NewBucket(clients[client], s.Bucket, codec).With(options).With(quorate.Options{IfAbsent: s.IfAbsent, IfCurrent: s.IfCurrent})
+	}
+	bucket := bucketOf(s.Client)
 	switch s.Op {
 	case "get":
 		value, found, err := bucket.Get(ctx, s.Key)
@@ -145,6 +150,19 @@ func onBucket[T any](s step, codec quorate.Codec[T], change func(T) (T, error)) 
 		return result{"siblings": must(seen.Siblings()), "context": hex.EncodeToString(seen.Context)}, err
 	case "put":
 		return result{}, bucket.Put(ctx, s.Key, decoded[T](s.Value))
+	case "race":
+		outcomes := make([]any, len(s.Clients))
+		var all sync.WaitGroup
+		for i, client := range s.Clients {
+			all.Go(func() {
+				outcomes[i] = "OK"
+				if err := bucketOf(client).Put(ctx, s.Key, decoded[T]([]byte(strconv.Quote(client)))); err != nil {
+					outcomes[i] = describe(err)["error"]
+				}
+			})
+		}
+		all.Wait()
+		return result{"outcomes": outcomes}, nil
 	case "delete":
 		return result{}, bucket.Delete(ctx, s.Key)
 	case "update":
