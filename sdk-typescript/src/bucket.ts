@@ -1,14 +1,25 @@
 import { randomUUID } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
-import { Call, type Options } from './call.js';
+import { Call } from './call.js';
 import { type Codec, counter, encoded, type Merged, Versioned } from './codecs.js';
-import { ManyKeysError, QuorateError } from './errors.js';
+import { Creation } from './creation.js';
+import { ManyKeysError, QuorateError, refused } from './errors.js';
+import { addExpiry } from './expiry.js';
 import { DELETE as DELETION, GET, PUT, SCAN } from './node.js';
-import { Session, type Settings } from './session.js';
-import { EMPTY, Writer } from './wire.js';
+import { checkedOptions, checkedSettings, LEVELS, type Options, type Settings, warnOfWriteOptions } from './options.js';
+import { Session } from './session.js';
+import { isThenable } from './values.js';
+import { EMPTY, type Fields, Writer } from './wire.js';
 
-const LEVELS = [undefined, 'one', 'quorum', 'all', 'local_quorum'];
-const MAX_ROUNDS = 5, MANY_AT_ONCE = 256, MAX_TIMEOUT = 1e9, MAX_TTL = 1e12;
+const MAX_ROUNDS = 5, MANY_AT_ONCE = 256;
+
+/** What a write knows of the values that it replaces. */
+interface Basis {
+  readonly context: Uint8Array;
+  /** The client has remembered the context, and the caller gave none. */
+  readonly carried?: boolean;
+  readonly expiries?: readonly Buffer[];
+}
 
 class Deletion {
   declare private readonly nominal: never;
@@ -27,12 +38,13 @@ export class Client {
   private readonly session: Session;
 
   constructor(seeds: string | readonly string[], settings: Settings = {}) {
-    this.session = new Session([seeds].flat().join().split(/[\s,]+/).filter(Boolean), settings);
+    this.session = new Session([seeds].flat().join().split(/[\s,]+/).filter(Boolean), checkedSettings(settings));
     this.counters = this.session.counters;
   }
 
   /** The bucket "default", or one from "kvctl bucket create". @example const carts = client.bucket('carts', set); */
   bucket<T>(name: string, codec: Codec<T> | Merged<T>): Bucket<T> {
+    if (typeof name !== 'string') throw new TypeError(`the name of a bucket must be a string, such as "default", not ${String(name)}`);
     return new Bucket(this.session, name || 'default', codec);
   }
 
@@ -49,33 +61,38 @@ export class Bucket<T> {
 
   /** The value of a key, or undefined. @example const cart = await carts.get('alice'); */
   async get(key: string, options: Options = {}): Promise<T | undefined> {
-    return (await this.fetch(this.call(GET, key, options))).value;
+    return (await this.fetch(this.reading(GET, key, options))).value;
   }
 
   /** The concurrent values of a key, and the context by which a write replaces them. @example (await notes.read('todo')).siblings */
   async read(key: string, options: Options = {}): Promise<Versioned<T>> {
-    return this.fetch(this.call(GET, key, options));
+    return this.fetch(this.reading(GET, key, options));
   }
 
   /**
-   * Without a context, replaces this client's last write of the key, or at first what the node holds.
+   * Without a context, replaces every write of the key that was acknowledged before. The key's expiry is replaced too, unless `keepTtl`
+   * is set. docs/sdks.md has the terms of both, and of `ifAbsent`.
    * @example await notes.put('todo', 'shop', { ttl: 3_600_000 });
    */
   async put(key: string, value: T, options: Options = {}): Promise<void> {
     if ('kind' in this.codec) {
       throw new QuorateError('REQUEST_INVALID', 'a put would drop concurrent changes of a set, map or counter; use update', key);
     }
-    await this.carry(this.call(PUT, key, options), encoded(this.codec, key, value));
+    if (value instanceof Deletion) throw new TypeError('only the function of an update can use DELETE; nothing was written; call delete');
+    await this.putOrDelete(this.call(PUT, key, options), encoded(this.codec, key, value));
   }
 
   /** Removes what a put would replace; of a set, map or counter all that it reads first. @example await notes.delete('todo'); */
   async delete(key: string, options: Options = {}): Promise<void> {
     if ('kind' in this.codec && !options.context) await this.update(key, () => DELETE, options);
-    else await this.carry(this.call(DELETION, key, options), EMPTY);
+    else await this.putOrDelete(this.call(DELETION, key, options), EMPTY);
   }
 
   /**
-   * Reads, resolves, changes and writes a value. The function gets undefined for an absent key, deletes by returning DELETE, and may run
+   * Reads, resolves, changes and writes a value. Not atomic: with the resolver `latest`, concurrent updates by other clients are lost.
+   * The codecs `counter`, `set` and `map` merge them. The key's expiry is replaced too, unless `keepTtl` is set.
+   *
+   * The function gets undefined for an absent key, deletes by returning DELETE, and may run
    * several times. If a node fails meanwhile, the update goes on through another one where that does no harm: for sets, maps and
    * counters, and if the function and the resolver leave the result as it is. Else it fails with `outcomeUnknown`.
    * @example const cart = await carts.update('alice', (cart) => [...(cart ?? []), 'book']);
@@ -84,9 +101,12 @@ export class Bucket<T> {
   update(key: string, change: (value: T | undefined) => T | Deletion, options?: Options): Promise<T | undefined>;
   async update(key: string, change: (value: T | undefined) => T | Deletion, options: Options = {}): Promise<T | undefined> {
     const whole = this.call(GET, key, options), deadline = whole.deadline;
+    if (whole.options.context?.length) {
+      throw new QuorateError('REQUEST_INVALID', 'an update uses the context of its own read; nothing was written; give yours to put', key);
+    }
     return this.session.inLane(whole, async () => {
       for (let round = 1, unsettled: QuorateError | undefined; ; ) {
-        const read = this.call(GET, key, options, deadline), write = this.call(PUT, key, options, deadline);
+        const read = this.call(GET, key, whole.options, deadline), write = this.call(PUT, key, whole.options, deadline);
         try {
           read.redo = () => true;
           const seen = await this.fetch(read);
@@ -107,33 +127,36 @@ export class Bucket<T> {
   }
 
   private async replace(seen: Versioned<T>, change: (value: T | undefined) => T | Deletion, write: Call): Promise<T | undefined> {
-    const value = change(seen.value);
-    if (value === undefined || value instanceof Promise) {
+    const old = seen.value;
+    if (isThenable(old)) throw new QuorateError('CODEC_FAILED', 'an update cannot use an async codec or resolver; nothing was written', seen.key);
+    const value = change(old);
+    if (value === undefined || isThenable(value)) {
       throw new TypeError('the function of an update must return the new value or DELETE, and must not be async');
     }
     if (value instanceof Deletion) {
       [write.kind, write.anywhere, write.redo] = [DELETION, true, () => false];
-      if (seen.stored.length) await this.write(write, EMPTY, seen.context);
+      if (seen.stored.length) await this.write(write, EMPTY, seen);
       return undefined;
     }
     const stored = seen.encode(value, this.session.writer);
     let harmless: boolean | undefined;
     write.redo = () => (harmless ??= seen.survives(change, stored));
     write.anywhere = 'kind' in this.codec;
-    await this.write(write, stored, seen.context);
+    await this.write(write, stored, seen);
     return write.anywhere ? seen.decode([stored]) : value;
   }
 
   /** Reads keys at the same time, and leaves out absent ones; rejects with a ManyKeysError. @example await carts.getMany(['alice', 'bob']) */
   async getMany(keys: Iterable<string>, options: Options = {}): Promise<Map<string, T>> {
     if (typeof keys === 'string') throw new TypeError('getMany takes a list of keys, not one key');
-    return forMany([...keys], (key) => this.get(key, options));
+    const checked = checkedOptions(options);
+    return forMany([...keys], (key) => this.get(key, checked));
   }
 
   /** Writes keys at the same time, not as a transaction; rejects with a ManyKeysError. @example await notes.putMany([['a', 1], ['b', 2]]) */
   async putMany(values: Iterable<readonly [string, T]>, options: Options = {}): Promise<void> {
-    const byKey = new Map(values);
-    await forMany([...byKey.keys()], (key) => this.put(key, byKey.get(key) as T, options));
+    const byKey = new Map(values), checked = checkedOptions(options);
+    await forMany([...byKey.keys()], (key) => this.put(key, byKey.get(key) as T, checked));
   }
 
   /**
@@ -143,19 +166,25 @@ export class Bucket<T> {
   async *scan(prefix = '', options: Options = {}): AsyncGenerator<Versioned<T>> {
     let token: Buffer = EMPTY;
     do {
+      const call = this.reading(SCAN, prefix, options);
       const request = new Writer().data(1, this.name).data(3, prefix).data(9, token).data(10, this.quorum(options, 4));
-      const page = await this.call(SCAN, prefix, options).run(request);
+      const page = await call.run(request);
       yield* page.messages(1).map((entry) => new Versioned(this.codec, entry.text(2), entry.messages(3), entry.data(4), entry.has(5)));
       token = page.data(2);
     } while (token.length);
   }
 
-  private call(kind: number, key: string, options: Options, deadline = performance.now() + (options.timeout ?? this.session.timeout)): Call {
+  private reading(kind: number, key: string, options: Options): Call {
+    const call = this.call(kind, key, options);
+    warnOfWriteOptions(call.options);
+    return call;
+  }
+
+  private call(kind: number, key: string, given: Options, deadline?: number): Call {
     // Half a character would be stored as U+FFFD, and different keys would become one.
     if (typeof key !== 'string' || /\p{Surrogate}/u.test(key)) throw new TypeError('a key must be a string of whole characters');
-    if (!LEVELS.includes(options.consistency)) throw new TypeError(`consistency must be one of${LEVELS.join(' ')}`);
-    const sane = Math.abs(options.timeout ?? this.session.timeout) < MAX_TIMEOUT && Math.abs(options.ttl ?? 0) < MAX_TTL;
-    if (!sane) throw new RangeError(`timeout must be a number below ${MAX_TIMEOUT} ms, and ttl below ${MAX_TTL} ms`);
+    const options = checkedOptions(given);
+    deadline ??= performance.now() + (options.timeout ?? this.session.timeout);
     // Each call under way listens, and Node.js would warn from ten on.
     if (options.signal) setMaxListeners(0, options.signal);
     return new Call(this.session, kind, this.name, key, deadline, options);
@@ -172,31 +201,36 @@ export class Bucket<T> {
     return new Versioned(this.codec, call.key, answer.messages(1), answer.data(2), answer.has(5));
   }
 
-  private carry(call: Call, stored: Buffer): Promise<void> {
-    const { context, ifAbsent, ifCurrent } = call.options;
+  private putOrDelete(call: Call, stored: Buffer): Promise<void> {
+    const { context, ifAbsent, ifCurrent, keepTtl } = call.options, part = (kind: number) => this.call(kind, call.key, call.options, call.deadline);
+    if (context?.length === 0 && !ifAbsent) {
+      const message = 'the context is empty, which that of a read never is; nothing was written; omit it to replace whatever the key holds';
+      throw new QuorateError('REQUEST_INVALID', message, call.key);
+    }
     return this.session.inLane(call, async () => {
+      if (call.kind === PUT && ifAbsent) {
+        return new Creation(this.session, call, stored, (write, seen) => this.write(write, stored, { context: seen })).run();
+      }
+      const expiries = call.kind === PUT && keepTtl ? (await this.fetch(part(GET))).expiries : [];
       const carried = context || ifAbsent || ifCurrent ? EMPTY : this.session.carried(call.lane);
-      await this.write(call, stored, context ?? carried).catch((error: unknown) => {
+      await this.write(call, stored, { context: context ?? carried, carried: carried.length > 0, expiries }).catch((error: unknown) => {
         if (!carried.length || !refused(error, 'CONTEXT_INVALID')) throw error;
-        call.number = 1; // the context is of a dropped bucket, say; a later attempt replaces nothing
-        return this.write(call, stored, EMPTY);
+        // The context is of a dropped bucket, say. Nothing was written, so this is a first attempt again.
+        return this.write(part(call.kind), stored, { context: EMPTY, expiries });
       });
     });
   }
 
-  private async write(call: Call, stored: Buffer, seen: Uint8Array): Promise<void> {
-    const { ifAbsent, ifCurrent, ttl } = call.options;
+  private async write(call: Call, stored: Buffer, { context, carried = false, expiries = [] }: Basis): Promise<Fields> {
+    const { ifAbsent, ifCurrent } = call.options;
     const options = this.quorum(call.options, 8).number(5, Number(!!ifAbsent)).data(6, randomUUID()).number(10, Number(!!ifCurrent));
-    if (call.kind === PUT && ttl !== undefined) options.duration(9, Math.max(0, ttl));
+    options.number(11, Number(carried));
+    if (call.kind === PUT) addExpiry(options, call, expiries);
     const request = new Writer().data(1, this.name).data(2, call.key);
-    const answer = await call.run(call.kind === PUT ? request.data(3, stored).data(4, seen) : request.data(3, seen), options);
+    const answer = await call.run(call.kind === PUT ? request.data(3, stored).data(4, context) : request.data(3, context), options);
     this.session.remember(call.lane, answer.data(1));
+    return answer;
   }
-}
-
-/** Whether a write has certainly not been applied, for one of these reasons. */
-function refused(error: unknown, ...reasons: string[]): boolean {
-  return error instanceof QuorateError && !error.outcomeUnknown && reasons.includes(error.reason);
 }
 
 async function forMany<T>(keys: string[], work: (key: string) => Promise<T | undefined>): Promise<Map<string, T>> {

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { NOTHING_WRITTEN, QuorateError } from './errors.js';
 import { type Attempt, type Node, PUT, TOPOLOGY } from './node.js';
+import type { Options } from './options.js';
 import type { Session } from './session.js';
 import { type Fields, Writer } from './wire.js';
 
@@ -9,24 +10,6 @@ const RESERVE = 100; // retries; each call earns a tenth of one
 const PATIENCE = 500; // milliseconds with one node, if another may be asked
 const MAX_REQUEST_BYTES = 2 << 20;
 const UNREACHABLE = -1;
-
-/** The options of calls. */
-export interface Options {
-  /** "local_quorum" needs the client's datacenter if there are several. */
-  consistency?: 'one' | 'quorum' | 'all' | 'local_quorum';
-  /** Milliseconds, retries included; for each key or page, if there are several. */
-  timeout?: number;
-  /** Ends the call with the reason INTERRUPTED. */
-  signal?: AbortSignal;
-  /** Milliseconds after which a written value expires; at least 1000. */
-  ttl?: number;
-  /** Of a read: put and delete replace exactly what that has seen. */
-  context?: Uint8Array;
-  /** Fail with PRECONDITION_FAILED if the key has a value; no lock. */
-  ifAbsent?: boolean;
-  /** The same if it has a value that the context has not seen. */
-  ifCurrent?: boolean;
-}
 
 /** @internal */
 export const interrupted = (signal?: AbortSignal, key?: string) => new QuorateError('INTERRUPTED', 'the call was aborted', key, signal?.reason);

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { QuorateError } from './errors.js';
 import { encode, join, live } from './merged.js';
+import { entriesOf, integerOf, itemsOf, toJson } from './values.js';
 import type { Fields } from './wire.js';
 
 /**
@@ -26,23 +27,27 @@ export const bytes: Codec<Uint8Array> = { encode: (value) => value, decode: (sto
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
 
-/** Values as JSON. @example client.bucket('profiles', json<Profile>(latest)) */
+/** Values as JSON. What it would lose, such as NaN, a Map or a Set, fails with CODEC_FAILED. @example client.bucket('profiles', json<Profile>(latest)) */
 export function json<T>(resolve?: (oldestFirst: T[]) => T): Codec<T> {
-  return { encode: (value) => Buffer.from(JSON.stringify(value)), decode: (stored) => JSON.parse(utf8.decode(stored)) as T, resolve };
+  return { encode: (value) => Buffer.from(toJson(value)), decode: (stored) => JSON.parse(utf8.decode(stored)) as T, resolve };
 }
 
-/** A resolver that keeps the last write by the nodes' clocks, and drops the others. @example json<Profile>(latest) */
+/**
+ * A resolver that keeps the last write by the nodes' clocks, and drops the others. With it, `update` loses concurrent updates by other
+ * clients. Count with {@link counter}, and collect with {@link set} or {@link map}.
+ * @example json<Profile>(latest)
+ */
 export const latest = <T>(oldestFirst: T[]): T => oldestFirst.at(-1)!;
 
 /** A sorted set of strings, whose concurrent additions and removals merge. @example carts.update('alice', (cart) => [...(cart ?? []), 'book']) */
 export const set: Merged<string[]> = {
   kind: 1,
   view: (entries) => [...entries.keys()],
-  entries: (items) => new Map(items.map((item) => [item, ''])),
+  entries: (items) => new Map(itemsOf(items).map((item) => [item, ''])),
 };
 
 /** Strings by name, whose concurrent changes merge name by name. @example users.update('alice', (user) => ({ ...user, city: 'Oslo' })) */
-export const map: Merged<Record<string, string>> = { kind: 2, view: Object.fromEntries, entries: (value) => new Map(Object.entries(value)) };
+export const map: Merged<Record<string, string>> = { kind: 2, view: Object.fromEntries, entries: entriesOf };
 
 /** An integer, whose concurrent changes add up. @example visits.update('home', (count) => (count ?? 0) + 1) */
 export const counter: Merged<number> = {
@@ -50,7 +55,7 @@ export const counter: Merged<number> = {
   view: (sums) => Number(sum(sums)),
   entries(value, sums, writer) {
     // From the number that the program saw, which is rounded above 2^53.
-    const change = BigInt(value) - BigInt(this.view(sums));
+    const change = integerOf(value) - BigInt(this.view(sums));
     return sums.set(writer, String(BigInt(sums.get(writer) ?? 0) + change));
   },
 };
@@ -67,6 +72,8 @@ const byAge = (a: Fields, b: Fields) =>
 export class Versioned<T> {
   /** @internal Oldest first. */
   readonly stored: Buffer[];
+  /** @internal Timestamps; an empty one for a value that does not expire. */
+  readonly expiries: Buffer[];
 
   /**
    * @param partial there are more siblings than an answer can carry; an update merges all
@@ -75,6 +82,7 @@ export class Versioned<T> {
   constructor(private readonly codec: Codec<T> | Merged<T>, readonly key: string, siblings: Fields[],
     readonly context: Uint8Array, readonly partial: boolean) {
     this.stored = siblings.sort(byAge).map((sibling) => sibling.data(1));
+    this.expiries = siblings.map((sibling) => sibling.data(4));
   }
 
   /** The concurrent values, oldest first. */
@@ -86,7 +94,7 @@ export class Versioned<T> {
   get value(): T | undefined {
     const { codec, stored } = this;
     if (stored.length < 2 || 'kind' in codec) return stored.length ? this.decode(stored) : undefined;
-    if (codec.resolve) return coded(this.key, () => codec.resolve!(this.siblings));
+    if (codec.resolve) return coded(this.key, () => resolved(codec, this.siblings));
     throw new QuorateError('CONFLICT', `the key has ${stored.length} concurrent values; give the codec a resolver, or use read`, this.key);
   }
 
@@ -120,6 +128,12 @@ export class Versioned<T> {
 /** @internal A copy, since the program may change its bytes while they wait. */
 export function encoded<T>(codec: Codec<T>, key: string, value: T): Buffer {
   return coded(key, () => Buffer.concat([codec.encode(value)]));
+}
+
+function resolved<T>(codec: Codec<T>, siblings: T[]): T {
+  const mayBeUndefined = siblings.some((sibling) => sibling === undefined), value = codec.resolve!(siblings);
+  if (value !== undefined || mayBeUndefined) return value;
+  throw new TypeError('the resolver has returned undefined, so the key would look absent; return the value to keep');
 }
 
 function coded<T>(key: string, work: () => T): T {

@@ -40,6 +40,11 @@ export class ManyKeysError<T = unknown> extends AggregateError {
   }
 }
 
+/** @internal Whether a write has certainly not been applied, for one of these reasons. */
+export function refused(error: unknown, ...reasons: string[]): boolean {
+  return error instanceof QuorateError && !error.outcomeUnknown && reasons.includes(error.reason);
+}
+
 /** @internal Of a google.rpc.Status. */
 export function statusError(address: string, status: Fields): QuorateError {
   const detail = (type: string) => status.messages(3).find((packed) => packed.text(1).endsWith(type))?.message(2);

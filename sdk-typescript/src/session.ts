@@ -6,6 +6,7 @@ import * as grpc from '@grpc/grpc-js';
 import { Call, interrupted } from './call.js';
 import { QuorateError } from './errors.js';
 import { Node, TOPOLOGY } from './node.js';
+import type { Settings } from './options.js';
 import { Ring } from './ring.js';
 import { EMPTY, Fields, Writer } from './wire.js';
 
@@ -14,20 +15,6 @@ const CHANNEL_OPTIONS = {
   'grpc.keepalive_time_ms': 20000, 'grpc.keepalive_timeout_ms': 5000,
   'grpc.enable_http_proxy': 0, 'grpc.enable_retries': 0, 'grpc.use_local_subchannel_pool': 1, 'grpc.service_config_disable_resolution': 1,
 };
-
-/** The settings of a client. */
-export interface Settings {
-  /** A file with the output of "kvctl cert show"; turns TLS on. */
-  ca?: string;
-  /** From "kvctl user add". */
-  token?: string;
-  /** Milliseconds for a call with its retries; 5000 by default. */
-  timeout?: number;
-  /** Calls prefer the nodes there. */
-  datacenter?: string;
-  /** This client's name in counters, unique among running clients; random by default. */
-  writer?: string;
-}
 
 /** @internal What the calls of a client share: streams, the ring, the budget of retries, and the lanes of keys. */
 export class Session {

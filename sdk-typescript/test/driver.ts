@@ -5,6 +5,7 @@ import { bytes, Client, type Codec, counter, DELETE, json, latest, map, type Mer
 interface Step extends Settings, Omit<Options, 'context'> {
   op: string;
   client: string;
+  clients: string[];
   seeds: string[];
   bucket: string;
   codec: string;
@@ -35,10 +36,11 @@ function change({ add, remove, assign, plus, append, to }: Step, old: unknown): 
 }
 
 async function perform(step: Step): Promise<object | void> {
-  if (step.op === 'connect') return void clients.set(step.client, new Client(step.seeds, step));
+  const { ca, token, writer, datacenter, timeout, consistency, ttl, keepTtl, ifAbsent, ifCurrent } = step;
+  if (step.op === 'connect') return void clients.set(step.client, new Client(step.seeds, { ca, token, writer, datacenter, timeout }));
   const client = clients.get(step.client)!, bucket = client.bucket(step.bucket, codecs[step.codec] as Codec<unknown> | Merged<unknown>);
   const context = step.context === undefined ? undefined : Buffer.from(step.context, 'hex');
-  const options = { ...step, context };
+  const options = { timeout, consistency, ttl, keepTtl, ifAbsent, ifCurrent, context };
   switch (step.op) {
     case 'close':
       return client.close();
@@ -50,6 +52,10 @@ async function perform(step: Step): Promise<object | void> {
     }
     case 'put':
       return bucket.put(step.key, step.value, options);
+    case 'race': {
+      const puts = step.clients.map((name) => clients.get(name)!.bucket(step.bucket, json()).put(step.key, name, options));
+      return { outcomes: await Promise.all(puts.map((put) => put.then(() => 'OK', (error: QuorateError) => error.reason))) };
+    }
     case 'delete':
       return bucket.delete(step.key, options);
     case 'update': {
