@@ -88,7 +88,7 @@ class AsyncBucket(Generic[T]):
         As `Bucket.update`: `cart = await carts.update("alice", lambda cart: (cart or set()) | {"book"})`.
         """
         whole, unsettled, round = self._call(GET, key, options), None, 1
-        if "context" in whole.options:
+        if whole.options.get("context"):
             raise QuorateError("REQUEST_INVALID", "an update uses the context of its own read; nothing was written; give yours to put", key)
         async with self._session.lane(self._name, whole.key, whole.deadline):
             while True:
