@@ -32,6 +32,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -83,6 +85,7 @@ final class JavaDriver implements SdkDriver {
                     .withConsistency(Consistency.valueOf(level.toUpperCase(Locale.ROOT)))
                     .withTimeout(millis("timeout"))
                     .withExpireAfter(millis("ttl"))
+                    .withKeepTtl(fields.has("keepTtl"))
                     .withIfAbsent(fields.has("ifAbsent"))
                     .withIfCurrent(fields.has("ifCurrent"));
         }
@@ -114,8 +117,10 @@ final class JavaDriver implements SdkDriver {
         if (step.text("op").equals("connect")) {
             return connect(step);
         }
-        QuorateClient client = clients.computeIfAbsent(
-                step.text("client"), name -> builders.get(name).build());
+        if (step.text("op").equals("race")) {
+            return race(step);
+        }
+        QuorateClient client = client(step.text("client"));
         if (step.text("op").equals("close")) {
             client.close();
             return Map.of();
@@ -148,6 +153,29 @@ final class JavaDriver implements SdkDriver {
         };
     }
 
+    private QuorateClient client(String client) {
+        return clients.computeIfAbsent(client, name -> builders.get(name).build());
+    }
+
+    private Map<String, ?> race(Step step) {
+        byte[] key = step.text("key").getBytes(StandardCharsets.UTF_8);
+        List<CompletableFuture<Versioned<String>>> puts = step.texts("clients").stream()
+                .map(name -> client(name).bucket(step.text("bucket"), JSON).putIfAbsentAsync(key, name, step.writing()))
+                .toList();
+        return Map.of("outcomes", puts.stream().map(JavaDriver::outcome).toList());
+    }
+
+    private static String outcome(CompletableFuture<Versioned<String>> put) {
+        try {
+            put.join();
+            return "OK";
+        } catch (CompletionException failed) {
+            return failed.getCause() instanceof QuorateException known
+                    ? known.reason().name()
+                    : failed.toString();
+        }
+    }
+
     private Map<String, ?> connect(Step step) {
         QuorateClient.Builder builder = QuorateClient.builder().seeds(step.texts("seeds"));
         step.optional("ca").ifPresent(file -> builder.ca(Path.of(file.getAsString())));
@@ -165,11 +193,7 @@ final class JavaDriver implements SdkDriver {
         return switch (step.text("op")) {
             case "get" -> value(bucket.get(key, step.reading()).valueOrNull());
             case "read" -> read(bucket.get(key, step.reading()));
-            case "put" ->
-                done(
-                        hasContext
-                                ? bucket.put(key, step.seen(), step.writing())
-                                : bucket.put(key, step.text("value"), step.writing()));
+            case "put" -> done(put(step, bucket, key));
             case "delete" ->
                 done(hasContext ? bucket.delete(key, step.seen(), step.writing()) : bucket.delete(key, step.writing()));
             case "update" ->
@@ -210,6 +234,15 @@ final class JavaDriver implements SdkDriver {
                 yield Map.of();
             }
         };
+    }
+
+    private static Versioned<String> put(Step step, Bucket<String> bucket, String key) {
+        if (step.fields.has("context")) {
+            return bucket.put(key, step.seen(), step.writing());
+        }
+        return step.fields.has("ifAbsent")
+                ? bucket.putIfAbsent(key, step.text("value"), step.writing())
+                : bucket.put(key, step.text("value"), step.writing());
     }
 
     private static @Nullable String changed(Step step, @Nullable String old) {

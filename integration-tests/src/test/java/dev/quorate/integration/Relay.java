@@ -9,6 +9,7 @@ import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
+import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.Mode;
 import dev.quorate.proto.kv.v1.PipelineRequest.Operation;
@@ -16,6 +17,7 @@ import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.Report;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -44,7 +46,17 @@ final class Relay implements AutoCloseable {
         /** The node applies it, and then answers nothing any more. */
         FREEZE,
         /** As REFUSE, and the stream ends; another cluster has the address from then on. */
-        STRANGER
+        STRANGER,
+        /** A put with if_absent is stored beside whatever the key holds, as after a race, and is reported as contested. */
+        CONTESTED,
+        /** As CONTESTED, but it is reported neither as contested nor as alone. */
+        UNDECIDED,
+        /** As UNDECIDED, and the report says that only one owner has it. */
+        MINORITY;
+
+        boolean isRace() {
+            return this == CONTESTED || this == UNDECIDED || this == MINORITY;
+        }
     }
 
     private record Passed(RelayPort port, Operation operation) {}
@@ -52,9 +64,11 @@ final class Relay implements AutoCloseable {
     private final Map<String, RelayPort> ports = new HashMap<>();
     private final List<Passed> passed = new ArrayList<>();
     private final Set<Report> forwarded = new HashSet<>();
+    private final RelayExpiries expiries = new RelayExpiries();
     private JsonObject plan = new JsonObject();
     private int faultsLeft;
     private int streams;
+    private boolean reversed;
     private @Nullable Integer level;
 
     /** The address by which clients reach that node. */
@@ -63,7 +77,7 @@ final class Relay implements AutoCloseable {
                 .address();
     }
 
-    /** For the next operations: {@code fault}, {@code times}, {@code reads} too, and the {@code reason} and {@code retryAfter} of a refusal. */
+    /** For the next operations: {@code fault}, {@code times}, {@code reads} too, and the {@code reason} and {@code retryAfter} of a refusal. All operations after those get the fault {@code then}. */
     synchronized void plan(JsonObject faults) {
         plan = faults;
         faultsLeft = faults.has("times") ? faults.get("times").getAsInt() : 1;
@@ -74,13 +88,25 @@ final class Relay implements AutoCloseable {
         level = pretended;
     }
 
+    /** Topologies list the owners of each slot backwards from now on, so that clients choose other coordinators, as behind a load balancer. */
+    synchronized void reverseOwners() {
+        reversed = true;
+    }
+
     synchronized Fault faultOf(RelayPort port, Operation operation) {
         passed.add(new Passed(port, operation));
-        if (faultsLeft == 0 || operation.hasGet() && !plan.has("reads")) {
+        if (faultsLeft == 0) {
+            return plan.has("then") ? Fault.valueOf(plan.get("then").getAsString()) : Fault.NONE;
+        }
+        Fault fault = Fault.valueOf(plan.get("fault").getAsString());
+        boolean applies = fault.isRace()
+                ? operation.getPut().getOptions().getIfAbsent()
+                : !operation.hasGet() || plan.has("reads");
+        if (!applies) {
             return Fault.NONE;
         }
         faultsLeft--;
-        return Fault.valueOf(plan.get("fault").getAsString());
+        return fault;
     }
 
     synchronized Status refusal() {
@@ -107,6 +133,9 @@ final class Relay implements AutoCloseable {
     }
 
     synchronized void answered(String node, PipelineResponse.Outcome outcome) {
+        if (outcome.hasGet()) {
+            expiries.read(outcome.getGet());
+        }
         Report report = outcome.getPut().getReport();
         if (outcome.hasPut() && !report.getCoordinator().equals(node)) {
             forwarded.add(report);
@@ -119,6 +148,14 @@ final class Relay implements AutoCloseable {
             changed.getTopologyBuilder()
                     .getNodesBuilderList()
                     .forEach(node -> node.setClientAddress(addressOf(node.getClientAddress())));
+            if (reversed) {
+                List<Integer> owners = new ArrayList<>(response.getTopology().getOwnersList());
+                int width = response.getTopology().getRowWidth();
+                for (int row = 0; row < owners.size(); row += width) {
+                    Collections.reverse(owners.subList(row, row + width));
+                }
+                changed.getTopologyBuilder().clearOwners().addAllOwners(owners);
+            }
             if (level != null) {
                 changed.getTopologyBuilder().setLevel(level);
             }
@@ -149,6 +186,18 @@ final class Relay implements AutoCloseable {
                 options.stream().map(WriteOptions::getRequestId).distinct().count());
         seen.addProperty("strict", options.stream().allMatch(each -> each.getMode() == Mode.MODE_STRICT));
         seen.add("attempts", attempts);
+        seen.addProperty(
+                "carried", options.stream().filter(WriteOptions::getCarried).count());
+        seen.addProperty(
+                "majorityReads",
+                passed.stream()
+                        .map(each -> each.operation.getGet().getOptions())
+                        .filter(read -> read.getMode() == Mode.MODE_STRICT
+                                && read.getConsistency() == Consistency.CONSISTENCY_QUORUM)
+                        .count());
+        if (!options.isEmpty()) {
+            expiries.describe(options.get(options.size() - 1), seen);
+        }
         seen.addProperty("streams", streams);
         seen.addProperty("atOwners", forwarded.isEmpty());
         passed.clear();

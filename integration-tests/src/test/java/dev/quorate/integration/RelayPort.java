@@ -23,6 +23,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The port of a {@link Relay} for one node. */
@@ -58,6 +59,24 @@ final class RelayPort implements AutoCloseable {
     public void close() {
         server.shutdownNow();
         node.shutdownNow();
+    }
+
+    /** A later attempt whose first one the node does not know replaces nothing. */
+    private static PipelineRequest.Operation asSibling(PipelineRequest.Operation put) {
+        PipelineRequest.Operation.Builder changed = put.toBuilder();
+        changed.getPutBuilder().getOptionsBuilder().clearIfAbsent().setAttempt(2);
+        return changed.build();
+    }
+
+    private static void reportRace(Fault fault, PipelineResponse.Outcome.Builder outcome) {
+        if (outcome.hasPut()) {
+            var report = outcome.getPutBuilder().getReportBuilder().setContested(fault == Fault.CONTESTED);
+            if (fault == Fault.MINORITY) {
+                report.setPrimaries(1)
+                        .setFallbacks(report.getAcknowledgements() - 1)
+                        .setStrict(false);
+            }
+        }
     }
 
     private final class Topologies extends TopologyServiceGrpc.TopologyServiceImplBase {
@@ -127,7 +146,7 @@ final class RelayPort implements AutoCloseable {
                     send(PipelineResponse.newBuilder().addOutcomes(refused).build());
                 } else {
                     faults.put(operation.getId(), fault);
-                    onward.addOperations(operation);
+                    onward.addOperations(fault.isRace() ? asSibling(operation) : operation);
                 }
             }
             return onward.build();
@@ -149,10 +168,12 @@ final class RelayPort implements AutoCloseable {
                     default -> {}
                 }
             }
-            for (PipelineResponse.Outcome outcome : response.getOutcomesList()) {
-                relay.answered(nodeId, outcome);
-                Fault fault = faults.remove(outcome.getId());
-                if (fault != Fault.NONE) {
+            for (PipelineResponse.Outcome.Builder outcome : changed.getOutcomesBuilderList()) {
+                relay.answered(nodeId, outcome.build());
+                Fault fault = Objects.requireNonNull(faults.remove(outcome.getId()));
+                if (fault.isRace()) {
+                    reportRace(fault, outcome);
+                } else if (fault != Fault.NONE) {
                     lasting = fault;
                     if (fault != Fault.FREEZE) {
                         end();

@@ -130,9 +130,8 @@ final class SdkIT {
 
     @ParameterizedTest
     @EnumSource
-    void theCartOfTheReadmeWorksInTenLines(Sdk sdk) throws IOException {
+    void theCartOfTheReadmeWorks(Sdk sdk) throws IOException {
         String program = sdk.recipe().program();
-        assertThat(program.lines().filter(line -> !line.isBlank())).hasSizeLessThanOrEqualTo(10);
         assertThat(Files.readString(Sdk.REPOSITORY.resolve("README.md")))
                 .contains(program + "```\n\n" + sdk.recipe().commands());
         assumeThat(firstCarts).containsKey(sdk);

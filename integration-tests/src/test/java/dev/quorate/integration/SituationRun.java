@@ -87,6 +87,10 @@ final class SituationRun implements AutoCloseable {
         switch (line.op()) {
             case "relay" -> relay.plan(fields);
             case "level" -> relay.pretendLevel(fields.get("level").getAsInt());
+            case "reverse" -> relay.reverseOwners();
+            case "race" -> {
+                return race(fields);
+            }
             case "seen" -> {
                 return relay.seen();
             }
@@ -95,6 +99,36 @@ final class SituationRun implements AutoCloseable {
             }
         }
         return new JsonObject();
+    }
+
+    /** Lets the clients race for one new key after the other. A key must end with the value of its one winner, or with none if all were refused. */
+    private JsonObject race(JsonObject fields) throws IOException {
+        JsonArray wrong = new JsonArray();
+        int won = 0;
+        for (int round = 0; round < fields.get("rounds").getAsInt(); round++) {
+            JsonObject key = new JsonObject();
+            key.addProperty("key", filledIn("$race" + round));
+            fields.add("key", key.get("key"));
+            JsonArray outcomes = ask("race", fields).getAsJsonArray("outcomes");
+            JsonArray winners = new JsonArray();
+            for (int racer = 0; racer < outcomes.size(); racer++) {
+                String outcome = outcomes.get(racer).getAsString();
+                if (outcome.equals("OK")) {
+                    winners.add(fields.getAsJsonArray("clients").get(racer));
+                } else if (!outcome.equals("PRECONDITION_FAILED")) {
+                    wrong.add(outcome);
+                }
+            }
+            JsonArray siblings = ask("read", key).getAsJsonArray("siblings");
+            if (winners.size() > 1 || !winners.equals(siblings)) {
+                wrong.add(outcomes + " left " + siblings);
+            }
+            won += winners.size();
+        }
+        JsonObject result = new JsonObject();
+        result.addProperty("won", won);
+        result.add("wrong", wrong);
+        return result;
     }
 
     private JsonObject ask(String op, JsonObject fields) throws IOException {
