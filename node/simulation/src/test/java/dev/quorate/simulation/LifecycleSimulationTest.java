@@ -5,6 +5,7 @@ import static dev.quorate.core.Seeds.seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.runtime.Metrics;
@@ -15,11 +16,13 @@ import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionRules;
 import dev.quorate.core.version.VersionedObject;
 import dev.quorate.simulation.LinkSimulation.LinkReport;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -145,15 +148,28 @@ class LifecycleSimulationTest {
     void theOtherSimulationsCatchAPlantedMistakeToo(String mistake, String invariant, Subject subject) {
         Predicate<List<Violation>> caught = found ->
                 found.stream().anyMatch(violation -> violation.invariant().equals(invariant));
-        CATCHING.find(mistake + " (sim)", seed -> {
-            Plan plan = PlanGenerator.plan(seed);
-            return plan.deployment().expires()
-                    && caught.test(Simulation.run(plan, subject).violations());
-        });
+        CATCHING.find(
+                mistake + " (sim)",
+                seed -> caught.test(Simulation.run(crowdedPlan(seed), subject).violations()));
         CATCHING.find(
                 mistake + " (sim links)",
                 seed -> LinkSimulation.collects(seed)
                         && caught.test(new LinkSimulation(seed, subject).run().violations()));
+    }
+
+    /**
+     * Among some of the usual plans with expiry and strict writes, the one whose requests take the largest share of its
+     * time. In an average plan, a touch hardly ever overlaps a write of the same key.
+     */
+    private static Plan crowdedPlan(long seed) {
+        return LongStream.iterate(seed * 1_000, next -> next + 1)
+                .mapToObj(PlanGenerator::plan)
+                .filter(plan -> plan.deployment().expires() && plan.setup().writeMode() == Mode.STRICT)
+                .limit(10)
+                .max(Comparator.comparingDouble(plan ->
+                        (double) (plan.setup().latencyNanos() + plan.setup().syncNanos())
+                                / plan.setup().chaosNanos()))
+                .orElseThrow();
     }
 
     /** One for each invariant. */
