@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Half reads and half writes of 100 B, 64 in flight. Cassandra has its defaults, so it answers before its log is synced;"
-                    + " Quorate does not. Cassandra is paused during Quorate's turns. It needs Linux, Java 17 and 10 GB of memory.",
+                    + " Quorate does not. Both run without TLS. Cassandra is paused during Quorate's turns. It needs Linux, Java 17 and 10 GB of memory.",
             "",
             "Start it in a checkout, with the script that fetches Cassandra:",
             "  benchmarks/cassandra/compare"
@@ -82,10 +82,10 @@ final class BenchCassandraCommand extends OwnNodesCommand {
         try (CassandraCluster cassandra =
                         CassandraCluster.start(directory("cassandra").resolve("theirs"), classPath, cassandraHeap);
                 CassandraTarget driver = new CassandraTarget(cassandra.contactPoint(), value);
-                RunningCluster quorate = start(directory("cassandra").resolve("ours"), 3);
+                RunningCluster quorate = start(directory("cassandra").resolve("ours"), 3, shape().withTls(false));
                 Target sdk = pipeline(quorate, VALUE_SIZE, true);
                 Target unary = UnaryTarget.plain(
-                        quorate.addresses(), options().timeout(), value, ReadOptions.getDefaultInstance())) {
+                        quorate.access(), options().timeout(), value, ReadOptions.getDefaultInstance())) {
             Contender theirs = new Contender("Cassandra " + driver.release(), driver, cassandra.processes());
             List<Contender> all = List.of(
                     theirs,

@@ -3,11 +3,9 @@ package dev.quorate.benchmarks;
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
 import com.google.gson.JsonObject;
-import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
-import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.ReadOptions;
 import dev.quorate.sdk.WriteOptions;
 import java.io.ByteArrayOutputStream;
@@ -87,7 +85,7 @@ final class BenchCompressionCommand extends OwnNodesCommand {
         require(keys >= 1 && keys <= MOST_KEYS, "--key-count must be 1 to " + MOST_KEYS);
         require(rounds >= 1, "--rounds must be at least 1");
         LoadOptions.checkInFlight(inFlight);
-        try (RunningCluster running = start(NODES)) {
+        try (RunningCluster running = prepare(NODES)) {
             List<CompressionFigures> figures = compare(running);
             String text = "Three nodes, R=W=2, " + keys + " keys in each bucket, " + inFlight
                     + " in flight; medians of " + rounds + " rounds.\n\n" + CompressionFigures.markdown(figures);
@@ -112,12 +110,12 @@ final class BenchCompressionCommand extends OwnNodesCommand {
         for (SampleValues values : SampleValues.values()) {
             for (boolean compressed : List.of(false, true)) {
                 // A new cluster, so that no bucket uses pages that another one has freed in LMDB's file.
-                beginEmpty(running);
+                startEmpty(running);
                 CompressionFigures.Bytes bytes = weigh(running, values, bucket(values, compressed));
                 all.add(new CompressionFigures(values, compressed, bytes, new ArrayList<>(), new ArrayList<>()));
             }
         }
-        beginEmpty(running);
+        startEmpty(running);
         for (CompressionFigures each : all) {
             write(running, each.values(), bucket(each.values(), each.compressed()));
             say("warming up: " + each.name());
@@ -167,14 +165,6 @@ final class BenchCompressionCommand extends OwnNodesCommand {
         return folder.resolve(dictionary);
     }
 
-    private void beginEmpty(RunningCluster running) throws IOException, InterruptedException {
-        running.stop();
-        for (ClusterFile.Node node : running.nodes()) {
-            running.cluster().wipe(node);
-        }
-        running.startAgain();
-    }
-
     /** Every key is written once, so that its bytes are counted exactly. Leaves the nodes stopped. */
     private CompressionFigures.Bytes weigh(RunningCluster running, SampleValues values, String bucket)
             throws IOException, InterruptedException {
@@ -208,7 +198,7 @@ final class BenchCompressionCommand extends OwnNodesCommand {
 
     private Target target(RunningCluster running, SampleValues values, String bucket) {
         return new PipelineTarget(
-                QuorateClient.builder().seeds(running.addresses()),
+                running.access().sdk(),
                 options().timeout(),
                 bucket,
                 values.byKey(),

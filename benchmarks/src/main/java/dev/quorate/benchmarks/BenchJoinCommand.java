@@ -5,7 +5,6 @@ import static dev.quorate.benchmarks.Text.format;
 import com.google.gson.JsonObject;
 import dev.quorate.benchmarks.JoinTrial.Moved;
 import dev.quorate.cli.connect.AdminConnection;
-import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
@@ -121,7 +120,7 @@ final class BenchJoinCommand extends OwnNodesCommand {
         try (RunningCluster cluster = start(NODES);
                 Target target = pipeline(cluster, valueSize, true);
                 AdminConnection admin = AdminConnection.of(
-                        cluster.addresses().stream().map(Endpoint::parse).toList(),
+                        cluster.addresses().stream().map(cluster::asAdmin).toList(),
                         options().timeout())) {
             fill(target, keys);
             ServerProcesses first = cluster.processes();

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,7 +30,6 @@ import picocli.CommandLine.Option;
 final class BenchLoopsCommand extends OwnNodesCommand {
     private static final int VALUE_SIZE = 100;
     private static final int IN_FLIGHT = 64;
-    private static final int MOST_LOOPS = 15;
     private static final Duration SETTLE = Duration.ofMillis(200);
     private static final Duration TURN = Duration.ofMillis(1300);
 
@@ -57,8 +55,6 @@ final class BenchLoopsCommand extends OwnNodesCommand {
             description = "Unmeasured turns of each cluster. Default: ${DEFAULT-VALUE}.")
     private int warmUpRounds = 25;
 
-    private int startingLoops;
-
     /** One cluster, and what was measured on it. */
     private static final class LoopTrial {
         final int loops;
@@ -82,11 +78,6 @@ final class BenchLoopsCommand extends OwnNodesCommand {
     }
 
     @Override
-    Map<String, String> overrides() {
-        return Map.of("QUORATE_LOOPS", Integer.toString(startingLoops));
-    }
-
-    @Override
     protected ExitCode run() throws Exception {
         require(
                 loopCounts.stream().allMatch(loops -> loops >= 1 && loops <= MOST_LOOPS),
@@ -94,11 +85,14 @@ final class BenchLoopsCommand extends OwnNodesCommand {
         require(
                 rounds >= 1 && nodes >= 1 && warmUpRounds >= 0,
                 "--rounds and --nodes must be at least 1, --warm-up at least 0");
+        require(
+                !spec().commandLine().getParseResult().hasMatchedOption("--node-loops"),
+                "this measurement takes --loops, not --node-loops");
         List<LoopTrial> trials = new ArrayList<>();
         try {
             for (int loops : loopCounts) {
-                startingLoops = loops;
-                RunningCluster cluster = start(directory("loops").resolve("c" + trials.size()), nodes);
+                RunningCluster cluster =
+                        start(directory("loops").resolve("c" + trials.size()), nodes, shape().withLoops(loops));
                 LoopTrial trial = new LoopTrial(loops, cluster, pipeline(cluster, VALUE_SIZE, true));
                 trials.add(trial);
                 fill(trial.target, SuiteTargets.KEYS);
@@ -151,7 +145,7 @@ final class BenchLoopsCommand extends OwnNodesCommand {
         RunningCluster cluster = trial.cluster;
         NodeMetrics before;
         try (Target unary = UnaryTarget.plain(
-                cluster.addresses(),
+                cluster.access(),
                 options().timeout(),
                 LoadOptions.value(VALUE_SIZE),
                 ReadOptions.getDefaultInstance())) {

@@ -101,20 +101,20 @@ final class BenchMemoryCommand extends OwnNodesCommand {
         ReadOptions strict = ReadOptions.newBuilder().setMode(Mode.MODE_STRICT).build();
         byte[] value = LoadOptions.value(SMALL_VALUE);
         try (RunningCluster cluster = start(NODES);
-                Target small = UnaryTarget.plain(cluster.addresses(), options().timeout(), value, strict)) {
+                Target small = UnaryTarget.plain(cluster.access(), options().timeout(), value, strict)) {
             Loads.fill(small, SMALL_KEYS);
-            BigAnswers.write(cluster.addresses().get(0), siblings, valueSize);
+            BigAnswers.write(cluster.access(), siblings, valueSize);
             measured(small, cluster, Duration.ofSeconds(5));
             Part alone = new Part(
                     "alone",
                     measured(small, cluster, Duration.ofSeconds(5)),
                     new DemandingClients.Received(0, new JsonObject()));
             say(inFlight + " gets of " + siblings + " x " + valueSize + " bytes in flight");
-            ChildJvm client = DemandingClients.greedy(
-                    cluster.addresses(), inFlight, options().timeout());
+            ChildJvm client =
+                    DemandingClients.greedy(cluster, inFlight, options().timeout());
             Part greedy = beside("greedy client", client, small, cluster);
             say(idle + " connections to each node take no answers");
-            ChildJvm readers = DemandingClients.idle(cluster.addresses(), idle, GETS_OF_IDLE);
+            ChildJvm readers = DemandingClients.idle(cluster, idle, GETS_OF_IDLE);
             Part stalled = beside("idle clients", readers, small, cluster);
             return tell(cluster, List.of(alone, greedy, stalled));
         }

@@ -9,7 +9,6 @@ import dev.quorate.benchmarks.OutageSecond.Stage;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.Table;
-import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.ReadOptions;
 import dev.quorate.sdk.WriteOptions;
 import java.io.IOException;
@@ -115,7 +114,7 @@ final class BenchOutageCommand extends StressCommand {
         List<OutageRound> results = new ArrayList<>();
         try (RunningCluster cluster = start(NODES);
                 Target target = new PipelineTarget(
-                        QuorateClient.builder().seeds(cluster.addresses()),
+                        cluster.access().sdk(),
                         options().timeout(),
                         "default",
                         key -> value,

@@ -129,12 +129,11 @@ final class BenchOverloadCommand extends StressCommand {
         if (transport == TransportKind.pipeline) {
             return pipeline(cluster, valueSize, true);
         }
-        List<String> channels = new ArrayList<>();
-        for (int i = 0; i < connections; i++) {
-            channels.addAll(cluster.addresses());
-        }
         return UnaryTarget.plain(
-                channels, options().timeout(), LoadOptions.value(valueSize), ReadOptions.getDefaultInstance());
+                cluster.access().times(connections),
+                options().timeout(),
+                LoadOptions.value(valueSize),
+                ReadOptions.getDefaultInstance());
     }
 
     private ExitCode tell(double maximum, OverloadTrial.Outcome outcome) throws IOException, InterruptedException {

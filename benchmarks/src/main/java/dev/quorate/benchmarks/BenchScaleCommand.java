@@ -94,16 +94,16 @@ final class BenchScaleCommand extends OwnNodesCommand {
             // After each row: the larger nodes are more likely to fail.
             save(json);
         }
-        print(table);
+        print(table + shapesText());
         return ExitCode.OK;
     }
 
     private Row measure(ScaleCase size) throws IOException, InterruptedException {
-        try (RunningCluster running = start(1)) {
+        try (RunningCluster running = prepare(1)) {
             running.addBuckets(IntStream.range(0, size.buckets())
                     .mapToObj(number -> "name: " + ScaleCase.bucket(number))
                     .toList());
-            running.startAgain();
+            startEmpty(running);
             try (Target target = target(running, size)) {
                 say("writing " + size.text());
                 Loads.fill(target, size.keys());
@@ -123,7 +123,7 @@ final class BenchScaleCommand extends OwnNodesCommand {
     }
 
     private Target target(RunningCluster running, ScaleCase size) {
-        return new ScaleTarget(running.addresses().get(0), size, options().timeout(), VALUE_BYTES);
+        return new ScaleTarget(running.access(), size, options().timeout(), VALUE_BYTES);
     }
 
     private static String failures(Row row) {

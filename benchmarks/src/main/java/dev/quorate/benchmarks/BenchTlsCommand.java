@@ -4,12 +4,9 @@ import static dev.quorate.benchmarks.Text.format;
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
 import com.google.gson.JsonObject;
-import dev.quorate.cli.connect.Credentials;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.proto.kv.v1.ReadOptions;
-import dev.quorate.proto.kv.v1.WriteOptions;
-import dev.quorate.sdk.QuorateClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,22 +104,22 @@ final class BenchTlsCommand extends OwnNodesCommand {
         require(rounds >= 1, "--rounds must be at least 1");
         require(valueSize >= 1 && valueSize <= 8192, "--value-size must be 1 to 8192");
         LoadOptions.checkInFlight(inFlight);
+        require(shape().tls(), "this measurement needs TLS: leave out --plaintext and --first-level");
         Path folder = directory("tls");
-        try (RunningCluster open = start(folder.resolveSibling(folder.getFileName() + "-plaintext"), NODES);
-                RunningCluster encrypted = start(folder, NODES)) {
-            Credentials credentials = encrypted.restartWithTls();
-            try (Target unary = unary(open, Credentials.NONE);
-                    Target unaryTls = unary(encrypted, credentials);
-                    Target sdk = sdk(open, Credentials.NONE);
-                    Target sdkTls = sdk(encrypted, credentials)) {
-                fill(sdk, KEYS);
-                fill(sdkTls, KEYS);
-                List<Pair> pairs = List.of(
-                        new Pair("unary calls", new Side(open, unary), new Side(encrypted, unaryTls)),
-                        new Pair("SDK", new Side(open, sdk), new Side(encrypted, sdkTls)));
-                compare(pairs);
-                return report(pairs);
-            }
+        try (RunningCluster open = start(
+                        folder.resolveSibling(folder.getFileName() + "-plaintext"), NODES, shape().withTls(false));
+                RunningCluster encrypted = start(folder, NODES);
+                Target unary = unary(open);
+                Target unaryTls = unary(encrypted);
+                Target sdk = pipeline(open, valueSize, true);
+                Target sdkTls = pipeline(encrypted, valueSize, true)) {
+            fill(sdk, KEYS);
+            fill(sdkTls, KEYS);
+            List<Pair> pairs = List.of(
+                    new Pair("unary calls", new Side(open, unary), new Side(encrypted, unaryTls)),
+                    new Pair("SDK", new Side(open, sdk), new Side(encrypted, sdkTls)));
+            compare(pairs);
+            return report(pairs);
         }
     }
 
@@ -166,25 +163,8 @@ final class BenchTlsCommand extends OwnNodesCommand {
         return report(json, text.toString());
     }
 
-    private Target unary(RunningCluster cluster, Credentials credentials) {
-        return new UnaryTarget(
-                new UnaryClient(cluster.addresses(), credentials, options().timeout()),
-                "default",
-                LoadOptions.value(valueSize),
-                true,
-                ReadOptions.getDefaultInstance(),
-                WriteOptions.getDefaultInstance());
-    }
-
-    private Target sdk(RunningCluster cluster, Credentials credentials) {
-        byte[] value = LoadOptions.value(valueSize);
-        return new PipelineTarget(
-                credentials.configure(QuorateClient.builder().seeds(cluster.addresses())),
-                options().timeout(),
-                "default",
-                key -> value,
-                true,
-                dev.quorate.sdk.ReadOptions.DEFAULT,
-                dev.quorate.sdk.WriteOptions.DEFAULT);
+    private Target unary(RunningCluster cluster) {
+        return UnaryTarget.plain(
+                cluster.access(), options().timeout(), LoadOptions.value(valueSize), ReadOptions.getDefaultInstance());
     }
 }

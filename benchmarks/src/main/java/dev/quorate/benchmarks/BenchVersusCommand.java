@@ -36,6 +36,8 @@ import picocli.CommandLine.Parameters;
             "Both get their load from the clients of this build: 100 B, 64 in flight. The margin is two standard errors"
                     + " of the rounds. Two processes of one build differ by a few percent too, so use several --starts.",
             "",
+            "Both have the same level, TLS and event loops. If the latest levels of the builds differ, both stay at level 1, in plaintext.",
+            "",
             "Example:",
             "  kvctl bench versus ../quorate-before --starts 3"
         })
@@ -84,19 +86,36 @@ final class BenchVersusCommand extends OwnNodesCommand {
         }
         SuiteCase.groups(VALUE_SIZE, List.of(IN_FLIGHT), null)
                 .forEach(group -> group.forEach(each -> turns.put(each, new ArrayList<>())));
+        ClusterShape shape = shapeOfBoth(theirs);
         for (int start = 1; start <= starts; start++) {
-            measureNewNodes(theirs, start);
+            measureNewNodes(theirs, shape, start);
         }
         return report(json(), text());
     }
 
-    private void measureNewNodes(Path theirLauncher, int start) throws IOException, InterruptedException {
+    /** Asks a node of the other build what it supports. */
+    private ClusterShape shapeOfBoth(Path theirLauncher) throws IOException, InterruptedException {
+        ClusterShape wanted = shape();
+        try (RunningCluster probe =
+                prepare(directory("versus").resolve("other-one"), 1, wanted.atFirstLevel(), theirLauncher)) {
+            probe.startEmpty();
+            ClusterShape shared =
+                    wanted.sharedWith(probe.latestLevel(), probe.shape().loops());
+            if (!shared.equals(wanted)) {
+                say("the other build cannot run with " + wanted.text() + "; both get " + shared.text());
+            }
+            return shared;
+        }
+    }
+
+    private void measureNewNodes(Path theirLauncher, ClusterShape shape, int start)
+            throws IOException, InterruptedException {
         Path root = directory("versus");
         byte[] value = LoadOptions.value(VALUE_SIZE);
-        try (RunningCluster ourOne = start(root.resolve("one"), 1);
-                RunningCluster theirOne = start(root.resolve("other-one"), 1, theirLauncher);
-                RunningCluster ourThree = start(root.resolve("three"), 3);
-                RunningCluster theirThree = start(root.resolve("other-three"), 3, theirLauncher);
+        try (RunningCluster ourOne = start(root.resolve("one"), 1, shape);
+                RunningCluster theirOne = start(root.resolve("other-one"), 1, shape, theirLauncher);
+                RunningCluster ourThree = start(root.resolve("three"), 3, shape);
+                RunningCluster theirThree = start(root.resolve("other-three"), 3, shape, theirLauncher);
                 SuiteTargets ours =
                         new SuiteTargets(ourOne, ourThree, value, options().timeout());
                 SuiteTargets theirs =

@@ -8,11 +8,9 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** One key with many large siblings, and gets of it. Answers are counted but not decoded, to keep the load on the nodes and not on the generator. */
@@ -31,14 +29,13 @@ final class BigAnswers implements Target {
 
     private final UnaryClient client;
 
-    BigAnswers(List<String> nodes, Duration timeout) {
-        client = new UnaryClient(nodes, timeout);
+    BigAnswers(ClientAccess nodes, Duration timeout) {
+        client = nodes.unary(timeout);
     }
 
     /** Writes the key. All values have the same context, so that none replaces another. */
-    static void write(String node, int siblings, int valueSize) throws InterruptedException {
-        ManagedChannel channel =
-                NettyChannelBuilder.forTarget("dns:///" + node).usePlaintext().build();
+    static void write(ClientAccess nodes, int siblings, int valueSize) throws InterruptedException {
+        ManagedChannel channel = nodes.channel(nodes.addresses().get(0)).build();
         try {
             KvServiceGrpc.KvServiceBlockingStub kv = KvServiceGrpc.newBlockingStub(channel);
             ByteString context = put(kv, 0, ByteString.EMPTY);

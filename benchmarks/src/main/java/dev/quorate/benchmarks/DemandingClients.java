@@ -2,8 +2,10 @@ package dev.quorate.benchmarks;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.terminal.Json;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
@@ -34,24 +36,31 @@ final class DemandingClients {
     private DemandingClients() {}
 
     /** One client with many gets of the large key in flight. */
-    static ChildJvm greedy(List<String> nodes, int inFlight, Duration timeout) throws IOException {
+    static ChildJvm greedy(RunningCluster nodes, int inFlight, Duration timeout) throws IOException {
         return start("greedy", nodes, inFlight, Long.toString(timeout.toMillis()));
     }
 
     /** Several clients for each node that ask for the large key and never read an answer. */
-    static ChildJvm idle(List<String> nodes, int connections, int getsOfEach) throws IOException {
+    static ChildJvm idle(RunningCluster nodes, int connections, int getsOfEach) throws IOException {
         return start("idle", nodes, connections, Integer.toString(getsOfEach));
     }
 
-    private static ChildJvm start(String kind, List<String> nodes, int count, String last) throws IOException {
+    private static ChildJvm start(String kind, RunningCluster nodes, int count, String last) throws IOException {
         ChildJvm clients = ChildJvm.start(
-                DemandingClients.class, JVM_OPTIONS, kind, String.join(",", nodes), Integer.toString(count), last);
+                DemandingClients.class,
+                JVM_OPTIONS,
+                kind,
+                String.join(",", nodes.addresses()),
+                Integer.toString(count),
+                last,
+                nodes.folder().root().toString());
         clients.line();
         return clients;
     }
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        List<String> nodes = List.of(arguments[1].split(","));
+        ClientAccess nodes =
+                ClientAccess.of(List.of(arguments[1].split(",")), new ClusterFolder(Path.of(arguments[4])));
         int count = Integer.parseInt(arguments[2]);
         int last = Integer.parseInt(arguments[3]);
         JsonObject outcome =
@@ -60,7 +69,7 @@ final class DemandingClients {
         System.exit(0);
     }
 
-    private static JsonObject ask(List<String> nodes, int inFlight, Duration timeout) throws IOException {
+    private static JsonObject ask(ClientAccess nodes, int inFlight, Duration timeout) throws IOException {
         Load load = Loads.uniform(new BigAnswers(nodes, timeout), inFlight, Mix.READS, 1);
         load.start();
         awaitEndOfInput();
@@ -68,7 +77,7 @@ final class DemandingClients {
         return outcome(answers.service().getTotalCount(), Json.numbers(answers.failures()));
     }
 
-    private static JsonObject wait(List<String> nodes, int connections, int gets) throws IOException {
+    private static JsonObject wait(ClientAccess nodes, int connections, int gets) throws IOException {
         try (IdleReaders readers = new IdleReaders(nodes, connections, gets)) {
             awaitEndOfInput();
             return outcome(0, new JsonObject());

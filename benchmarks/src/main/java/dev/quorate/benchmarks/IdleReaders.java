@@ -24,10 +24,10 @@ final class IdleReaders implements AutoCloseable {
     private final ScheduledExecutorService timer = Loads.timer("bench-idle-readers");
 
     /** @param connections to each node */
-    IdleReaders(List<String> nodes, int connections, int getsOfEach) {
-        for (String node : nodes) {
+    IdleReaders(ClientAccess nodes, int connections, int getsOfEach) {
+        for (String node : nodes.addresses()) {
             for (int i = 0; i < connections; i++) {
-                readers.add(new Reader(node, getsOfEach));
+                readers.add(new Reader(nodes.channel(node), getsOfEach));
             }
         }
         readers.forEach(reader -> timer.execute(reader::connect));
@@ -44,13 +44,9 @@ final class IdleReaders implements AutoCloseable {
         private final ManagedChannel channel;
         private volatile boolean wasConnected;
 
-        Reader(String node, int gets) {
+        Reader(NettyChannelBuilder node, int gets) {
             this.gets = gets;
-            this.channel = NettyChannelBuilder.forTarget("dns:///" + node)
-                    .flowControlWindow(WINDOW_BYTES)
-                    .usePlaintext()
-                    .directExecutor()
-                    .build();
+            this.channel = node.flowControlWindow(WINDOW_BYTES).directExecutor().build();
         }
 
         private void connect() {

@@ -2,7 +2,6 @@ package dev.quorate.benchmarks;
 
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
@@ -20,11 +19,8 @@ final class NodeMetrics {
         this.texts = texts;
     }
 
-    static NodeMetrics of(List<ClusterFile.Node> nodes) {
-        return new NodeMetrics(nodes.stream()
-                .filter(ClusterFile.Node::alive)
-                .map(NodeMetrics::text)
-                .toList());
+    static NodeMetrics of(List<Endpoint> adminPorts) {
+        return new NodeMetrics(adminPorts.stream().map(NodeMetrics::text).toList());
     }
 
     /** @return 0 where no node has such metrics */
@@ -51,10 +47,10 @@ final class NodeMetrics {
         return sum;
     }
 
-    private static String text(ClusterFile.Node node) {
+    private static String text(Endpoint adminPort) {
         try {
             return ClusterConnection.readOnce(
-                    Endpoint.parse(node.adminAddress()),
+                    adminPort,
                     PATIENCE,
                     stubs -> stubs.node()
                             .getNodeMetrics(GetNodeMetricsRequest.getDefaultInstance())

@@ -134,7 +134,8 @@ final class OutageTrial {
                 random.longs(plan.sample(), 0, plan.keys()).distinct().boxed().toList();
         long giveUpAtNanos = System.nanoTime() + plan.patience().toNanos();
         while (!keys.isEmpty()) {
-            keys = ReplicaComparison.differing(running.nodes().get(0), keys);
+            keys = ReplicaComparison.differing(
+                    running.asAdmin(running.nodes().get(0).adminAddress()), keys);
             if (!keys.isEmpty() && System.nanoTime() > giveUpAtNanos) {
                 throw new CommandFailure(
                         ExitCode.DEADLINE,

@@ -5,16 +5,25 @@ import dev.quorate.cli.dev.LocalCluster;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.core.ring.Feature;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Set-up and report of all measurements that start nodes of their own. */
 abstract class OwnNodesCommand extends KvctlCommand {
+    static final int MOST_LOOPS = 15;
+
+    private static final int USUAL_LOOPS = 2;
+
     @Option(names = "--heap", paramLabel = "SIZE", description = "Java heap of each node. Default: ${DEFAULT-VALUE}.")
     private String heap = "512m";
 
@@ -27,6 +36,33 @@ abstract class OwnNodesCommand extends KvctlCommand {
 
     @Option(names = "--save", paramLabel = "FILE", description = "Write all results to this file, as JSON.")
     private @Nullable Path file;
+
+    @Option(names = "--plaintext", description = "Run the nodes without TLS and users.")
+    private boolean plaintext;
+
+    @Option(
+            names = "--first-level",
+            description = "Leave the cluster at level 1, in plaintext. Default: the latest level.")
+    private boolean firstLevel;
+
+    @Option(
+            names = "--node-loops",
+            paramLabel = "NUMBER",
+            description = "Event loops of each node. Default: QUORATE_LOOPS if it is a number, else 2.")
+    private @Nullable Integer nodeLoops;
+
+    private final Set<ClusterShape> measured = new LinkedHashSet<>();
+
+    /** The cluster that users run, unless options ask for another. */
+    final ClusterShape shape() {
+        String variable = terminal().environment().getOrDefault(RunningCluster.LOOPS_VARIABLE, "");
+        int usual = variable.matches("[0-9]{1,9}") ? Integer.parseInt(variable) : USUAL_LOOPS;
+        int loops = nodeLoops == null ? usual : nodeLoops;
+        CommandFailure.require(
+                loops >= 1 && loops <= MOST_LOOPS, "--node-loops must be 1 to " + MOST_LOOPS + ", not " + loops);
+        ClusterShape latest = new ClusterShape(Feature.LATEST_LEVEL, !plaintext, loops);
+        return firstLevel ? latest.atFirstLevel() : latest;
+    }
 
     /** @param usual the name of the folder, if none was given */
     final Path directory(String usual) {
@@ -42,12 +78,41 @@ abstract class OwnNodesCommand extends KvctlCommand {
     }
 
     final RunningCluster start(Path folder, int nodes) throws IOException, InterruptedException {
-        return start(folder, nodes, launcher());
+        return start(folder, nodes, shape());
     }
 
-    final RunningCluster start(Path folder, int nodes, Path launcher) throws IOException, InterruptedException {
-        LocalCluster.Shape shape = new LocalCluster.Shape(nodes, heap, false);
-        return RunningCluster.start(new ClusterFolder(folder), shape, overrides(), launcher, this::say);
+    final RunningCluster start(Path folder, int nodes, ClusterShape shape) throws IOException, InterruptedException {
+        return start(folder, nodes, shape, launcher());
+    }
+
+    final RunningCluster start(Path folder, int nodes, ClusterShape shape, Path launcher)
+            throws IOException, InterruptedException {
+        RunningCluster cluster = prepare(folder, nodes, shape, launcher);
+        startEmpty(cluster);
+        return cluster;
+    }
+
+    /** For a measurement that changes the files of the nodes before {@link #startEmpty}. */
+    final RunningCluster prepare(int nodes) throws IOException {
+        return prepare(directory(spec().name()), nodes, shape(), launcher());
+    }
+
+    final RunningCluster prepare(Path folder, int nodes, ClusterShape shape, Path launcher) throws IOException {
+        LocalCluster.Shape size = new LocalCluster.Shape(nodes, heap, false);
+        return RunningCluster.prepare(new ClusterFolder(folder), size, shape, overrides(), launcher, this::say);
+    }
+
+    /** Starts the nodes without data, and notes their shape for the report. */
+    final void startEmpty(RunningCluster cluster) throws IOException, InterruptedException {
+        cluster.startEmpty();
+        measured.add(cluster.shape());
+    }
+
+    /** The end of a report in text. Empty if no nodes were started. */
+    final String shapesText() {
+        return measured.isEmpty()
+                ? ""
+                : measured.stream().map(ClusterShape::text).collect(Collectors.joining("; ", "\nNodes: ", ".\n"));
     }
 
     /** Settings of all nodes, as variables of their environment. */
@@ -71,7 +136,7 @@ abstract class OwnNodesCommand extends KvctlCommand {
     /** The SDK, for the default bucket. */
     final Target pipeline(RunningCluster cluster, int valueSize, boolean missingIsFailure) {
         byte[] value = LoadOptions.value(valueSize);
-        return PipelineTarget.plain(cluster.addresses(), options().timeout(), value, missingIsFailure);
+        return PipelineTarget.plain(cluster.access(), options().timeout(), value, missingIsFailure);
     }
 
     final void fill(Target target, long keys) throws InterruptedException {
@@ -86,8 +151,9 @@ abstract class OwnNodesCommand extends KvctlCommand {
         return json;
     }
 
-    /** Adds the surroundings to a result, and writes it to the file of {@code --save}, if there is one. */
+    /** Adds the shapes of the clusters and the surroundings to a result, and writes it to the file of {@code --save}, if there is one. */
     final void save(JsonObject json) throws IOException, InterruptedException {
+        json.add("shapes", Json.array(measured, ClusterShape::json));
         json.add("surroundings", Surroundings.json(terminal()));
         if (file != null) {
             Files.writeString(path(file), json + "\n");
@@ -97,7 +163,7 @@ abstract class OwnNodesCommand extends KvctlCommand {
     /** Saves the result, and prints it in the chosen format. */
     final ExitCode report(JsonObject json, String text) throws IOException, InterruptedException {
         save(json);
-        print(options().json() ? json + "\n" : text);
+        print(options().json() ? json + "\n" : text + shapesText());
         return ExitCode.OK;
     }
 }

@@ -9,7 +9,6 @@ import dev.quorate.sdk.Transport;
 import dev.quorate.sdk.Versioned;
 import dev.quorate.sdk.WriteOptions;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -27,9 +26,9 @@ final class PipelineTarget implements Target {
     private final WriteOptions writes;
 
     /** For the default bucket, with its R and W. */
-    static PipelineTarget plain(List<String> nodes, Duration timeout, byte[] value, boolean missingIsFailure) {
+    static PipelineTarget plain(ClientAccess nodes, Duration timeout, byte[] value, boolean missingIsFailure) {
         return new PipelineTarget(
-                QuorateClient.builder().seeds(nodes),
+                nodes.sdk(),
                 timeout,
                 "default",
                 key -> value,

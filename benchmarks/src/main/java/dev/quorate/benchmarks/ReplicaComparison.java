@@ -4,7 +4,6 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.proto.admin.v1.InspectKeyRequest;
 import dev.quorate.proto.admin.v1.InspectKeyResponse;
 import dev.quorate.proto.kv.v1.Sibling;
@@ -22,9 +21,8 @@ final class ReplicaComparison {
     private ReplicaComparison() {}
 
     /** The keys whose owners differ, or that an owner lacks. */
-    static List<Long> differing(ClusterFile.Node asked, List<Long> keys) {
-        try (ClusterConnection connection =
-                new ClusterConnection(List.of(Endpoint.parse(asked.adminAddress())), PATIENCE)) {
+    static List<Long> differing(Endpoint adminPort, List<Long> keys) {
+        try (ClusterConnection connection = new ClusterConnection(List.of(adminPort), PATIENCE)) {
             List<Long> differing = new ArrayList<>();
             for (long key : keys) {
                 InspectKeyRequest request = InspectKeyRequest.newBuilder()

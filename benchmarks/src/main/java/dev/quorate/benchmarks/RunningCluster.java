@@ -2,21 +2,23 @@ package dev.quorate.benchmarks;
 
 import static dev.quorate.benchmarks.Text.format;
 
-import dev.quorate.certificates.Authority;
+import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Credentials;
+import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.connect.Stubs;
 import dev.quorate.cli.dev.LocalCluster;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.ProcessIdentity;
-import dev.quorate.cli.local.SecretFile;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.proto.admin.v1.GetClusterResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,6 +27,9 @@ import java.util.function.Consumer;
 
 /** A local cluster for one measurement. Its data is removed at the end, also after an interrupt. */
 final class RunningCluster implements AutoCloseable {
+    static final String LOOPS_VARIABLE = "QUORATE_LOOPS";
+
+    private static final Duration ANSWER_PATIENCE = Duration.ofSeconds(30);
     private static final Duration START_PATIENCE = Duration.ofMinutes(5);
     private static final Duration FLUSH_PATIENCE = Duration.ofSeconds(60);
     private static final long POLL_MILLIS = 100;
@@ -34,39 +39,87 @@ final class RunningCluster implements AutoCloseable {
 
     private final ClusterFolder folder;
     private final LocalCluster cluster;
+    private final ClusterSetup setup;
     // A signal to kvctl does not reach the nodes.
     private final Thread onInterrupt = new Thread(this::closeAtExit);
     private Duration startToReady = Duration.ZERO;
     private boolean removed;
 
-    private RunningCluster(ClusterFolder folder, LocalCluster cluster) {
+    private RunningCluster(ClusterFolder folder, LocalCluster cluster, ClusterSetup setup) {
         this.folder = folder;
         this.cluster = cluster;
+        this.setup = setup;
     }
 
-    static RunningCluster start(
+    /** Writes the files; {@link #startEmpty} starts the nodes. */
+    static RunningCluster prepare(
             ClusterFolder folder,
-            LocalCluster.Shape shape,
+            LocalCluster.Shape size,
+            ClusterShape shape,
             Map<String, String> overrides,
             Path launcher,
             Consumer<String> progress)
-            throws IOException, InterruptedException {
+            throws IOException {
         if (folder.read().isPresent()) {
             throw CommandFailure.precondition(
                     "there is already a cluster in " + folder.root() + ": another measurement runs, or one was killed",
                     "if none runs, remove it: kvctl dev down --wipe --dir " + folder.root());
         }
-        RunningCluster started = new RunningCluster(
-                folder, LocalCluster.create(folder, shape, launcher, progress).attached());
-        overrides.forEach(started.cluster::override);
-        Runtime.getRuntime().addShutdownHook(started.onInterrupt);
+        ClusterSetup setup = new ClusterSetup(folder, shape);
+        setup.writeAuthority();
+        RunningCluster prepared = new RunningCluster(
+                folder, LocalCluster.create(folder, size, launcher, progress).attached(), setup);
+        prepared.cluster.override(LOOPS_VARIABLE, Integer.toString(shape.loops()));
+        overrides.forEach(prepared.cluster::override);
+        Runtime.getRuntime().addShutdownHook(prepared.onInterrupt);
+        return prepared;
+    }
+
+    /** Starts the nodes without any data that they had, and gives the cluster its shape. A failure removes the cluster. */
+    void startEmpty() throws IOException, InterruptedException {
         try {
-            started.startToReady = started.cluster.start(started.nodes(), START_PATIENCE);
-            return started;
+            synchronized (this) {
+                if (removed) {
+                    return;
+                }
+                for (ClusterFile.Node node : nodes()) {
+                    cluster.wipe(node);
+                }
+                startToReady = cluster.start(nodes(), START_PATIENCE);
+            }
+            setup.complete(nodes().get(0));
         } catch (IOException | InterruptedException | CommandFailure e) {
-            started.remove();
+            remove();
             throw e;
         }
+    }
+
+    /** The level and the loops are those that the nodes report. Releases that have neither report 0. */
+    ClusterShape shape() {
+        int loops = (int) metrics().sum("loops") / nodes().size();
+        return new ClusterShape(
+                Math.max(Feature.FIRST_LEVEL, ring().getLevel()), Files.exists(folder.token()), Math.max(1, loops));
+    }
+
+    /** The highest level that the build of the nodes supports. */
+    int latestLevel() {
+        return Math.max(Feature.FIRST_LEVEL, ring().getMembers(0).getLevel());
+    }
+
+    private GetClusterResponse ring() {
+        return ClusterConnection.readOnce(asAdmin(nodes().get(0).adminAddress()), ANSWER_PATIENCE, Stubs::getCluster);
+    }
+
+    Endpoint asAdmin(String address) {
+        return Endpoint.parse(address).with(Credentials.of(folder));
+    }
+
+    ClientAccess access() {
+        return ClientAccess.of(addresses(), folder);
+    }
+
+    ClusterFolder folder() {
+        return folder;
     }
 
     LocalCluster cluster() {
@@ -78,7 +131,10 @@ final class RunningCluster implements AutoCloseable {
     }
 
     NodeMetrics metrics() {
-        return NodeMetrics.of(nodes());
+        return NodeMetrics.of(nodes().stream()
+                .filter(ClusterFile.Node::alive)
+                .map(node -> asAdmin(node.adminAddress()))
+                .toList());
     }
 
     /** Runs the load, with the processor time of these nodes. */
@@ -87,12 +143,11 @@ final class RunningCluster implements AutoCloseable {
     }
 
     /**
-     * Adds buckets to the files of all nodes, once, and leaves the nodes stopped: nodes with different buckets refuse each other.
+     * Adds buckets to the files of all nodes, once and before they start.
      *
      * @param buckets the settings of each without its id, such as {@code name: carts}
      */
-    void addBuckets(List<String> buckets) throws IOException, InterruptedException {
-        stop();
+    void addBuckets(List<String> buckets) throws IOException {
         StringBuilder yaml = new StringBuilder("buckets:\n");
         for (int i = 0; i < buckets.size(); i++) {
             yaml.append(format("  - {%s, id: %d}\n", buckets.get(i), FIRST_BUCKET_ID + i));
@@ -100,18 +155,6 @@ final class RunningCluster implements AutoCloseable {
         for (ClusterFile.Node node : nodes()) {
             Files.writeString(folder.configuration(node), yaml, StandardOpenOption.APPEND);
         }
-    }
-
-    /** Gives all nodes an authority, and restarts them: they use TLS with each other, and with clients that have the returned credentials. */
-    Credentials restartWithTls() throws IOException, InterruptedException {
-        stop();
-        Path ca = folder.authority();
-        SecretFile.write(ca, Authority.create(Instant.now()).pem());
-        for (ClusterFile.Node node : nodes()) {
-            Files.writeString(folder.configuration(node), "tls: {ca: '" + ca + "'}\n", StandardOpenOption.APPEND);
-        }
-        startAgain();
-        return Credentials.of(folder);
     }
 
     Duration startToReady() {

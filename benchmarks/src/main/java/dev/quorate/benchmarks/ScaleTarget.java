@@ -10,7 +10,6 @@ import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -23,8 +22,8 @@ final class ScaleTarget implements Target {
     private final ScaleCase size;
     private final ByteString value;
 
-    ScaleTarget(String node, ScaleCase size, Duration timeout, int valueSize) {
-        this.client = new UnaryClient(Collections.nCopies(size.clients(), node), timeout);
+    ScaleTarget(ClientAccess node, ScaleCase size, Duration timeout, int valueSize) {
+        this.client = node.times(size.clients()).unary(timeout);
         this.size = size;
         this.value = ByteString.copyFrom(LoadOptions.value(valueSize));
     }

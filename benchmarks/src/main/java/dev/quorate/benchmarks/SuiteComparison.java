@@ -31,6 +31,11 @@ record SuiteComparison(String file, String when, Map<String, Then> cases) {
             JsonObject surroundings = json.getAsJsonObject("surroundings");
             String when = surroundings.get("when").getAsString() + ", "
                     + surroundings.get("git").getAsString();
+            if (json.has("shapes")) {
+                when += "; "
+                        + ClusterShape.of(json.getAsJsonArray("shapes").get(0).getAsJsonObject())
+                                .text();
+            }
             return new SuiteComparison(file.getFileName().toString(), when, cases);
         });
     }

@@ -21,10 +21,10 @@ final class SuiteTargets implements AutoCloseable {
         this.value = value;
         this.timeout = timeout;
         ReadOptions reads = ReadOptions.getDefaultInstance();
-        add(Subject.ONE_UNARY, one.processes(), UnaryTarget.plain(one.addresses(), timeout, value, reads));
-        add(Subject.ONE_PIPELINE, one.processes(), PipelineTarget.plain(one.addresses(), timeout, value, true));
-        add(Subject.THREE_UNARY, three.processes(), UnaryTarget.plain(three.addresses(), timeout, value, reads));
-        add(Subject.THREE_PIPELINE, three.processes(), PipelineTarget.plain(three.addresses(), timeout, value, true));
+        add(Subject.ONE_UNARY, one.processes(), UnaryTarget.plain(one.access(), timeout, value, reads));
+        add(Subject.ONE_PIPELINE, one.processes(), PipelineTarget.plain(one.access(), timeout, value, true));
+        add(Subject.THREE_UNARY, three.processes(), UnaryTarget.plain(three.access(), timeout, value, reads));
+        add(Subject.THREE_PIPELINE, three.processes(), PipelineTarget.plain(three.access(), timeout, value, true));
     }
 
     SuiteTargets with(EchoProcess echo) {

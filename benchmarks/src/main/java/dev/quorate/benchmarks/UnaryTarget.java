@@ -10,7 +10,6 @@ import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import java.time.Duration;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Nodes, by one unary call per operation, each node in turn. */
@@ -23,9 +22,8 @@ final class UnaryTarget implements Target {
     private final WriteOptions writes;
 
     /** For the default bucket with its W, and keys that were all written. */
-    static UnaryTarget plain(List<String> nodes, Duration timeout, byte[] value, ReadOptions reads) {
-        return new UnaryTarget(
-                new UnaryClient(nodes, timeout), "default", value, true, reads, WriteOptions.getDefaultInstance());
+    static UnaryTarget plain(ClientAccess nodes, Duration timeout, byte[] value, ReadOptions reads) {
+        return new UnaryTarget(nodes.unary(timeout), "default", value, true, reads, WriteOptions.getDefaultInstance());
     }
 
     /** @param missingIsFailure whether every key was written before and never deleted */

@@ -39,6 +39,9 @@ class BenchOptionsTest {
                 "--rate 60 --wave 10 --mix get=100 | --mix cannot be combined with --wave",
                 "--period 40m | --period needs --wave",
                 "--capacity --rate 60 | --rate cannot be combined with --capacity",
+                "cold --node-loops 16 | --node-loops must be 1 to 15, not 16",
+                "loops --node-loops 2 | takes --loops, not --node-loops",
+                "tls --plaintext | needs TLS",
                 "cold --reads disk | 'disk'",
             })
     void whatCannotBeMeasuredIsAUsageError(String arguments, String message) {

@@ -2,6 +2,7 @@ package dev.quorate.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.ring.Feature;
 import dev.quorate.integration.Programs.Ended;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,9 +24,11 @@ final class BenchScaleIT {
         List<String> command = new ArrayList<>(List.of(System.getProperty("repository") + "/kvctl", "bench", "scale"));
         command.addAll(List.of("--keys", "1000", "--duration", "100ms", "--warm-up", "1ms", "--timeout", "30s"));
 
-        Ended ended = Programs.run(command, Map.of("KVCTL_BUILD", "never"), folder, Duration.ofMinutes(10));
+        Map<String, String> environment = Map.of("KVCTL_BUILD", "never", "QUORATE_LOOPS", "");
+        Ended ended = Programs.run(command, environment, folder, Duration.ofMinutes(10));
 
         assertThat(ended.exitCode()).as("%s", ended).isZero();
         assertThat(ended.out().lines().filter(line -> line.contains(" keys, "))).hasSize(8);
+        assertThat(ended.out()).contains("Nodes: level " + Feature.LATEST_LEVEL + ", TLS and a token, 2 event loops.");
     }
 }
