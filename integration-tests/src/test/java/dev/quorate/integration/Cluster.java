@@ -273,6 +273,7 @@ final class Cluster implements AutoCloseable {
     public void close() {
         try {
             for (ClusterNode node : everStarted()) {
+                node.disconnect();
                 if (node.alive()) {
                     node.kill();
                 }

@@ -18,11 +18,13 @@ import dev.quorate.proto.admin.v1.UserServiceGrpc;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,6 +53,7 @@ final class ClusterNode {
     private String release = Programs.THIS_RELEASE;
     private @Nullable Process process;
     private @Nullable Path authority;
+    private @Nullable ManagedChannel adminChannel;
 
     ClusterNode(int number, Path folder, int peerPort) {
         this.number = number;
@@ -120,6 +123,7 @@ final class ClusterNode {
     /** Starts it and does not wait. */
     void start() throws IOException {
         assertThat(alive()).as("%s runs already", id()).isFalse();
+        disconnect();
         List<String> command = new ArrayList<>(launcher);
         command.addAll(
                 Programs.kvnodeOf(release, "run", "--config", configuration().toString()));
@@ -154,6 +158,7 @@ final class ClusterNode {
 
     /** Stops it with SIGTERM, as a service manager does; returns the exit code. */
     int stop() throws InterruptedException {
+        disconnect();
         process().destroy();
         return awaitEnd();
     }
@@ -258,8 +263,42 @@ final class ClusterNode {
         return ask(clientPort, credentials(), call);
     }
 
+    /** With TLS, calls share a connection until one fails: tests poll often, and the handshakes would take the time of the node's event loops. */
     <A> A askAdmin(Function<ManagedChannel, A> call) {
-        return ask(adminPort, credentials(), call);
+        if (authority == null) {
+            return ask(adminPort, credentials(), call);
+        }
+        try {
+            return call.apply(adminChannel());
+        } catch (StatusRuntimeException failed) {
+            disconnect();
+            throw failed;
+        }
+    }
+
+    private synchronized ManagedChannel adminChannel() {
+        if (adminChannel == null) {
+            requireListening();
+            adminChannel = channel(adminPort, credentials());
+        }
+        return adminChannel;
+    }
+
+    /** Saves the issuing of a certificate at each poll of a node that is still starting. */
+    private void requireListening() {
+        try {
+            new Socket("127.0.0.1", adminPort).close();
+        } catch (IOException refused) {
+            throw Status.UNAVAILABLE.withCause(refused).asRuntimeException();
+        }
+    }
+
+    /** Closes the test's connection to the node. */
+    synchronized void disconnect() {
+        if (adminChannel != null) {
+            adminChannel.shutdown();
+            adminChannel = null;
+        }
     }
 
     private ChannelCredentials credentials() {
@@ -280,13 +319,17 @@ final class ClusterNode {
 
     /** Uses a new channel for each call, since a channel waits before it connects again after a failure. */
     static <A> A ask(int port, ChannelCredentials credentials, Function<ManagedChannel, A> call) {
-        ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", port, credentials)
-                .disableRetry()
-                .build();
+        ManagedChannel channel = channel(port, credentials);
         try {
             return call.apply(channel);
         } finally {
             channel.shutdownNow();
         }
+    }
+
+    private static ManagedChannel channel(int port, ChannelCredentials credentials) {
+        return NettyChannelBuilder.forAddress("127.0.0.1", port, credentials)
+                .disableRetry()
+                .build();
     }
 }

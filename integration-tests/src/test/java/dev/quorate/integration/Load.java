@@ -7,6 +7,7 @@ import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.ReadOptions;
+import dev.quorate.sdk.Report;
 import dev.quorate.sdk.Resolver;
 import dev.quorate.sdk.Sibling;
 import dev.quorate.sdk.Versioned;
@@ -41,7 +42,8 @@ import java.util.function.UnaryOperator;
  *
  * <ul>
  *   <li>careful ones, always written with the context of a read: every acknowledged write must be found, or a write that superseded it;
- *   <li>careless ones, sometimes written without a context: such a write may replace what its coordinator held;
+ *   <li>careless ones, sometimes written without a context: such a write may replace all that began before it ended, and must replace
+ *       all that was acknowledged before it began if it reports {@code overwrote};
  *   <li>sets, to which {@code update} adds elements: no acknowledged element may be missing.
  * </ul>
  *
@@ -56,6 +58,8 @@ final class Load implements AutoCloseable {
     private static final int SETS = 6;
     private static final int WRITES_PER_KEY = 100;
     private static final long LONGEST_PAUSE_MILLIS = 20;
+    /** Enough that a client has asked most nodes. */
+    private static final int STEPS_TO_CONNECT = 5;
 
     private static final ReadOptions READ = ReadOptions.DEFAULT.withR(QUORUM);
     private static final WriteOptions WRITE = WriteOptions.DEFAULT.withW(QUORUM);
@@ -83,6 +87,7 @@ final class Load implements AutoCloseable {
     private final AtomicInteger mostSiblings = new AtomicInteger();
     private final AtomicReference<Latencies> latencies = new AtomicReference<>(new Latencies());
 
+    private final AtomicInteger connected = new AtomicInteger();
     private final AtomicInteger reconnected = new AtomicInteger();
     private volatile UnaryOperator<QuorateClient.Builder> credentials;
 
@@ -91,7 +96,7 @@ final class Load implements AutoCloseable {
     }
 
     /**
-     * Writes the first values and starts the clients.
+     * Writes the first values and starts the clients. Returns when all have connected, since hundreds of TLS handshakes keep new JVMs busy for seconds.
      *
      * @param seeds the first nodes of the clients, used in turn
      */
@@ -128,6 +133,9 @@ final class Load implements AutoCloseable {
             first.client.close();
             load.forgetFailures();
             load.threads.forEach(Thread::start);
+            await("all clients have connected")
+                    .atMost(Duration.ofMinutes(2))
+                    .until(() -> load.connected.get() == clients || !load.defects.isEmpty());
             return load;
         } catch (RuntimeException | Error failed) {
             load.close();
@@ -251,6 +259,16 @@ final class Load implements AutoCloseable {
         }));
     }
 
+    private static void acknowledged(Write write, Report report) {
+        // First, because other clients look at the write as soon as it counts as acknowledged.
+        write.acknowledgedByOwners(report.primaries());
+        // An answer without this flag may be that of a retry, whose first attempt may have written twice.
+        if (report.overwrote()) {
+            write.reported(true, report.rewritten());
+        }
+        write.acknowledged(System.nanoTime(), report.nodes());
+    }
+
     private static List<String> valuesOf(Versioned<String> answer) {
         return answer.siblings().stream().map(Sibling::value).toList();
     }
@@ -284,13 +302,16 @@ final class Load implements AutoCloseable {
         @Override
         public void run() {
             try {
-                while (!over.get()) {
+                for (long steps = 1; !over.get(); steps++) {
                     if (inUse != credentials) {
                         client.close();
                         connect();
                         reconnected.incrementAndGet();
                     }
                     step();
+                    if (steps == STEPS_TO_CONNECT) {
+                        connected.incrementAndGet();
+                    }
                     Thread.sleep(random.nextLong(LONGEST_PAUSE_MILLIS + 1));
                 }
             } catch (InterruptedException closed) {
@@ -345,8 +366,7 @@ final class Load implements AutoCloseable {
             attempt((delete ? "delete " : "put ") + key.name(), () -> {
                 try {
                     Versioned<String> answer = send(key.name(), write.value(), known, delete);
-                    write.acknowledged(System.nanoTime(), answer.report().nodes());
-                    write.acknowledgedByOwners(answer.report().primaries());
+                    acknowledged(write, answer.report());
                 } catch (QuorateException failure) {
                     if (!failure.outcomeUnknown()) {
                         write.refused(System.nanoTime());
@@ -418,8 +438,7 @@ final class Load implements AutoCloseable {
             Write first = history.invoke(new Intent(fresh.name(), name, false, null, QUORUM, true), System.nanoTime());
             attempt("put " + fresh.name(), () -> {
                 Versioned<String> answer = values.put(Codec.utf8().encode(fresh.name()), first.value(), BLIND_WRITE);
-                first.acknowledged(System.nanoTime(), answer.report().nodes());
-                first.acknowledgedByOwners(answer.report().primaries());
+                acknowledged(first, answer.report());
                 historyKeys.add(fresh.name());
                 keys.compareAndSet(slot, used, fresh);
             });
