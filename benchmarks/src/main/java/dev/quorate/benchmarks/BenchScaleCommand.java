@@ -113,12 +113,22 @@ final class BenchScaleCommand extends OwnNodesCommand {
             running.startAgain();
             Duration ready = Duration.ofNanos(System.nanoTime() - stoppedNanos);
             try (Target target = target(running, size)) {
+                if (size.clients() > CLIENTS) {
+                    connectInTurn(target, size.clients());
+                }
                 running.measure(size.load(target, Mix.READS), warmUp);
                 Measurement reads = running.measure(size.load(target, Mix.READS), duration);
                 Measurement writes = running.measure(size.load(target, Mix.WRITES), duration);
                 ServerProcesses.Memory memory = running.processes().memory();
                 return new Row(size, reads, writes, memory.bytes() - memory.ofFiles(), ready);
             }
+        }
+    }
+
+    /** A thousand TLS handshakes at once can exceed their time limit. Each call takes the next connection. */
+    private static void connectInTurn(Target target, int clients) throws InterruptedException {
+        for (int client = 0; client < clients; client++) {
+            Loads.awaitAnswer(target);
         }
     }
 
