@@ -321,6 +321,15 @@ class KeyCommandsTest {
     }
 
     @Test
+    void aKeyThatIsGivenTwiceIsWrittenInTurn() {
+        assertThat(kvctl("mput", "a=1", "b=1", "a=2", "b=2", "c=1", "a=3"))
+                .isEqualTo(new Run(0, "6 of 6 written\n", ""));
+        assertThat(node.multiWrites)
+                .extracting(MultiWriteRequest::getWritesCount)
+                .containsExactly(2, 3, 1);
+    }
+
+    @Test
     void moreThanACallMayHoldIsSplit() {
         List<String> keys = IntStream.range(0, 2500).mapToObj(i -> "k" + i).toList();
         List<String> put = new ArrayList<>(List.of("mput"));

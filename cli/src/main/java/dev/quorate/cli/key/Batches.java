@@ -1,7 +1,10 @@
 package dev.quorate.cli.key;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
 /** Divides the keys of one command into several requests. Keys of one request are independent of each other, so the outcome is the same. */
@@ -12,6 +15,24 @@ public final class Batches {
     private static final int BYTES = 2 << 20;
 
     private Batches() {}
+
+    /** Also begins a new batch where a key repeats: writes of one request take effect in any order, and the later one is to win. */
+    static <T> List<List<T>> withDistinctKeys(List<T> items, Function<T, ?> key, ToIntFunction<T> size) {
+        List<List<T>> batches = new ArrayList<>();
+        Set<Object> keys = new HashSet<>();
+        int start = 0;
+        for (int i = 0; i < items.size(); i++) {
+            Object next = key.apply(items.get(i));
+            if (keys.contains(next)) {
+                batches.addAll(of(items.subList(start, i), size));
+                start = i;
+                keys.clear();
+            }
+            keys.add(next);
+        }
+        batches.addAll(of(items.subList(start, items.size()), size));
+        return batches;
+    }
 
     /** Keeps the order. An item that exceeds the limit gets a batch of its own. */
     public static <T> List<List<T>> of(List<T> items, ToIntFunction<T> size) {

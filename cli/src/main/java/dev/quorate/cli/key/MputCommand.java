@@ -167,7 +167,8 @@ public final class MputCommand extends KeyCommand {
                 item.why = refusal;
             }
         }
-        List<List<Item>> batches = Batches.of(sendable, item -> item.write.getSerializedSize() + 16);
+        List<List<Item>> batches = Batches.withDistinctKeys(
+                sendable, item -> item.key.bytes(), item -> item.write.getSerializedSize() + 16);
         for (int i = 0; i < batches.size(); i++) {
             try {
                 writeBatch(cluster, batches.get(i));
