@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,8 +53,8 @@ final class Creation<T> {
 
     private CompletableFuture<Versioned<T>> round(int number, WriteLanes.Lane lane) {
         return submit(put, lane)
-                .handle((written, failure) -> failure == null ? judge(written, number, lane) : refused(failure, number))
-                .thenCompose(Function.identity());
+                .exceptionallyCompose(failure -> refused(failure, number))
+                .thenCompose(written -> judge(written, number, lane));
     }
 
     private CompletableFuture<Versioned<T>> refused(Throwable failure, int round) {
@@ -147,9 +146,9 @@ final class Creation<T> {
                         throw conflict(failure);
                     }
                     put = put.againAfter(pauseNanos);
-                    return round(round + 1, lane);
+                    return round + 1;
                 })
-                .thenCompose(Function.identity());
+                .thenCompose(next -> round(next, lane));
     }
 
     /** An earlier attempt at another coordinator has a version of its own, which the deletion does not cover. */
