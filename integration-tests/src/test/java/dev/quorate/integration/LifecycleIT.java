@@ -101,7 +101,11 @@ final class LifecycleIT {
             await().atMost(PATIENCE).until(() -> load.deleted() >= before + 200);
             System.out.printf("%s: a new bucket was usable on all nodes after %.2f s; load: %s%n", TEST, seconds, load);
             assertThat(load.failed()).as("%s", load).isZero();
-            assertThat(seconds).isLessThan(machine.isBusyWithOtherThings() ? 20 : 2);
+            boolean busy = machine.isBusyWithOtherThings();
+            if (busy) {
+                System.out.println(TEST + ": the bound of 2 s is not judged, since the machine was busy");
+            }
+            assertThat(seconds).isLessThan(busy ? 20 : 2);
         }
     }
 
