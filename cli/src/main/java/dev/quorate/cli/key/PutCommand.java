@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
             "  kvctl put hello world",
             "  kvctl put photo @photo.jpg",
             "  kvctl put session alice --ttl 30m",
-            "  kvctl put session bob --keep-ttl",
+            "  kvctl put session bob --keep-ttl --ttl 30m",
             "  kvctl put owner alice --if-absent",
             "  date | kvctl put now -",
             "  kvctl put hello moon --context \"$(kvctl get hello --context-only)\""
