@@ -7,8 +7,13 @@ import unittest
 from collections.abc import Awaitable
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 import quorate
+from quorate import _wire as wire
+from quorate._call import Call
+from quorate._creation import CONTESTED
+from quorate._node import PUT
 from quorate._session import read_authority
 
 PEM = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
@@ -35,6 +40,22 @@ class SilentSeedTest(unittest.IsolatedAsyncioTestCase):
         write.cancel()
         await asyncio.wait([write])
         self.assertFalse(any(lock.locked() for lock in self.client._session.lanes.values()))
+
+    async def test_a_cancelled_creation_still_withdraws_its_value(self) -> None:
+        withdrawn = []
+
+        async def answer(call: Call, *_: object) -> bytes:
+            if call.kind == PUT:
+                return wire.data(1, b"context") + wire.data(3, wire.number(CONTESTED, 1))
+            creation.cancel()
+            await asyncio.sleep(0)
+            withdrawn.append(call.key)
+            return wire.data(1, b"context")
+
+        with mock.patch.object(Call, "run", answer):
+            creation = asyncio.create_task(self.bucket.put("key", b"", if_absent=True))
+            await asyncio.wait([creation])
+        self.assertEqual((creation.cancelled(), withdrawn), (True, [b"key"]))
 
     async def test_writes_of_a_key_take_turns_in_their_order(self) -> None:
         order = []

@@ -31,7 +31,7 @@ async def create(bucket: "AsyncBucket[Any]", whole: Call, stored: bytes) -> None
             raise
         if await _is_alone(bucket, whole, stored, wire.parse(answer.get(3, b""))):
             return
-        await _withdraw(bucket, whole, answer[1])
+        await _withdraw_despite_cancellation(bucket, whole, answer[1])
         # The rival may have withdrawn too, and the key would stay free although both were refused.
         # A try that runs into the deadline would turn a clear refusal into an unknown outcome.
         pause, now = random.uniform(0, FIRST_PAUSE * 2 ** (tries - 1)), time.monotonic()
@@ -63,6 +63,16 @@ async def _is_alone(bucket: "AsyncBucket[Any]", whole: Call, stored: bytes, repo
     if not values:
         raise _undecided(whole, "it was deleted or has expired before the check")
     return True
+
+
+async def _withdraw_despite_cancellation(bucket: "AsyncBucket[Any]", whole: Call, written: bytes) -> None:
+    """A value that is left behind would give the winner a conflict. So a cancellation takes effect when the delete has ended."""
+    withdrawal = asyncio.create_task(_withdraw(bucket, whole, written))
+    try:
+        await asyncio.shield(withdrawal)
+    except asyncio.CancelledError:
+        await asyncio.gather(withdrawal, return_exceptions=True)
+        raise
 
 
 async def _withdraw(bucket: "AsyncBucket[Any]", whole: Call, written: bytes) -> None:
