@@ -1,7 +1,7 @@
 // The options of calls and the settings of clients, and the checks that keep any of them from being dropped silently.
 import { types } from 'node:util';
 
-/** The options of calls. Reads use only the first three. An unknown name is a TypeError. */
+/** The options of calls. Reads use only the first three. A misspelt name is a TypeError, and any other unknown one a warning. */
 export interface Options {
   /** "local_quorum" needs the client's datacenter if there are several. */
   consistency?: 'one' | 'quorum' | 'all' | 'local_quorum';
@@ -21,7 +21,7 @@ export interface Options {
   ifCurrent?: boolean;
 }
 
-/** The settings of a client. An unknown name is a TypeError. */
+/** The settings of a client. A misspelt name is a TypeError, and any other unknown one a warning. */
 export interface Settings {
   /** A file with the output of "kvctl cert show"; turns TLS on. */
   ca?: string;
@@ -40,6 +40,9 @@ export const LEVELS = [undefined, 'one', 'quorum', 'all', 'local_quorum'];
 const WRITE_OPTIONS: (keyof Options)[] = ['ttl', 'keepTtl', 'context', 'ifAbsent', 'ifCurrent'];
 const OPTIONS: (keyof Options)[] = ['consistency', 'timeout', 'signal', ...WRITE_OPTIONS];
 const SETTINGS: (keyof Settings)[] = ['ca', 'token', 'timeout', 'datacenter', 'writer'];
+/** Conditions and expiries under the names that other stores give them. */
+const OF_OTHER_STORES = /^(if|only|ttl|expir|condition|absent|overwrite|max_?age)|ttl$|^(nx|xx|ex|px)$/i;
+const MAX_WARNINGS = 100;
 const MAX_TIMEOUT = 1e9, MAX_TTL = 1e12;
 
 /** Returns a copy, since the program may change its object while the call waits. */
@@ -74,14 +77,30 @@ const warned = new Set<string>();
 
 /** Each text is kept for the life of the process, so it must not include values. */
 export function warnOnce(text: string): void {
-  if (!warned.has(text)) process.emitWarning(text, 'QuorateWarning');
+  if (warned.has(text) || warned.size >= MAX_WARNINGS) return;
+  process.emitWarning(text, 'QuorateWarning');
   warned.add(text);
 }
 
 function checkNames(noun: string, given: object, names: readonly string[]): void {
   if (Object.prototype.toString.call(given) !== '[object Object]') throw new TypeError(`${noun}s must be an object with some of ${names.join(', ')}`);
-  const unknown = Object.keys(given).find((name) => !names.includes(name));
-  if (unknown !== undefined) throw new TypeError(`unknown ${noun} "${unknown}"; nothing was sent; the ${noun}s are ${names.join(', ')}`);
+  for (const name of Object.keys(given)) {
+    if (names.includes(name)) continue;
+    const known = `the ${noun}s are ${names.join(', ')}`;
+    if (names.some((meant) => resembles(name, meant)) || (names === OPTIONS && OF_OTHER_STORES.test(name))) {
+      throw new TypeError(`unknown ${noun} "${name}"; nothing was sent; ${known}`);
+    }
+    // No error, because a program may pass a larger object of its own, which the types allow.
+    warnOnce(`unknown ${noun} "${name}" is ignored; ${known}`);
+  }
+}
+
+/** Whether the names differ only in case, separators, the order of letters, or one place of one letter; of two letters in a long name. */
+function resembles(given: string, meant: string): boolean {
+  const one = [...given.toLowerCase().replace(/[-_ ]/g, '')], other = [...meant.toLowerCase()];
+  while (one.length > 0 && one[0] === other[0]) for (const letters of [one, other]) letters.shift();
+  while (one.length > 0 && one.at(-1) === other.at(-1)) for (const letters of [one, other]) letters.pop();
+  return Math.max(one.length, other.length) <= (meant.length > 5 ? 2 : 1) || one.sort().join() === other.sort().join();
 }
 
 /** Also takes a string of digits, as from an environment variable. */

@@ -31,6 +31,16 @@ void test('misspelt and misplaced options are refused by every call', async (con
   assert.deepEqual(writes, []);
 });
 
+void test('a larger object works with a warning, unless one of its names may mean an option', async (context) => {
+  const { bucket, writes } = answering(context), warn = context.mock.method(process, 'emitWarning', () => {});
+  for (const name of ['ifAbsnet', 'ifNotExists', 'NX', 'TTL', 'tll', 'tlt', 'ttlMs', 'expiresIn', 'keep_ttl', 'timeoutMs', 'consistancy', 'contxt']) {
+    await assert.rejects(bucket.put('key', 1, { [name]: 1 }), TypeError, name);
+  }
+  const job = { user: 'alice', times: 2, to: 'bob', timeout: 5000 };
+  await bucket.put('key', 1, job);
+  assert.deepEqual([writes.length, warn.mock.callCount()], [1, 3]);
+});
+
 void test('options that would be dropped are refused', async (context) => {
   const { bucket, writes } = answering(context), invalid = { reason: 'REQUEST_INVALID', outcomeUnknown: false };
   for (const options of [{ ttl: 0 }, { ttl: -1 }, { context: new Uint8Array() }]) await assert.rejects(bucket.put('key', 1, options), invalid);
