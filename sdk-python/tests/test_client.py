@@ -42,7 +42,7 @@ class SilentSeedTest(unittest.IsolatedAsyncioTestCase):
         self.assertFalse(any(lock.locked() for lock in self.client._session.lanes.values()))
 
     async def test_a_cancelled_creation_still_withdraws_its_value(self) -> None:
-        withdrawn = []
+        withdrawn: list[bytes] = []
 
         async def answer(call: Call, *_: object) -> bytes:
             if call.kind == PUT:
