@@ -17,8 +17,8 @@
   </licenses>
 
   <modules>
-    <module>bom</module>
-    <module>proto-kv</module>
+    <module>distribution/bom</module>
+    <module>proto/kv</module>
     <module>proto</module>
     <module>certificates</module>
     <module>node</module>
@@ -508,7 +508,7 @@
         </test.sizes>
       </properties>
     </profile>
-    <!-- ./mvnw -Prelease -pl bom,proto,sdk-java -am -DskipTests deploy: what a repository of artifacts wants besides. -->
+    <!-- ./mvnw -Prelease -pl distribution/bom,proto,sdk-java -am -DskipTests deploy: what a repository of artifacts wants besides. -->
     <profile>
       <id>release</id>
       <build>

@@ -1,4 +1,4 @@
-"""Does what the conformance suite asks for; sdk-conformance/README.md has the protocol. --blocking avoids asyncio."""
+"""Does what the conformance suite asks for; integration-tests/sdk-conformance/README.md has the protocol. --blocking avoids asyncio."""
 
 import asyncio
 import json

@@ -1,4 +1,4 @@
-// Does what the conformance suite asks for; sdk-conformance/README.md has the protocol.
+// Does what the conformance suite asks for; integration-tests/sdk-conformance/README.md has the protocol.
 import { createInterface } from 'node:readline';
 import { bytes, Client, type Codec, counter, DELETE, json, latest, map, type Merged, type Options, QuorateError, set, type Settings } from '../src/index.js';
 

@@ -1,4 +1,4 @@
-// The driver does what the conformance suite asks for; sdk-conformance/README.md has the protocol.
+// The driver does what the conformance suite asks for; integration-tests/sdk-conformance/README.md has the protocol.
 package main
 
 import (

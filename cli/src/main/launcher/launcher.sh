@@ -9,7 +9,7 @@ cli_jars="$home/cli/target"
 tools_jars="$home/benchmarks/target"
 server_jars="$home/node/server/target"
 options_folder="$home/node/server/src/main/conf"
-launcher_sources="pom.xml proto-kv/pom.xml proto/pom.xml proto/src/main node/pom.xml node/core/pom.xml node/core/src/main
+launcher_sources="pom.xml proto/kv/pom.xml proto/pom.xml proto/src/main node/pom.xml node/core/pom.xml node/core/src/main
     node/simulation/pom.xml node/simulation/src/main node/server/pom.xml node/server/src/main/java
     node/server/src/main/resources sdk-java/pom.xml sdk-java/src/main cli/pom.xml cli/src/main/java
     certificates/pom.xml certificates/src/main benchmarks/pom.xml benchmarks/src/main"
@@ -174,7 +174,7 @@ build() {
         [ -z "$java_home" ] || [ -x "$java_home/bin/javac" ] || die "$java_home has no compiler" \
             "install a JDK (not only a runtime) of at least 17, or point JAVA_HOME at one"
         # Removed, not overwritten: running nodes keep the files that they have open.
-        rm -f "$home"/*/target/quorate-*.jar "$home"/node/*/target/quorate-*.jar
+        rm -f "$home"/*/target/quorate-*.jar "$home"/node/*/target/quorate-*.jar "$home"/proto/*/target/quorate-*.jar
         # From before the build: a source that is saved while it runs is newer.
         : >"$launcher_state/building"
         run_maven
@@ -205,7 +205,9 @@ find_jars() {
             # Only the module's own folder counts: the folders above it may have any name, "node" too.
             module=${entry%/target/*}
             entry=${module##*/}/target/${entry##*/}
-            [ -f "$home/$entry" ] || entry=node/$entry
+            for parent in node proto; do
+                [ ! -f "$home/$parent/$entry" ] || entry=$parent/$entry
+            done
             entry=$home/$entry ;;
         # In a package, all are in one folder with the list.
         ./*) entry=${2%/*}${entry#.} ;;

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * The releases from which clusters are upgraded. The file {@code upgrade-from} has their commits, one a line and in this order. The node of each is
+ * The releases from which clusters are upgraded. The file {@code integration-tests/upgrade-from} has their commits, one a line and in this order. The node of each is
  * built once from the repository's history, into {@code target/former-release} or {@code -Dformer.cache=FOLDER}.
  */
 enum FormerRelease {
@@ -35,7 +35,7 @@ enum FormerRelease {
 
     /** For {@link ClusterNode#install}. Skips the calling test if the history lacks the commit. */
     synchronized String classPath() throws IOException, InterruptedException {
-        String commit = Files.readAllLines(REPOSITORY.resolve("upgrade-from"))
+        String commit = Files.readAllLines(REPOSITORY.resolve("integration-tests/upgrade-from"))
                 .get(ordinal())
                 .strip();
         Path folder = REPOSITORY
@@ -62,7 +62,7 @@ enum FormerRelease {
     private static String build(String commit, Path folder) throws IOException, InterruptedException {
         assumeTrue(
                 isInHistory(commit),
-                "commit " + commit + " of the file upgrade-from is not in the history:"
+                "commit " + commit + " of the file integration-tests/upgrade-from is not in the history:"
                         + " this test needs git and a full clone (git fetch --unshallow)");
         String archive = folder.resolve("sources.tar").toString();
         run(REPOSITORY, "git", "archive", "--output", archive, commit, "--", ".", ":!*/src/test/*", ":!*.md");

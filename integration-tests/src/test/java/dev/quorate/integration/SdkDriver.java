@@ -3,7 +3,7 @@ package dev.quorate.integration;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 
-/** Uses one SDK as the steps of the conformance suite say; {@code sdk-conformance/README.md} has the protocol. */
+/** Uses one SDK as the steps of the conformance suite say; {@code integration-tests/sdk-conformance/README.md} has the protocol. */
 interface SdkDriver extends AutoCloseable {
     JsonObject perform(JsonObject step) throws IOException;
 

@@ -208,7 +208,7 @@ final class SdkIT {
     @TestFactory
     Stream<DynamicTest> aClientWithoutOneOfItsRulesFails() throws IOException {
         List<Situation> situations = Situation.all();
-        return Files.readAllLines(Sdk.REPOSITORY.resolve("sdk-conformance/mutants.txt")).stream()
+        return Files.readAllLines(Sdk.REPOSITORY.resolve("integration-tests/sdk-conformance/mutants.txt")).stream()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .map(line -> dynamicTest(line, () -> {
                     String[] parts = line.split(" \\| ", -1);

@@ -101,11 +101,11 @@ final class SdkReadsIT {
                     %s
                     pip install grpcio-tools googleapis-common-protos
                     python -m grpc_tools.protoc -I $PROTO --python_out=. --grpc_python_out=. $PROTO/quorate/kv/v1/*.proto
-                    cp "$REPOSITORY"/sdk-conformance/reads/reads.py .; python reads.py
+                    cp "$REPOSITORY"/integration-tests/sdk-conformance/reads/reads.py .; python reads.py
                     """;
             case TYPESCRIPT -> """
                     %s
-                    cp "$REPOSITORY"/sdk-conformance/reads/reads.mjs .; node reads.mjs
+                    cp "$REPOSITORY"/integration-tests/sdk-conformance/reads/reads.mjs .; node reads.mjs
                     """;
             case GO -> """
                     go mod init shop
@@ -115,7 +115,7 @@ final class SdkReadsIT {
                     go install google.golang.org/grpc/cmd/protoc-gen-go-grpc@latest
                     cp PROTOC/*.exe bin/protoc; chmod +x bin/protoc
                     protoc -I $PROTO --go_out=. --go_opt=paths=source_relative --go-grpc_out=. --go-grpc_opt=paths=source_relative $PROTO/quorate/kv/v1/*.proto
-                    rm cart.go; cp "$REPOSITORY"/sdk-conformance/reads/reads.go .; go mod tidy; go run reads.go
+                    rm cart.go; cp "$REPOSITORY"/integration-tests/sdk-conformance/reads/reads.go .; go mod tidy; go run reads.go
                     """.replace("PROTOC", System.getProperty("protoc"));
         };
     }

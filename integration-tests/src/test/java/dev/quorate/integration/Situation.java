@@ -62,7 +62,7 @@ record Situation(String name, List<Line> lines) {
     /** A situation with {@code %REASON} is repeated for each reason of {@code docs/errors.md} that has the columns in its name. */
     static List<Situation> all() throws IOException {
         String table = Files.readString(REPOSITORY.resolve("docs/errors.md"));
-        String suite = Files.readString(REPOSITORY.resolve("sdk-conformance/situations.txt"));
+        String suite = Files.readString(REPOSITORY.resolve("integration-tests/sdk-conformance/situations.txt"));
         List<Situation> all = new ArrayList<>();
         for (String text : suite.substring(suite.indexOf("\n= ") + 3).split("\n= ", -1)) {
             String name = text.substring(0, text.indexOf('\n'));

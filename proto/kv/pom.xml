@@ -7,6 +7,7 @@
     <groupId>dev.quorate</groupId>
     <artifactId>quorate</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>quorate-proto-kv</artifactId>
   <name>Quorate protocol for clients</name>
@@ -42,7 +43,7 @@
           <!-- Generated code needs a runtime at least as new as its protoc, and programs bring their own: gRPC itself still asks for 3.25. -->
           <protocVersion>${protobuf.oldest}</protocVersion>
           <sourceDirectories>
-            <sourceDirectory>../proto/src/main/proto</sourceDirectory>
+            <sourceDirectory>../src/main/proto</sourceDirectory>
           </sourceDirectories>
           <includes>
             <include>quorate/kv/**</include>
