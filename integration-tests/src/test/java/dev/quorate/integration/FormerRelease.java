@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The releases from which clusters are upgraded. The file {@code integration-tests/upgrade-from} has their commits, one a line and in this order. The node of each is
@@ -35,19 +36,16 @@ enum FormerRelease {
 
     /** For {@link ClusterNode#install}. Skips the calling test if the history lacks the commit. */
     synchronized String classPath() throws IOException, InterruptedException {
-        String commit = Files.readAllLines(REPOSITORY.resolve("integration-tests/upgrade-from"))
-                .get(ordinal())
-                .strip();
         Path folder = REPOSITORY
                 .resolve(System.getProperty("former.cache", "target/former-release"))
-                .resolve(commit);
+                .resolve(commit());
         Path built = Files.createDirectories(folder).resolve("built.classpath");
         try (FileChannel lock =
                 FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             // Several builds may share the cache. Closing the file releases the lock.
             lock.lock();
             if (!isComplete(built)) {
-                Files.writeString(built, build(commit, folder));
+                Files.writeString(built, build(folder));
             }
             return Files.readString(built);
         }
@@ -59,14 +57,27 @@ enum FormerRelease {
                         .allMatch(entry -> new File(entry).exists());
     }
 
-    private static String build(String commit, Path folder) throws IOException, InterruptedException {
+    private String commit() throws IOException {
+        return Files.readAllLines(REPOSITORY.resolve("integration-tests/upgrade-from"))
+                .get(ordinal())
+                .strip();
+    }
+
+    /** Writes the release's files that match these pathspecs of git into the folder. Skips the calling test if the history lacks the commit. */
+    void unpack(Path folder, String... paths) throws IOException, InterruptedException {
+        String commit = commit();
         assumeTrue(
                 isInHistory(commit),
                 "commit " + commit + " of the file integration-tests/upgrade-from is not in the history:"
                         + " this test needs git and a full clone (git fetch --unshallow)");
-        String archive = folder.resolve("sources.tar").toString();
-        run(REPOSITORY, "git", "archive", "--output", archive, commit, "--", ".", ":!*/src/test/*", ":!*.md");
+        String archive = Files.createDirectories(folder).resolve("sources.tar").toString();
+        Stream<String> command = Stream.of("git", "archive", "--output", archive, commit, "--");
+        run(REPOSITORY, Stream.concat(command, Stream.of(paths)).toArray(String[]::new));
         run(folder, "tar", "-xf", archive);
+    }
+
+    private String build(Path folder) throws IOException, InterruptedException {
+        unpack(folder, ".", ":!*/src/test/*", ":!*.md");
         // That commit passed its checks when it was made.
         Path pom = folder.resolve("pom.xml");
         Files.writeString(pom, STATIC_ANALYSIS.matcher(Files.readString(pom)).replaceAll(""));

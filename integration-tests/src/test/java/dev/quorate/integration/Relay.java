@@ -9,6 +9,7 @@ import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import com.google.rpc.Status;
+import dev.quorate.core.FreePorts;
 import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.Mode;
@@ -21,8 +22,10 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +65,7 @@ final class Relay implements AutoCloseable {
     private record Passed(RelayPort port, Operation operation) {}
 
     private final Map<String, RelayPort> ports = new HashMap<>();
+    private final Map<String, String> closedPorts = new HashMap<>();
     private final List<Passed> passed = new ArrayList<>();
     private final Set<Report> forwarded = new HashSet<>();
     private final RelayExpiries expiries = new RelayExpiries();
@@ -69,6 +73,7 @@ final class Relay implements AutoCloseable {
     private int faultsLeft;
     private int streams;
     private boolean reversed;
+    private boolean hidden;
     private @Nullable Integer level;
 
     /** The address by which clients reach that node. */
@@ -91,6 +96,11 @@ final class Relay implements AutoCloseable {
     /** Topologies list the owners of each slot backwards from now on, so that clients choose other coordinators, as behind a load balancer. */
     synchronized void reverseOwners() {
         reversed = true;
+    }
+
+    /** Topologies list a closed port for each node from now on, as the ring's addresses are for a client outside the cluster's network. */
+    synchronized void hideNodes() {
+        hidden = true;
     }
 
     synchronized Fault faultOf(RelayPort port, Operation operation) {
@@ -142,12 +152,16 @@ final class Relay implements AutoCloseable {
         }
     }
 
+    private String listedAddressOf(String node) {
+        return hidden ? closedPorts.computeIfAbsent(node, any -> "127.0.0.1:" + FreePorts.next()) : addressOf(node);
+    }
+
     synchronized GetTopologyResponse rewritten(GetTopologyResponse response) {
         GetTopologyResponse.Builder changed = response.toBuilder();
         if (response.hasTopology()) {
             changed.getTopologyBuilder()
                     .getNodesBuilderList()
-                    .forEach(node -> node.setClientAddress(addressOf(node.getClientAddress())));
+                    .forEach(node -> node.setClientAddress(listedAddressOf(node.getClientAddress())));
             if (reversed) {
                 List<Integer> owners = new ArrayList<>(response.getTopology().getOwnersList());
                 int width = response.getTopology().getRowWidth();
@@ -186,6 +200,7 @@ final class Relay implements AutoCloseable {
                 options.stream().map(WriteOptions::getRequestId).distinct().count());
         seen.addProperty("strict", options.stream().allMatch(each -> each.getMode() == Mode.MODE_STRICT));
         seen.add("attempts", attempts);
+        seen.add("quorums", quorums(options));
         seen.addProperty(
                 "carried", options.stream().filter(WriteOptions::getCarried).count());
         seen.addProperty(
@@ -204,6 +219,19 @@ final class Relay implements AutoCloseable {
         forwarded.clear();
         streams = 0;
         return seen;
+    }
+
+    /** Each choice of W or R with its mode once, those of writes first. */
+    private JsonArray quorums(List<WriteOptions> writes) {
+        Stream<String> reads = passed.stream()
+                .filter(each -> each.operation.hasGet())
+                .map(each -> each.operation.getGet().getOptions())
+                .map(read -> "r=" + read.getR() + " " + read.getMode());
+        JsonArray quorums = new JsonArray();
+        Stream.concat(writes.stream().map(write -> "w=" + write.getW() + " " + write.getMode()), reads)
+                .distinct()
+                .forEach(quorum -> quorums.add(quorum.replace("MODE_", "").toLowerCase(Locale.ROOT)));
+        return quorums;
     }
 
     @Override

@@ -2,7 +2,6 @@ package dev.quorate.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonParser;
 import dev.quorate.integration.Programs.Ended;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,46 +15,35 @@ import org.jspecify.annotations.Nullable;
 
 /** An SDK in another language. Its commands run in a folder that has a copy of it below {@code quorate}, and the user's empty folder {@code shop}. */
 enum Sdk {
-    PYTHON(
-            "sdk-python",
-            "python3",
-            "python",
-            "cart.py",
-            "../../shop/venv/bin/pip install -q '.[check]'",
-            "PATH=$PWD/../../shop/venv/bin:$PATH; ruff check; ruff format --check; mypy; python -m unittest discover -s tests",
-            "../../shop/venv/bin/python tests/driver.py"),
-    GO(
-            "sdk-go",
-            "go",
-            "go",
-            "cart.go",
-            "go mod download; GOBIN=$PWD/bin go install honnef.co/go/tools/cmd/staticcheck@v0.8.2",
-            "gofmt -d .; go vet ./...; bin/staticcheck ./...; go test .; go build -o bin ./internal/driver",
-            "bin/driver"),
-    TYPESCRIPT("sdk-typescript", "npm", "ts", "cart.mts", ":", "npm run lint; npm test", "node dist/test/driver.js");
+    PYTHON("sdk-python", "python3", "python", "cart.py", "venv/bin/python tests/driver.py"),
+    GO("sdk-go", "go", "go", "cart.go", "bin/driver"),
+    TYPESCRIPT("sdk-typescript", "npm", "ts", "cart.mts", "node dist/test/driver.js");
 
     static final Path REPOSITORY = Path.of(System.getProperty("repository"));
 
     /** The exit code of a script whose package registry cannot be reached. */
     private static final int OUT_OF_REACH = 75;
 
-    private static final Duration PATIENCE = Duration.ofMinutes(8);
+    private static final Duration PATIENCE = Duration.ofMinutes(15);
+
+    /** Copies Maven's protoc, which is not executable in its repository, and an SDK without what a build has left in it. */
+    private static final String COPY = """
+            cp '%s'/*.exe $PROTOC; chmod +x $PROTOC; mkdir -p $QUORATE
+            tar -C "$REPOSITORY" --exclude=node_modules --exclude=dist --exclude=venv --exclude=bin --exclude=build \
+                -c %s proto/src/main docs/hash-vectors.csv .gitignore LICENSE | tar -C $QUORATE -x
+            """;
 
     final String folder;
     final String driver;
     private final String tool;
     private final String fence;
     private final String program;
-    private final String installTools;
-    private final String check;
 
-    Sdk(String folder, String tool, String fence, String program, String installTools, String check, String driver) {
+    Sdk(String folder, String tool, String fence, String program, String driver) {
         this.folder = folder;
         this.tool = tool;
         this.fence = fence;
         this.program = program;
-        this.installTools = installTools;
-        this.check = check;
         this.driver = driver;
     }
 
@@ -90,11 +78,9 @@ enum Sdk {
         Files.writeString(
                 shop.resolve(program),
                 recipe().program().replace("127.0.0.1:7400", seed).replace("alice", folder));
-        String copy = "mkdir -p $QUORATE/docs; cp %1$s/docs/hash-vectors.csv $QUORATE/docs;"
-                + " tar -C %1$s --exclude=node_modules --exclude=dist --exclude=venv -c %2$s | tar -C $QUORATE -x\n";
         Ended ended = run(
                 "command -v " + tool + " >/dev/null || exit " + OUT_OF_REACH + "\n"
-                        + copy.formatted("\"$REPOSITORY\"", folder) + commands,
+                        + COPY.formatted(System.getProperty("protoc"), folder) + commands,
                 work,
                 shop);
         if (ended.exitCode() == OUT_OF_REACH || ended.exitCode() != 0 && isOffline(ended)) {
@@ -112,30 +98,8 @@ enum Sdk {
     }
 
     /** Runs its linters and unit tests, and builds its driver. */
-    void check(Path work) throws IOException, InterruptedException {
-        succeed(installTools + "\n" + check, work, copyIn(work));
-    }
-
-    /** The driver of a copy in which one text of a source file is replaced. */
-    DriverProcess mutant(Path work, String file, String text, String replacement)
-            throws IOException, InterruptedException {
-        Path source = copyIn(work).resolve(file);
-        String original = Files.readString(source);
-        assertThat(original).contains(text);
-        Files.writeString(source, original.replace(text, replacement));
-        try {
-            if (this == GO) {
-                succeed("go build -ldflags=-s -o bin/mutant ./internal/driver", work, copyIn(work));
-            }
-            DriverProcess process = new DriverProcess(
-                    this == GO ? "bin/mutant" : "env PYTHONPATH=src PYTHONDONTWRITEBYTECODE=1 " + driver, copyIn(work));
-            // It has loaded the file when it answers.
-            process.perform(JsonParser.parseString("{op: connect, client: none, seeds: []}")
-                    .getAsJsonObject());
-            return process;
-        } finally {
-            Files.writeString(source, original);
-        }
+    void check(Path work, String seed) throws IOException, InterruptedException {
+        succeed("QUORATE_TEST_SEED=" + seed + " scripts/check", work, copyIn(work));
     }
 
     static Ended succeed(String script, Path work, Path folder) throws IOException, InterruptedException {
@@ -149,6 +113,7 @@ enum Sdk {
                 "QUORATE", work.resolve("quorate").toString(),
                 "REPOSITORY", REPOSITORY.toString(),
                 "PROTO", REPOSITORY.resolve("proto/src/main/proto").toString(),
+                "PROTOC", work.resolve("protoc").toString(),
                 "npm_config_audit", "false",
                 "PIP_DISABLE_PIP_VERSION_CHECK", "1");
         return Programs.run(List.of("sh", "-ec", script), environment, folder, PATIENCE);

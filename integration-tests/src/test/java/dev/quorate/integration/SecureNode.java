@@ -31,6 +31,11 @@ record SecureNode(Cluster cluster, Path ca, String token) implements AutoCloseab
         return new SecureNode(cluster, Files.writeString(folder.resolve("ca.crt"), authority.publicPem()), token);
     }
 
+    /** What this command of {@code kvctl} prints, run by an admin. */
+    String administer(String command) {
+        return administer(command, cluster, ca.getParent()).out().strip();
+    }
+
     private static Ended administer(String command, Cluster cluster, Path folder) {
         String[] words = (command + " --timeout 30s --ca ca.pem -e " + cluster.seeds()).split(" ", -1);
         Ended ended = InProcessKvctl.run(folder, Map.of("XDG_CACHE_HOME", folder.toString()), words);

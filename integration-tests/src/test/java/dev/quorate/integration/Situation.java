@@ -27,6 +27,10 @@ record Situation(String name, List<Line> lines) {
             return part(1, "");
         }
 
+        boolean disturbsANode() {
+            return List.of("kill", "start", "pause", "resume", "replace").contains(op());
+        }
+
         JsonObject fields() {
             return JsonParser.parseString(part(2, "{}")).getAsJsonObject();
         }
@@ -40,6 +44,7 @@ record Situation(String name, List<Line> lines) {
 
         private static boolean matches(JsonElement expected, JsonElement actual) {
             if (actual != null
+                    && actual.isJsonPrimitive()
                     && expected.isJsonObject()
                     && expected.getAsJsonObject().has("from")) {
                 JsonObject range = expected.getAsJsonObject();
@@ -59,10 +64,18 @@ record Situation(String name, List<Line> lines) {
         }
     }
 
-    /** A situation with {@code %REASON} is repeated for each reason of {@code docs/errors.md} that has the columns in its name. */
+    boolean disturbsNodes() {
+        return lines.stream().anyMatch(Line::disturbsANode);
+    }
+
     static List<Situation> all() throws IOException {
+        return in(REPOSITORY.resolve("integration-tests/sdk-conformance/situations.txt"));
+    }
+
+    /** A situation with {@code %REASON} is repeated for each reason of {@code docs/errors.md} that has the columns in its name. */
+    static List<Situation> in(Path file) throws IOException {
         String table = Files.readString(REPOSITORY.resolve("docs/errors.md"));
-        String suite = Files.readString(REPOSITORY.resolve("integration-tests/sdk-conformance/situations.txt"));
+        String suite = Files.readString(file);
         List<Situation> all = new ArrayList<>();
         for (String text : suite.substring(suite.indexOf("\n= ") + 3).split("\n= ", -1)) {
             String name = text.substring(0, text.indexOf('\n'));

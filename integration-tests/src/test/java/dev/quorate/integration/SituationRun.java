@@ -6,9 +6,12 @@ import com.google.gson.JsonParser;
 import dev.quorate.integration.Situation.Line;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,16 +26,19 @@ import org.jspecify.annotations.Nullable;
 final class SituationRun implements AutoCloseable {
     private static final AtomicInteger RUNS = new AtomicInteger();
     private static final Pattern REPEAT = Pattern.compile("%REPEAT\\((\\w+),(\\d+)\\)");
+    private static final Pattern HEX = Pattern.compile("%HEX\\(([^)]*)\\)");
     private static final Duration EVENTUALLY = Duration.ofSeconds(30);
 
     /** A busy machine must not look like a fault; steps about time name their own. */
     private static final String DEFAULTS = "{client: a, bucket: default, codec: json, key: '$k', timeout: 20000}";
 
     private final SdkDriver driver;
+    private final SdkDriver java = new JavaDriver();
     private final Cluster cluster;
     private final Relay relay = new Relay();
     private final Map<String, String> placeholders;
     private final Set<String> clients = new HashSet<>();
+    private final Set<String> scanned = new HashSet<>();
     private @Nullable String failure;
 
     /** @param placeholders texts of the steps, such as {@code %TOKEN}, and what they stand for */
@@ -79,6 +85,8 @@ final class SituationRun implements AutoCloseable {
         for (Map.Entry<String, String> each : placeholders.entrySet()) {
             text = text.replace(each.getKey(), each.getValue());
         }
+        text = HEX.matcher(text)
+                .replaceAll(each -> HexFormat.of().formatHex(each.group(1).getBytes(StandardCharsets.UTF_8)));
         return REPEAT.matcher(text).replaceAll(each -> each.group(1).repeat(Integer.parseInt(each.group(2))));
     }
 
@@ -88,6 +96,7 @@ final class SituationRun implements AutoCloseable {
             case "relay" -> relay.plan(fields);
             case "level" -> relay.pretendLevel(fields.get("level").getAsInt());
             case "reverse" -> relay.reverseOwners();
+            case "hide" -> relay.hideNodes();
             case "race" -> {
                 return race(fields);
             }
@@ -144,13 +153,12 @@ final class SituationRun implements AutoCloseable {
         }
         expand(step);
         long beganNanos = System.nanoTime();
-        JsonObject result = driver.perform(step);
+        JsonObject result = (client.equals("java") ? java : driver).perform(step);
         result.addProperty("millis", (System.nanoTime() - beganNanos) / 1_000_000);
-        if (result.has("context")) {
-            placeholders.put("%CONTEXT", result.get("context").getAsString());
-            result.getAsJsonArray("siblings").asList().stream()
-                    .limit(1)
-                    .forEach(first -> placeholders.put("%VALUE", first.getAsString()));
+        remember(result);
+        if (result.has("keys")) {
+            result.getAsJsonArray("keys").forEach(key -> scanned.add(key.getAsString()));
+            result.addProperty("scanned", scanned.size());
         }
         if (result.has("values")) {
             result.addProperty("size", result.getAsJsonObject("values").size());
@@ -159,6 +167,19 @@ final class SituationRun implements AutoCloseable {
             relay.seen().asMap().forEach(result::add);
         }
         return result;
+    }
+
+    /** Keeps what later steps may refer to. */
+    private void remember(JsonObject result) {
+        for (String field : List.of("context", "written", "position")) {
+            if (result.has(field)) {
+                placeholders.put(
+                        "%" + field.toUpperCase(Locale.ROOT), result.get(field).getAsString());
+            }
+        }
+        if (result.has("siblings") && !result.getAsJsonArray("siblings").isEmpty()) {
+            placeholders.put("%VALUE", result.getAsJsonArray("siblings").get(0).getAsString());
+        }
     }
 
     /** Writes out {@code many} keys. */
