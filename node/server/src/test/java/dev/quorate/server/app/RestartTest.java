@@ -31,6 +31,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node's way out and back in. */
 class RestartTest {
@@ -149,9 +151,12 @@ class RestartTest {
         }
     }
 
-    @Test
-    void requestsAboveTheLimitAreRefusedAndTheOthersServed() throws Exception {
-        try (LocalNodes nodes = LocalNodes.start(folder, 1, "limits: {operations: 8}\n")) {
+    /** Each loop has an equal share of the limit, and refuses all requests of its connections while that share is used up. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void requestsAboveTheLimitAreRefusedAndTheOthersServed(int loops) throws Exception {
+        String eightForEachLoop = "loops: " + loops + "\nlimits: {operations: " + 8 * loops + "}\n";
+        try (LocalNodes nodes = LocalNodes.start(folder, 1, eightForEachLoop)) {
             PipelineRequest.Builder batch = PipelineRequest.newBuilder();
             for (int id = 0; id < 500; id++) {
                 batch.addOperations(
