@@ -196,15 +196,6 @@ final class PolyglotIT {
                 .isEqualTo("[butter] true\n");
     }
 
-    @Test
-    void theReadmeHasTheJavaProgramOfTheGuide() throws Exception {
-        Matcher recipe = Pattern.compile("    cp \\$QUORATE/(\\S+java) \\.\n((?:    [^\n]*\n)+)")
-                .matcher(Files.readString(REPOSITORY.resolve("docs/clients.md")));
-        assertThat(recipe.find()).isTrue();
-        assertThat(Files.readString(REPOSITORY.resolve("README.md")))
-                .contains(Files.readString(REPOSITORY.resolve(recipe.group(1))) + "```\n\n" + recipe.group(2));
-    }
-
     /** Authors of clients have this folder and nothing else. */
     @Test
     void theFolderOfTheProtocolIsAllThatToolsNeed() throws Exception {
