@@ -9,13 +9,14 @@ final class SettingsText {
     private SettingsText() {}
 
     static String line(AutoscaleSettings settings) {
-        String line = "Settings: least " + settings.getLeast() + ", most " + settings.getMost() + ", capacity "
-                + settings.getCapacity() + ", target " + settings.getTarget() + ", join-after "
-                + duration(settings.getJoinAfter().getSeconds()) + ", leave-after "
-                + duration(settings.getLeaveAfter().getSeconds());
+        String line =
+                "The settings are --least " + settings.getLeast() + " --most " + settings.getMost() + " --capacity "
+                        + settings.getCapacity() + " --target " + settings.getTarget() + " --join-after "
+                        + duration(settings.getJoinAfter().getSeconds()) + " --leave-after "
+                        + duration(settings.getLeaveAfter().getSeconds());
         return line
                 + (settings.hasAtLeast()
-                        ? ", at-least " + settings.getAtLeast().getNodes() + " until " + end(settings)
+                        ? ", and --at-least " + settings.getAtLeast().getNodes() + " until " + end(settings)
                         : "")
                 + ".";
     }

@@ -85,9 +85,15 @@ final class TopText {
 
     private static String lines(Problem problem) {
         String nodes = problem.getNodesCount() == 0 ? "" : String.join(", ", problem.getNodesList()) + ": ";
-        String when =
-                problem.hasAgo() ? format(" (%,d; the last %s ago)", problem.getCount(), time(problem.getAgo())) : "";
+        String when = problem.hasAgo() ? frequency(problem) : "";
         return plain(nodes + problem.getText() + when) + "\n  next: " + plain(problem.getNext()) + "\n";
+    }
+
+    private static String frequency(Problem problem) {
+        String ago = time(problem.getAgo());
+        return problem.getCount() == 1
+                ? format(" This happened once, %s ago.", ago)
+                : format(" This happened %,d times, most recently %s ago.", problem.getCount(), ago);
     }
 
     static long hints(NodeLoad load) {

@@ -32,11 +32,11 @@ class TopTextTest {
                     .setLag(Durations.fromMillis(95)))
             .addProblems(Problem.newBuilder()
                     .addNodes("n1")
-                    .setText("Slow")
+                    .setText("Operations were slow.")
                     .setNext("kvctl key hot")
                     .setCount(3)
                     .setAgo(Durations.fromMinutes(4)))
-            .addAutoscaling("Needed: 3 nodes.")
+            .addAutoscaling("The cluster needs 3 nodes.")
             .build();
 
     private static Node.Builder node(String id, NodeLoad.Builder load) {
@@ -55,11 +55,11 @@ class TopTextTest {
                 LINK  STATE  LAG    WAITING
                 west  UP     95 ms  0
 
-                n1: Slow (3; the last 4 min ago)
+                n1: Operations were slow. This happened 3 times, most recently 4 min ago.
                   next: kvctl key hot
 
                 autoscaling
-                  Needed: 3 nodes.
+                  The cluster needs 3 nodes.
                 """);
     }
 

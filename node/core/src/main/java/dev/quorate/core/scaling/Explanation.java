@@ -35,100 +35,116 @@ final class Explanation {
     }
 
     List<String> paragraphs() {
-        paragraphs.add(use() + " " + need());
+        paragraphs.add(use());
+        paragraphs.add(need());
         if (settings.isOn()) {
             paragraphs.add(change());
         }
-        if (decision.holds().isEmpty()) {
-            paragraphs.add("Held back: nothing.");
-        }
-        for (Hold hold : decision.holds()) {
-            paragraphs.add(
-                    "Held back, " + (hold.holdsJoins() ? "joins and leaves: " : "leaves: ") + hold.because() + ".");
-        }
+        decision.holds().forEach(hold -> paragraphs.add(held(hold)));
         noteHotSlots();
         noteLateness();
         return paragraphs;
     }
 
     private String use() {
-        String subject = Words.nodes(nodes) + (nodes == 1 ? " does " : " do ");
+        String size = "The cluster has " + Words.nodes(nodes);
+        if (demand.known().stream().noneMatch(node -> node.member().stays())) {
+            return size + ", whose load is not known yet.";
+        }
+        String load = String.format(
+                Locale.ROOT,
+                "%s and does %,d %s of work a second.",
+                size,
+                decision.demand(),
+                decision.demand() == 1 ? "unit" : "units");
         if (settings.capacity() == 0) {
-            return String.format(
-                    Locale.ROOT,
-                    "%s%,d units of work a second. Only disks count until the capacity is set: see 'kvctl bench --capacity'.",
-                    subject,
-                    decision.demand());
+            return load
+                    + " Only the disks decide its size until you set a capacity, which 'kvctl bench --capacity' measures.";
         }
         return String.format(
                 Locale.ROOT,
-                "%s%d %% of what they can: %,d of %,d units a second; the target is %d %%.",
-                subject,
+                "%s That is %d %% of its capacity of %,d, and the target is %d %%.",
+                load,
                 Math.round(100.0 * decision.demand() / Math.max(1, decision.capacity())),
-                decision.demand(),
                 decision.capacity(),
                 settings.targetPercent());
     }
 
     private String need() {
-        List<String> causes = new ArrayList<>();
-        if (settings.capacity() > 0) {
-            causes.add(decision.neededForTraffic() + " for traffic");
+        List<String> sentences = new ArrayList<>();
+        sentences.add("The cluster needs " + Words.nodes(decision.needed()) + ".");
+        if (!demand.known().isEmpty()) {
+            String data = "Its data fits on " + Words.nodes(Math.max(1, decision.neededForDisks()));
+            sentences.add(
+                    settings.capacity() == 0
+                            ? data + "."
+                            : data + ", and its traffic on " + Math.max(1, decision.neededForTraffic()) + ".");
         }
-        causes.add(decision.neededForDisks() + " for disks");
-        causes.add(
-                "at least " + Math.max(settings.least(), decision.ring().table().width()));
+        int least = Math.max(settings.least(), decision.ring().table().width());
+        sentences.add("It must have at least " + Words.nodes(least)
+                + (settings.isOn() ? " and at most " + settings.most() : "") + ".");
         if (decision.reserved() > 0) {
-            causes.add("at least " + decision.reserved() + " until " + Words.time(settings.reservedUntilSeconds()));
+            sentences.add("The setting --at-least asks for " + Words.nodes(decision.reserved()) + " until "
+                    + Words.time(settings.reservedUntilSeconds()) + ".");
         }
-        if (settings.isOn()) {
-            causes.add("at most " + settings.most());
-        }
-        return "Needed: " + Words.nodes(decision.needed()) + " (" + String.join(", ", causes) + ").";
+        return String.join(" ", sentences);
     }
 
+    /** Says "should", since only a controller changes the size, and the nodes cannot tell whether one runs. */
     private String change() {
         boolean held = decision.isHeld();
         int difference = (held ? decision.unhindered() : decision.wanted()) - nodes;
+        String when = held ? " as soon as possible" : " now";
+        String wait = Words.duration(settings.joinAfter());
         if (difference > 0) {
             boolean bySetting = decision.unhindered() <= Math.max(settings.least(), decision.reserved());
-            return (held ? "Would add " : "Adds ") + Words.nodes(difference) + ": "
-                    + (bySetting
-                            ? "the settings ask for more."
-                            : "more were needed for " + Words.duration(settings.joinAfter()) + ".");
+            return Words.nodes(difference) + " should join" + when + ", because "
+                    + (bySetting ? "the settings ask for more." : "the cluster has needed more for " + wait + ".");
         }
         if (difference < 0) {
-            return (held ? "Would remove " : "Removes ") + Words.nodes(-difference) + ": " + decision.enough()
-                    + " were enough for " + Words.duration(settings.leaveAfter()) + ".";
+            return Words.nodes(-difference) + " should leave" + when + ", because " + decision.enough()
+                    + " would have been enough for the last " + Words.duration(settings.leaveAfter()) + ".";
         }
         if (decision.needed() > nodes) {
-            return "Adds nodes once more were needed for " + Words.duration(settings.joinAfter()) + " without a break.";
+            return "No node joins until the cluster has needed more for " + wait + " without a break.";
         }
         if (decision.needed() < nodes) {
             return whyNoneLeaves();
         }
         boolean capped = Math.max(decision.neededForTraffic(), decision.neededForDisks()) > nodes;
-        return capped ? "Adds none: the cluster has its most nodes. Next: raise --most." : "Adds and removes none.";
+        return capped
+                ? "No node joins, because the cluster has reached its limit. Raise it with 'kvctl autoscale set --most N'."
+                : "No node needs to join or leave.";
     }
 
     private String whyNoneLeaves() {
         String wait = Words.duration(settings.leaveAfter());
         if (WorkHistory.isChanging(decision.ring())) {
-            return "Removes none while nodes join or leave, and for " + wait + " afterwards.";
+            return "The cluster shrinks no further until " + wait + " after the present joins and leaves have ended.";
         }
         if (decision.isSteady()) {
-            return "Removes none: " + decision.enough() + " were needed within " + wait
-                    + ", which is not a fifth fewer.";
+            return "No node leaves, because the cluster needed " + Words.nodes(decision.enough()) + " within the last "
+                    + wait + ". It shrinks only when a fifth fewer nodes are enough.";
         }
         long since = demand.known().stream()
                 .mapToLong(node -> node.work().steadySinceSeconds())
                 .max()
                 .orElse(0);
         return since == 0
-                ? "Removes none until the work of all nodes is known."
-                : "Removes none before "
-                        + Words.time(since + settings.leaveAfter().toSeconds()) + ", " + wait
-                        + " after a node started, joined or left.";
+                ? "No node leaves until all nodes have reported their load."
+                : "No node leaves before "
+                        + Words.time(since + settings.leaveAfter().toSeconds()) + ", which is " + wait
+                        + " after a node last started, joined or left.";
+    }
+
+    private String held(Hold hold) {
+        if (hold.reason() == Hold.HoldReason.OFF) {
+            return "The cluster keeps its size, because " + hold.because() + ".";
+        }
+        String what = hold.holdsJoins()
+                ? "add or remove nodes"
+                : decision.wanted() < nodes ? "remove more nodes" : "remove nodes";
+        return "Autoscaling cannot " + what + " now, because " + hold.because() + ".";
     }
 
     private void noteHotSlots() {
@@ -157,7 +173,7 @@ final class Explanation {
                     + hot.work().busiestPercent() + " % of the work of "
                     + hot.member().id() + ". More nodes will not help a hot key.");
         } else if (busy) {
-            paragraphs.add(times + "Next: compare weights and racks in 'kvctl cluster status'.");
+            paragraphs.add(times + "Compare the weights and racks in 'kvctl cluster status'.");
         }
     }
 
@@ -179,9 +195,9 @@ final class Explanation {
                     boolean belowTarget = 100 * rate(node) < (double) settings.targetPercent() * settings.capacity();
                     paragraphs.add(
                             node.member().id() + " refused " + node.work().latePercent()
-                                    + " % of its operations, or answered them after 100 ms"
+                                    + " % of its operations, or took over 100 ms for them"
                                     + (belowTarget
-                                            ? ", although it is below the target: the capacity may be set too high."
+                                            ? ", although it is below the target. The capacity may be set too high."
                                             : "."));
                 });
     }

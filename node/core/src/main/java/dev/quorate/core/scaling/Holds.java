@@ -34,7 +34,7 @@ final class Holds {
 
     private void byOperators() {
         if (!ring.scaling().isOn()) {
-            add(HoldReason.OFF, true, "autoscaling is off: run 'kvctl autoscale set --most N'");
+            add(HoldReason.OFF, true, "autoscaling is off. Turn it on with 'kvctl autoscale set --most N'");
         }
         List<NodeId> staged = ring.staged().entrySet().stream()
                 .filter(change -> !(change.getValue() instanceof StagedChange.Join))
@@ -45,10 +45,10 @@ final class Holds {
                     HoldReason.CHANGES_STAGED,
                     true,
                     "changes are staged for " + Words.names(staged)
-                            + ": run 'kvctl cluster commit' or 'kvctl cluster clear'");
+                            + ". Run 'kvctl cluster commit' or 'kvctl cluster clear'");
         }
         if (ring.paused()) {
-            add(HoldReason.TRANSFERS_PAUSED, true, "transfers are paused: run 'kvctl cluster resume'");
+            add(HoldReason.TRANSFERS_PAUSED, true, "transfers are paused. Run 'kvctl cluster resume'");
         }
     }
 
@@ -58,11 +58,11 @@ final class Holds {
             add(
                     HoldReason.VOTERS_DOWN,
                     true,
-                    "no majority of the voters " + Words.names(ring.voters()) + " is up: start them");
+                    "no majority of the voters " + Words.names(ring.voters()) + " is up. Start those that are down");
         }
         List<NodeId> silent = ids(member -> !member.isDown() && member.work() == null);
         if (!silent.isEmpty() && SILENT_PART * silent.size() >= members.size()) {
-            add(HoldReason.WORK_UNKNOWN, true, "the work of " + Words.names(silent) + " is not known yet");
+            add(HoldReason.WORK_UNKNOWN, true, "the load of " + Words.names(silent) + " is not known yet");
         }
         if (!down.isEmpty()) {
             Duration wait = ring.scaling().downWait();
@@ -73,8 +73,8 @@ final class Holds {
                     HoldReason.NODE_DOWN,
                     lately,
                     Words.names(down) + (down.size() == 1 ? " is" : " are") + " down"
-                            + (lately ? ", and joins wait for " + Words.duration(wait) : "")
-                            + ": start or replace " + (down.size() == 1 ? "it" : "them"));
+                            + (lately ? ". Joins wait until a node has been down for " + Words.duration(wait) : "")
+                            + ". Start or replace " + Words.names(down));
         }
         long recovering = ring.moves().stream()
                 .filter(move -> move.kind() == Move.MoveKind.RECOVER)
@@ -85,7 +85,7 @@ final class Holds {
         List<NodeId> keepers = ids(member ->
                 !member.isDown() && member.work() != null && member.work().hintsWait());
         if (!keepers.isEmpty()) {
-            add(HoldReason.HINTS_WAIT, false, "hints wait on " + Words.names(keepers));
+            add(HoldReason.HINTS_WAIT, false, "the hints on " + Words.names(keepers) + " are not delivered yet");
         }
     }
 

@@ -116,8 +116,8 @@ final class RackTotals {
                 return new Hold(
                         Hold.HoldReason.DISK,
                         false,
-                        "with fewer nodes, " + member.id() + " would use " + Math.round(work.usedMiB() * grown)
-                                + " of its " + work.diskMiB() + " MiB");
+                        member.id() + " would then use " + Math.round(work.usedMiB() * grown) + " of its "
+                                + work.diskMiB() + " MiB of disk");
             }
         }
         return null;

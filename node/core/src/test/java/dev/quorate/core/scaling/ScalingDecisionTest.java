@@ -72,8 +72,10 @@ final class ScalingDecisionTest {
         cluster(4, new Work(5000, 5000, 5000, 0, 850, 1000, 0, 0, 0, false));
         change(edit -> edit.scaling(settings(30, 0, 0)));
         assertThat(decision().wanted()).isEqualTo(5);
-        assertThat(decision().explanation().get(0))
-                .contains("20,000 units", "Only disks count", "Needed: 5 nodes (5 for disks, at least 3, at most 30).");
+        assertThat(decision().explanation().get(0)).contains("20,000 units", "Only the disks decide");
+        assertThat(decision().explanation())
+                .contains(
+                        "The cluster needs 5 nodes. Its data fits on 5 nodes. It must have at least 3 nodes and at most 30.");
     }
 
     @Test
@@ -89,7 +91,7 @@ final class ScalingDecisionTest {
         change(edit -> edit.scaling(
                 new ScalingSettings(3, 30, 1000, 60, Duration.ofMinutes(2), Duration.ofHours(1), 11, NOW + 1)));
         assertThat(decision().wanted()).isEqualTo(11);
-        assertThat(decision().explanation()).contains("Adds 1 node: the settings ask for more.");
+        assertThat(decision().explanation()).contains("1 node should join now, because the settings ask for more.");
         change(edit -> edit.scaling(settings(30, 1000, 11)));
         assertThat(decision().wanted()).isEqualTo(8);
     }
@@ -190,7 +192,7 @@ final class ScalingDecisionTest {
         work.put(2, new Work(10, 10, 10, 0, 100, 140, 0, 0, 0, false));
         assertThat(decision().wanted()).isEqualTo(5);
         assertThat(decision().explanation())
-                .contains("Held back, leaves: with fewer nodes, n2 would use 125 of its 140 MiB.");
+                .contains("Autoscaling cannot remove nodes now, because n2 would then use 125 of its 140 MiB of disk.");
     }
 
     @Test
@@ -209,15 +211,37 @@ final class ScalingDecisionTest {
         cluster(5, steady(740));
         assertThat(decision().explanation())
                 .containsExactly(
-                        "5 nodes do 74 % of what they can: 3,700 of 5,000 units a second; the target is 60 %."
-                                + " Needed: 7 nodes (7 for traffic, 0 for disks, at least 3, at most 30).",
-                        "Adds 2 nodes: more were needed for 2 min.", "Held back: nothing.");
+                        "The cluster has 5 nodes and does 3,700 units of work a second. That is 74 % of its capacity of 5,000, and the target is 60 %.",
+                        "The cluster needs 7 nodes. Its data fits on 1 node, and its traffic on 7. It must have at least 3 nodes and at most 30.",
+                        "2 nodes should join now, because the cluster has needed more for 2 min.");
         cluster(5, new Work(100, 100, Work.NO_PEAK, NOW, 0, 0, 7, 0, 0, false));
         assertThat(decision().explanation())
                 .contains(
-                        "Removes none before 2027-01-15 09:00:00 UTC, 1 h after a node started, joined or left.",
-                        "n1 refused 7 % of its operations, or answered them after 100 ms, although it is below the"
-                                + " target: the capacity may be set too high.");
+                        "No node leaves before 2027-01-15 09:00:00 UTC, which is 1 h after a node last started, joined or left.",
+                        "n1 refused 7 % of its operations, or took over 100 ms for them, although it is below the"
+                                + " target. The capacity may be set too high.");
+    }
+
+    @Test
+    void givesNoFiguresBeforeANodeHasReportedItsLoad() {
+        cluster(3, steady(0));
+        work.clear();
+        assertThat(decision().explanation())
+                .containsExactly(
+                        "The cluster has 3 nodes, whose load is not known yet.",
+                        "The cluster needs 3 nodes. It must have at least 3 nodes and at most 30.",
+                        "No node needs to join or leave.",
+                        "Autoscaling cannot add or remove nodes now, because the load of n1, n2, n3 is not known yet.");
+    }
+
+    @Test
+    void saysWhatHoldsAChangeBackAndHowToGoOn() {
+        cluster(5, steady(740));
+        change(edit -> edit.paused(true));
+        assertThat(decision().explanation())
+                .endsWith(
+                        "2 nodes should join as soon as possible, because the cluster has needed more for 2 min.",
+                        "Autoscaling cannot add or remove nodes now, because transfers are paused. Run 'kvctl cluster resume'.");
     }
 
     private static Work steady(long demand) {

@@ -11,38 +11,52 @@ public final class Incidents {
     /** An incident is forgotten when its counter has rested for this long. */
     static final Duration REMEMBERED = Duration.ofMinutes(15);
 
-    private static final String READ_LOG = "report it, with the errors in the node's log";
+    private static final String READ_LOG = "Report this, with the errors in the node's log.";
 
     /** The events, each with its counter and the next step. */
     public enum IncidentKind {
         UNAVAILABLE(
                 "client_unavailable_total",
-                "Operations failed: too few replicas answered in time",
+                "Operations failed, because too few replicas answered in time.",
                 "kvctl cluster status"),
         OVERLOADED(
-                "client_overloaded_total", "Operations were refused: a node or a key was overloaded", "kvctl key hot"),
-        SLOW("client_slow_total", "Operations were slow; the log names the slow replicas", "kvctl key hot"),
-        SIBLINGS("siblings_refused_total", "Writes were refused: a key has too many siblings", "kvctl key resolve KEY"),
+                "client_overloaded_total",
+                "Operations were refused, because a node or a key was overloaded.",
+                "kvctl key hot"),
+        SLOW(
+                "client_slow_total",
+                "Operations were slow. The node's log names the replicas that they waited for.",
+                "kvctl key hot"),
+        SIBLINGS(
+                "siblings_refused_total",
+                "Writes were refused, because a key has too many siblings.",
+                "kvctl key resolve KEY"),
         DISCONNECTED(
                 "clients_disconnected_total",
-                "Clients were disconnected: they read no answers, or sent too much",
+                "Clients were disconnected, because they did not read their answers or sent too much.",
                 "kvctl top"),
-        PEER_LOST("peer_links_lost_total", "Connections to other nodes were lost", "kvctl cluster status --views"),
+        PEER_LOST("peer_links_lost_total", "Connections to other nodes were lost.", "kvctl cluster status --views"),
         HINTS_DROPPED(
-                "hints_dropped_total", "Hints were dropped: too many, or the disk was full", "kvctl repair start"),
-        DAMAGE_READ("records_damaged_total", "Reads found damaged records: check the disk", "kvctl repair status"),
+                "hints_dropped_total",
+                "Hints were dropped, because there were too many or the disk was full.",
+                "kvctl repair start"),
+        DAMAGE_READ("records_damaged_total", "Reads found damaged records. Check the disk.", "kvctl repair status"),
         DAMAGE_FOUND(
                 "scrub_records_damaged_total",
-                "The scrub found damaged records: check the disk",
+                "The regular check of the data found damaged records. Check the disk.",
                 "kvctl repair status"),
-        DENIED("access_denied_total", "Operations were refused: a right was missing", "kvctl user ls"),
-        STRANGERS("access_unknown_total", "Calls were refused: their credentials are of no user", "kvctl user ls"),
+        DENIED("access_denied_total", "Operations were refused, because their user lacks a right.", "kvctl user ls"),
+        STRANGERS(
+                "access_unknown_total", "Calls were refused, because they had no valid credentials.", "kvctl user ls"),
         HANDSHAKES(
                 "tls_connections_refused_total",
-                "Connections were refused: no TLS, or a wrong certificate",
+                "Connections were refused, because they did not use TLS or had a wrong certificate.",
                 "kvctl cluster status"),
-        DOT_CONFLICT("dot_conflict_total", "Two values had one version: a node was restored or copied", READ_LOG),
-        DEFECT("defects_total", "Operations failed because of a defect", READ_LOG);
+        DOT_CONFLICT(
+                "dot_conflict_total",
+                "Two values had the same version. A node may have started from a copy of a data directory.",
+                READ_LOG),
+        DEFECT("defects_total", "Operations failed because of a bug in Quorate.", READ_LOG);
 
         final String counter;
         public final String text;

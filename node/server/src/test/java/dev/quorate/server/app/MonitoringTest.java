@@ -172,7 +172,7 @@ class MonitoringTest {
         await().atMost(PATIENCE).untilAsserted(() -> {
             GetLoadResponse.Node third = load().getNodes(2);
             assertThat(third.getState()).isIn("SHUTDOWN", "DOWN");
-            assertThat(third.getNote()).matches(".*others hold [0-9]+ hints? for it");
+            assertThat(third.getNote()).matches(".*Other nodes hold [0-9]+ hints? for it\\.");
         });
     }
 }

@@ -112,24 +112,27 @@ public final class NodeReport {
     private void addConditions(NodeLoad.Builder load, boolean recovering) {
         if (core.state() == NodeState.DRAINING || core.state() == NodeState.OLD_COPY) {
             load.addProblems(Overview.condition(
-                    "Does not serve; it shuts down, or its log has the cause", "kvctl cluster status"));
+                    "The node serves no requests. Unless it is shutting down, look for the cause in its log.",
+                    "kvctl cluster status"));
         }
         if (metrics.value("storage_refuses_puts") > 0) {
-            load.addProblems(Overview.condition("Puts are refused: the disk is full", "kvctl cluster status"));
+            load.addProblems(
+                    Overview.condition("The node refuses puts, because its disk is full.", "kvctl cluster status"));
         } else if (load.getDiskUsed() > NEARLY_FULL) {
-            load.addProblems(Overview.condition("Less than 15 % of the disk is free", "kvctl cluster status"));
+            load.addProblems(Overview.condition("Less than 15 % of the disk is free.", "kvctl cluster status"));
         }
         if (recovering) {
             load.addProblems(Overview.condition(
-                    "Data is being restored from other nodes: stop none of them", "kvctl repair status"));
+                    "The node is restoring its data from the others. Do not stop any of them.", "kvctl repair status"));
         }
         if (metrics.value("tls_certificate_warnings") > 0) {
             load.addProblems(Overview.condition(
-                    "A certificate expires soon, or new files cannot be used", "kvctl cluster status"));
+                    "A certificate expires soon, or the changed certificate files cannot be used.",
+                    "kvctl cluster status"));
         }
         if (metrics.value("tombstones_waiting_seconds") > COLLECTION_OVERDUE.toSeconds()) {
             load.addProblems(Overview.condition(
-                    "Deleted keys have waited for their removal for over an hour", "kvctl cluster status"));
+                    "Deleted keys have waited over an hour for their space to be freed.", "kvctl cluster status"));
         }
     }
 

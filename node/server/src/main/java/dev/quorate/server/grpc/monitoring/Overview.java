@@ -115,15 +115,16 @@ record Overview(
         MemberView view = gossip.get(id);
         Duration silence = view == null ? null : view.age();
         if (!reports.containsKey(id) && notReaching(id).size() == reports.size() && silence != null) {
-            parts.add("for " + rough(silence));
+            parts.add("It has been silent for " + rough(silence) + ".");
         }
         long hints = reports.values().stream()
                 .mapToLong(load -> load.getHintsOrDefault(id.toString(), 0))
                 .sum();
         if (hints > 0) {
-            parts.add(String.format(Locale.ROOT, "others hold %,d %s for it", hints, hints == 1 ? "hint" : "hints"));
+            parts.add(String.format(
+                    Locale.ROOT, "Other nodes hold %,d %s for it.", hints, hints == 1 ? "hint" : "hints"));
         }
-        return String.join("; ", parts);
+        return String.join(" ", parts);
     }
 
     private static String rough(Duration time) {
@@ -173,8 +174,8 @@ record Overview(
         int lacking = slotsWithoutQuorum();
         if (lacking > 0) {
             all.add(condition(
-                    lacking + " of " + ring.table().slots() + " slots have no majority of their replicas that " + self
-                            + " reaches: strict reads of their keys fail there",
+                    self + " cannot reach a majority of the replicas in " + lacking + " of "
+                            + ring.table().slots() + " slots, so strict reads of their keys fail at this node.",
                     STATUS));
         }
         for (NodeEntry member : members) {
@@ -185,25 +186,28 @@ record Overview(
         }
         for (LinkLoad link : links) {
             if (link.getStateValue() >= LinkState.LINK_STATE_CONNECTING_VALUE) {
-                all.add(condition("The link to " + link.getName() + " is down: writes wait", "kvctl link status"));
+                all.add(condition(
+                        "The link to " + link.getName() + " is down. Writes will be sent when it is back.",
+                        "kvctl link status"));
             } else if (link.getLag().getSeconds() > LINK_BEHIND.toSeconds()) {
                 all.add(condition(
-                        "The link to " + link.getName() + " is more than a minute behind", "kvctl link status"));
+                        "The link to " + link.getName() + " is more than a minute behind.", "kvctl link status"));
             }
         }
         reports.forEach((id, load) -> load.getProblemsList()
                 .forEach(problem -> all.add(problem.toBuilder().clearNodes().addNodes(id.toString()))));
         if (ring.paused() && !ring.moves().isEmpty()) {
-            all.add(condition("Moves are paused", "kvctl cluster resume"));
+            all.add(condition("Moves of data between nodes are paused.", "kvctl cluster resume"));
         }
         if (!ring.staged().isEmpty()) {
-            Problem.Builder staged = condition("Staged changes wait for a commit", "kvctl cluster plan");
+            Problem.Builder staged = condition("Staged changes wait for you to commit them.", "kvctl cluster plan");
             ring.staged().keySet().forEach(id -> staged.addNodes(id.toString()));
             all.add(staged);
         }
         if (ring.level() < Feature.LATEST_LEVEL) {
             all.add(condition(
-                    "The cluster is at level " + ring.level() + " of " + Feature.LATEST_LEVEL,
+                    "Some features are not enabled, because the cluster is at level " + ring.level() + " of "
+                            + Feature.LATEST_LEVEL + ".",
                     "kvctl cluster upgrade"));
         }
         return all;
@@ -224,13 +228,16 @@ record Overview(
 
     private Problem.@Nullable Builder problemOf(NodeEntry member) {
         return switch (state(member)) {
-            case DOWN -> condition("Not reachable from any node that answers", STATUS);
-            case SHUTDOWN -> condition("Shut down; start it, or remove it", STATUS);
-            case UNKNOWN -> condition("No report; it is very busy, or runs an earlier release", STATUS);
+            case DOWN -> condition("The node is down. None of the nodes that answer can reach it.", STATUS);
+            case SHUTDOWN -> condition("The node was shut down. Start it again, or replace it.", STATUS);
+            case UNKNOWN ->
+                condition("The node sent no report. It may be very busy, or run an earlier release.", STATUS);
             default ->
                 notReaching(member.id()).isEmpty()
                         ? null
-                        : condition("Not reachable from some nodes; a connection is broken", STATUS + " --views");
+                        : condition(
+                                "Some nodes cannot reach this node. Check the network between them.",
+                                STATUS + " --views");
         };
     }
 

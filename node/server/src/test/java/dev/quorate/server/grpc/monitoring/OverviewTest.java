@@ -73,7 +73,8 @@ class OverviewTest {
                 IDS.get(2),
                 new MemberView(IDS.get(2), MemberView.Verdict.ALIVE, 0, Duration.ofSeconds(2), List.of(), 0, null));
         assertThat(stateOfThird()).isEqualTo("DOWN");
-        assertThat(picture().getNodes(2).getNote()).isEqualTo("for 2 s; others hold 1,204 hints for it");
+        assertThat(picture().getNodes(2).getNote())
+                .isEqualTo("It has been silent for 2 s. Other nodes hold 1,204 hints for it.");
         assertThat(picture().getProblemsList())
                 .extracting(Problem::getNodesList, Problem::getNext)
                 .containsExactly(tuple(List.of("n3"), "kvctl cluster status"));
@@ -91,7 +92,8 @@ class OverviewTest {
     @Test
     void theLossOfAQuorumComesFirst() {
         report(1, ready().addUnreachable("n2").addUnreachable("n3"));
-        assertThat(picture().getProblems(0).getText()).startsWith("2 of 2 slots have no majority");
+        assertThat(picture().getProblems(0).getText())
+                .startsWith("n1 cannot reach a majority of the replicas in 2 of 2 slots");
         assertThat(picture().getProblems(1).getNodesList()).containsExactly("n2", "n3");
     }
 
