@@ -26,8 +26,8 @@ abstract class WriteCommand extends KeyCommand {
                     + " it returned.";
 
     static final String PLAIN_TERMS =
-            " whichever client wrote them. That needs the bucket's default policy for blind writes,"
-                    + " cluster level 3, and a majority of the owners for both writes. --report and -o json confirm it as"
+            " whichever client wrote them. That needs the bucket's default policy for blind writes"
+                    + " and a majority of the owners for both writes. --report and -o json confirm it as"
                     + " 'overwrote'.";
 
     static final String IF_CURRENT =
