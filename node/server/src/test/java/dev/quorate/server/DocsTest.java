@@ -70,12 +70,16 @@ class DocsTest {
 
     @Test
     void everyRuleThatTheCodeCitesExists() throws IOException {
-        List<String> rules = found("(?m)^(?:##|-) ([A-Z][0-9]+)\\. ", ROOT.resolve("docs/internals/rules.md"));
+        List<String> rules = new ArrayList<>();
+        List<String> mentioned = new ArrayList<>();
+        for (Path page : files(ROOT.resolve("docs/internals"), ".md")) {
+            rules.addAll(found("(?m)^(?:###|-) ([A-Z][0-9]+)\\. ", page));
+            mentioned.addAll(found("\\b(A[0-9]+)\\b", page));
+        }
+        assertThat(rules).doesNotHaveDuplicates().containsAll(mentioned);
         for (Path source : files(ROOT, ".java")) {
             assertThat(citedRules(Files.readString(source))).as("%s", source).isSubsetOf(rules);
         }
-        assertThat(found("\\b(A[0-9]+)\\b", ROOT.resolve("docs/internals/protocols.md")))
-                .isSubsetOf(rules);
     }
 
     @Test
