@@ -15,6 +15,7 @@ import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.quorate.core.runtime.LoadShedder;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,12 @@ import org.junit.jupiter.api.Test;
 /** Each means of talking to the world has one package that knows it, so that it can change alone. */
 class ArchitectureTest {
     private static final String SERVER = "dev.quorate.server";
+
+    /** Each package may use only those before it. */
+    private static final List<String> GRPC_PACKAGES = Stream.of(
+                    "grpc", "grpc.monitoring", "grpc.calls", "grpc.peer", "grpc.kv", "grpc.join", "grpc.admin")
+            .map(name -> SERVER + "." + name)
+            .toList();
 
     private static final JavaClasses CLASSES =
             new ClassFileImporter().withImportOption(DO_NOT_INCLUDE_TESTS).importPackages(SERVER);
@@ -40,6 +47,26 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage("dev.quorate.proto..", "com.google.protobuf..", "com.google.rpc..")
                 .check(CLASSES);
+    }
+
+    @Test
+    void everyGrpcPackageHasAPlaceInTheOrder() {
+        assertThat(CLASSES.stream().map(JavaClass::getPackageName).distinct())
+                .filteredOn(name -> name.startsWith(SERVER + ".grpc"))
+                .containsExactlyInAnyOrderElementsOf(GRPC_PACKAGES);
+    }
+
+    @Test
+    void grpcPackagesUseOnlyEarlierOnes() {
+        for (int later = 1; later < GRPC_PACKAGES.size(); later++) {
+            noClasses()
+                    .that()
+                    .resideInAnyPackage(GRPC_PACKAGES.subList(0, later).toArray(String[]::new))
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage(GRPC_PACKAGES.get(later))
+                    .check(CLASSES);
+        }
     }
 
     @Test

@@ -6,7 +6,7 @@ import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
 import dev.quorate.proto.peer.v1.MembershipServiceGrpc;
 import dev.quorate.proto.peer.v1.ReplicaServiceGrpc;
-import dev.quorate.server.grpc.Listening;
+import dev.quorate.server.grpc.calls.Listening;
 import io.grpc.BindableService;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;

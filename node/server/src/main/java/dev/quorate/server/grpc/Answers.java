@@ -14,35 +14,36 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Ends a call that has one answer. The methods return whether it succeeded, so that they fit the branches of a {@code match}. */
-final class Answers {
+public final class Answers {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
     /** For the way of the answer. */
     private static final Duration MARGIN = Duration.ofMillis(50);
 
     private Answers() {}
 
-    static <T> boolean send(StreamObserver<T> observer, T response) {
+    public static <T> boolean send(StreamObserver<T> observer, T response) {
         observer.onNext(response);
         observer.onCompleted();
         return true;
     }
 
-    static boolean fail(StreamObserver<?> observer, Status status) {
+    public static boolean fail(StreamObserver<?> observer, Status status) {
         observer.onError(StatusMapping.exception(status));
         return false;
     }
 
-    static boolean fail(StreamObserver<?> observer, Failure failure) {
+    public static boolean fail(StreamObserver<?> observer, Failure failure) {
         return fail(observer, StatusMapping.of(failure));
     }
 
     /** A field of the request is wrong. */
-    static boolean invalid(StreamObserver<?> observer, String field, @Nullable String why) {
+    public static boolean invalid(StreamObserver<?> observer, String field, @Nullable String why) {
         return fail(observer, StatusMapping.invalidRequest(field, String.valueOf(why)));
     }
 
     /** Answers a change of the ring: with the response for the new ring, or with the reason why there is none. */
-    static <T> Consumer<ChangeOutcome> onceCommitted(StreamObserver<T> observer, Function<RingState, T> response) {
+    public static <T> Consumer<ChangeOutcome> onceCommitted(
+            StreamObserver<T> observer, Function<RingState, T> response) {
         return outcome -> outcome.match(
                 committed -> send(observer, response.apply(committed.ring())),
                 rejection -> fail(observer, StatusMapping.of(rejection)),
@@ -50,7 +51,7 @@ final class Answers {
     }
 
     /** The time for a change of the ring: until the caller's deadline, so that operators can allow more time. */
-    static Duration patience() {
+    public static Duration patience() {
         Deadline deadline = Context.current().getDeadline();
         if (deadline == null) {
             return PATIENCE;

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * to three times: as the message, and encoded again with the details. Names from requests, and lists that grow with the cluster, have no limit of their own,
  * so they get one here.
  */
-final class BoundedStatus {
+public final class BoundedStatus {
     static final String DOMAIN = "quorate.dev";
 
     /** Of one detail. */
@@ -73,7 +73,7 @@ final class BoundedStatus {
     }
 
     /** Cuts a list after one of its entries, and adds how many are missing. */
-    static String shorten(String value) {
+    public static String shorten(String value) {
         if (value.length() <= DETAIL_CHARS) {
             return value;
         }

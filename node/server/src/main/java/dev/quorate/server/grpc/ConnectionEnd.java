@@ -10,13 +10,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param status of a node that has left or was removed; null for other causes, and from earlier releases
  */
-record ConnectionEnd(Reason reason, String text, @Nullable NodeStatus status) {
-    ConnectionEnd(Reason reason, String text) {
+public record ConnectionEnd(
+        Reason reason, String text, @Nullable NodeStatus status) {
+    public ConnectionEnd(Reason reason, String text) {
         this(reason, text, null);
     }
 
     /** Refusals have the names of their published reasons. */
-    enum Reason {
+    public enum Reason {
         /** The connection failed, or one of the nodes closed it. */
         CLOSED,
         /** The two nodes belong to different clusters, or differ in settings that must be equal. */
@@ -26,7 +27,7 @@ record ConnectionEnd(Reason reason, String text, @Nullable NodeStatus status) {
     }
 
     /** From the status with which the stream to that address ended. */
-    static ConnectionEnd of(String address, Throwable thrown) {
+    public static ConnectionEnd of(String address, Throwable thrown) {
         Status status = Status.fromThrowable(thrown);
         String description = String.valueOf(status.getDescription());
         if (status.getCode() == Status.Code.FAILED_PRECONDITION) {
@@ -51,7 +52,7 @@ record ConnectionEnd(Reason reason, String text, @Nullable NodeStatus status) {
     }
 
     /** What is wrong with TLS between two nodes of one cluster, in words that follow the other's address. */
-    static String withMember(Handshakes.Mismatch mismatch, Throwable thrown) {
+    public static String withMember(Handshakes.Mismatch mismatch, Throwable thrown) {
         return mismatch
                 + switch (mismatch) {
                     case NO_TLS -> ": set tls.ca there";
@@ -63,7 +64,7 @@ record ConnectionEnd(Reason reason, String text, @Nullable NodeStatus status) {
     }
 
     /** The message of the innermost cause, because gRPC's own "io exception" says nothing. */
-    static String rootCause(Status status) {
+    public static String rootCause(Status status) {
         String message = status.getDescription();
         for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
             message = cause.getMessage();
@@ -71,11 +72,11 @@ record ConnectionEnd(Reason reason, String text, @Nullable NodeStatus status) {
         return String.valueOf(message);
     }
 
-    static ConnectionEnd closed(String text) {
+    public static ConnectionEnd closed(String text) {
         return new ConnectionEnd(Reason.CLOSED, text);
     }
 
-    static ConnectionEnd mismatch(String text) {
+    public static ConnectionEnd mismatch(String text) {
         return new ConnectionEnd(Reason.CLUSTER_MISMATCH, text);
     }
 

@@ -38,7 +38,7 @@ public final class Defects {
      * Runs a task of one connection or call on the event loop, where an exception would end the process. Such a task can leave only the connection or the call in a wrong
      * state, so an exception ends only that.
      */
-    void confine(String operation, Runnable task, Runnable end) {
+    public void confine(String operation, Runnable task, Runnable end) {
         try {
             task.run();
         } catch (RuntimeException thrown) {
@@ -53,7 +53,7 @@ public final class Defects {
     }
 
     /** Logs the exception and returns the status for the caller. */
-    Status report(String operation, Throwable thrown) {
+    public Status report(String operation, Throwable thrown) {
         String id = node + "-" + Long.toHexString(boot.getAsLong()) + "-" + ++last;
         counted.increment();
         if (traces.permits(operation + thrown.getClass())) {

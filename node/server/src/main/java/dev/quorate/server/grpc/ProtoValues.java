@@ -11,26 +11,26 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Between core's plain values and protobuf's. Bytes need no copy on the way out, one on the way in. */
-final class ProtoValues {
+public final class ProtoValues {
     private ProtoValues() {}
 
     /** Shares the array: both sides are immutable. */
-    static ByteString wrap(Bytes bytes) {
+    public static ByteString wrap(Bytes bytes) {
         return UnsafeByteOperations.unsafeWrap(bytes.unsafeArray());
     }
 
-    static Bytes copyOf(ByteString bytes) {
+    public static Bytes copyOf(ByteString bytes) {
         return Bytes.owning(bytes.toByteArray());
     }
 
-    static Timestamp timestamp(long epochMillis) {
+    public static Timestamp timestamp(long epochMillis) {
         return Timestamp.newBuilder()
                 .setSeconds(Math.floorDiv(epochMillis, 1000L))
                 .setNanos((int) Math.floorMod(epochMillis, 1000L) * 1_000_000)
                 .build();
     }
 
-    static Duration duration(long nanos) {
+    public static Duration duration(long nanos) {
         return Duration.newBuilder()
                 .setSeconds(nanos / 1_000_000_000)
                 .setNanos((int) (nanos % 1_000_000_000))
@@ -38,12 +38,12 @@ final class ProtoValues {
     }
 
     /** Null if it is absent. One that exceeds the range of the type stays far beyond every limit. */
-    static java.time.@Nullable Duration duration(boolean present, Duration message) {
+    public static java.time.@Nullable Duration duration(boolean present, Duration message) {
         long seconds = Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, message.getSeconds()));
         return present ? java.time.Duration.ofSeconds(seconds, message.getNanos()) : null;
     }
 
-    static List<String> names(Collection<NodeId> nodes) {
+    public static List<String> names(Collection<NodeId> nodes) {
         return nodes.stream().map(NodeId::toString).toList();
     }
 }

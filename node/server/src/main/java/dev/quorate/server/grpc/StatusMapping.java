@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * The only place that chooses status codes and writes the messages of failures: what happened, with the numbers, and the next step. Programs
  * read the code, {@code ErrorInfo.reason} and its metadata; people read the message.
  */
-final class StatusMapping {
+public final class StatusMapping {
 
     /** Which operations may have been applied when one message of a stream is refused and the stream ends. */
     private static final String REST_OF_STREAM =
@@ -38,12 +38,12 @@ final class StatusMapping {
 
     private StatusMapping() {}
 
-    static Status of(Failure failure) {
+    public static Status of(Failure failure) {
         Form form = form(failure);
         return status(form, failure.kind().name(), failure.details());
     }
 
-    static StatusRuntimeException exception(Failure failure) {
+    public static StatusRuntimeException exception(Failure failure) {
         return StatusProto.toStatusRuntimeException(of(failure));
     }
 
@@ -55,12 +55,12 @@ final class StatusMapping {
     }
 
     /** The caller and this node belong to different clusters, or differ in settings that must be equal. */
-    static Status clusterMismatch(String difference) {
+    public static Status clusterMismatch(String difference) {
         return status(refused(difference), "CLUSTER_MISMATCH", Map.of());
     }
 
     /** For the other end of a peer's stream, which reads it with {@link ConnectionEnd#of}. */
-    static Status of(ConnectionEnd end) {
+    public static Status of(ConnectionEnd end) {
         return switch (end.reason()) {
             case CLOSED -> streamEnded(end.text());
             case CLUSTER_MISMATCH -> clusterMismatch(end.text());
@@ -75,7 +75,7 @@ final class StatusMapping {
     }
 
     /** A node may not join. */
-    static Status joinRefused(String words) {
+    public static Status joinRefused(String words) {
         return status(new Form(Code.PERMISSION_DENIED, words), "JOIN_REFUSED", Map.of());
     }
 
@@ -83,32 +83,32 @@ final class StatusMapping {
      * @param words name the cluster that exists
      * @param byFiles whether founding files made it
      */
-    static Status alreadyFounded(String words, boolean byFiles) {
+    public static Status alreadyFounded(String words, boolean byFiles) {
         return status(
                 new Form(Code.ALREADY_EXISTS, words), "ALREADY_FOUNDED", Map.of("founded", byFiles ? "files" : "init"));
     }
 
     /** The answer of a node without a ring to all that needs one. */
-    static Status notFounded() {
+    public static Status notFounded() {
         String words =
                 "This node belongs to no cluster yet. Nothing was done: found one with 'kvctl cluster init', or see in the node's log why no seed admits it.";
         return status(unavailable(1000, words), "NODE_STARTING", Map.of("cause", NO_CLUSTER));
     }
 
     /** @param obstacle what keeps the node from founding a cluster with the caller */
-    static Status notFounded(String obstacle, String words) {
+    public static Status notFounded(String obstacle, String words) {
         return status(unavailable(1000, words), "NODE_STARTING", Map.of("cause", NO_CLUSTER, "obstacle", obstacle));
     }
 
-    static boolean isNotFounded(Throwable thrown) {
+    public static boolean isNotFounded(Throwable thrown) {
         return detailOf(thrown, "cause").equals(NO_CLUSTER);
     }
 
-    static boolean onlyWaits(Throwable thrown) {
+    public static boolean onlyWaits(Throwable thrown) {
         return isNotFounded(thrown) && detailOf(thrown, "obstacle").isEmpty();
     }
 
-    static Status seedsUnavailable(String problems) {
+    public static Status seedsUnavailable(String problems) {
         return status(
                 unavailable(
                         1000,
@@ -118,25 +118,25 @@ final class StatusMapping {
                 Map.of());
     }
 
-    static Status foundingRefused(String because) {
+    public static Status foundingRefused(String because) {
         return status(refused("No cluster was founded: " + because + "."), "CHANGE_REFUSED", Map.of());
     }
 
-    static Status of(Denial denial) {
+    public static Status of(Denial denial) {
         Code code = denial.isOfKnownUser() ? Code.PERMISSION_DENIED : Code.UNAUTHENTICATED;
         return status(new Form(code, denial.words()), reasonOf(denial), denial.details());
     }
 
-    static String reasonOf(Denial denial) {
+    public static String reasonOf(Denial denial) {
         return denial.isOfKnownUser() ? "RIGHT_MISSING" : "TOKEN_UNKNOWN";
     }
 
     /** A field in the request of an operator, or of a node that joins, is wrong. */
-    static Status invalidRequest(String field, String why) {
+    public static Status invalidRequest(String field, String why) {
         return of(invalidField(field, why));
     }
 
-    static Failure invalidField(String field, String why) {
+    public static Failure invalidField(String field, String why) {
         return Failure.of(Failure.Kind.REQUEST_INVALID).with("field", field).with("cause", why);
     }
 
@@ -145,7 +145,7 @@ final class StatusMapping {
      *
      * @param stream whether the call may have sent other messages before
      */
-    static Status messageTooLarge(int limit, boolean stream) {
+    public static Status messageTooLarge(int limit, boolean stream) {
         String message = "The message is larger than the limit of " + limit + " bytes. "
                 + (stream ? REST_OF_STREAM : "Nothing was written")
                 + ": send fewer operations at once, or smaller values.";
@@ -156,7 +156,7 @@ final class StatusMapping {
     }
 
     /** The headers of a call are too large. */
-    static Status metadataTooLarge(long bytes, int limit) {
+    public static Status metadataTooLarge(long bytes, int limit) {
         String message = "The metadata of the call has " + bytes + " bytes, more than the limit of " + limit
                 + ". Nothing was done: send less metadata; the node needs only a token.";
         return status(
@@ -166,21 +166,21 @@ final class StatusMapping {
     }
 
     /** A stream is ended while a message arrives. */
-    static Status noRoomInStream() {
+    public static Status noRoomInStream() {
         String message = "Overloaded: too many large requests arrive at once. " + REST_OF_STREAM
                 + ": read the keys before you write again, and open a new stream after the delay in RetryInfo.";
         return status(new Form(Code.RESOURCE_EXHAUSTED, 100, "", message), "OVERLOADED", Map.of());
     }
 
     /** The request is compressed in a way that this node cannot read. */
-    static Status unknownEncoding(String encoding) {
+    public static Status unknownEncoding(String encoding) {
         String message = "This node cannot read the compression '" + BoundedStatus.shorten(encoding)
                 + "'. Nothing was done: send the request uncompressed, or with gzip.";
         return status(new Form(Code.UNIMPLEMENTED, message), "NOT_BUILT", Map.of("encoding", encoding));
     }
 
     /** No service of the port has the method. */
-    static Status unknownMethod(String method) {
+    public static Status unknownMethod(String method) {
         String port = method.startsWith("quorate.kv.")
                 ? "not a client port of a node"
                 : method.startsWith("quorate.admin.")
@@ -193,7 +193,7 @@ final class StatusMapping {
     }
 
     /** The ring was not changed. */
-    static Status of(Rejection rejection) {
+    public static Status of(Rejection rejection) {
         Details d = new Details(rejection.details());
         String why = d.inParentheses();
         Form form = switch (rejection.reason()) {
@@ -330,7 +330,7 @@ final class StatusMapping {
     }
 
     /** It is unknown whether the ring was changed. */
-    static Status of(ChangeOutcome.Unknown unknown) {
+    public static Status of(ChangeOutcome.Unknown unknown) {
         String why = new Details(unknown.because().details()).inParentheses();
         Form form = unavailable(
                 1000,
@@ -342,7 +342,7 @@ final class StatusMapping {
     }
 
     /** The published reason in the status of another node; empty if it has none. */
-    static String reasonOf(Throwable thrown) {
+    public static String reasonOf(Throwable thrown) {
         return info(thrown).map(ErrorInfo::getReason).orElse("");
     }
 
@@ -369,21 +369,21 @@ final class StatusMapping {
     }
 
     /** The first message of a peer stream is not the greeting. */
-    static Status peerProtocolBroken(String how) {
+    public static Status peerProtocolBroken(String how) {
         return status(invalid("greeting", how), "REQUEST_INVALID", Map.of());
     }
 
     /** A newer stream of the same peer took this one's place, or the node stops. */
-    static Status streamEnded(String why) {
+    public static Status streamEnded(String why) {
         return status(new Form(Code.UNAVAILABLE, 1, "", why), "NODE_DRAINING", Map.of());
     }
 
     /** Not {@link #streamEnded}, whose reason tells clients that operations without an outcome were not begun. */
-    static Status streamFailed(String why) {
+    public static Status streamFailed(String why) {
         return status(new Form(Code.INTERNAL, why), "INTERNAL", Map.of());
     }
 
-    static StatusRuntimeException exception(Status status) {
+    public static StatusRuntimeException exception(Status status) {
         return StatusProto.toStatusRuntimeException(status);
     }
 

@@ -1,4 +1,7 @@
-/** The gRPC services for clients, peers and operators. Other packages use no generated protobuf types. */
+/**
+ * What all gRPC services share: statuses, answers, and conversions of plain values. The services are in the packages below, by who calls them. No
+ * other package of the server uses generated protobuf types.
+ */
 @NullMarked
 package dev.quorate.server.grpc;
 

@@ -22,7 +22,7 @@ import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
-import dev.quorate.server.grpc.ClusterSettings;
+import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.system.JoinedFile;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Files;

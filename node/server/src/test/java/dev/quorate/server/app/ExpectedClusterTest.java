@@ -10,7 +10,7 @@ import dev.quorate.proto.admin.v1.GetClusterRequest;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PutRequest;
-import dev.quorate.server.grpc.ExpectedCluster;
+import dev.quorate.server.grpc.calls.ExpectedCluster;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;

@@ -1,0 +1,64 @@
+package dev.quorate.server.grpc.admin;
+
+import dev.quorate.core.WholeNode;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.runtime.Clock;
+import dev.quorate.core.topology.Rejection;
+import dev.quorate.proto.admin.v1.AutoscaleServiceGrpc;
+import dev.quorate.proto.admin.v1.GetAutoscaleRequest;
+import dev.quorate.proto.admin.v1.GetAutoscaleResponse;
+import dev.quorate.proto.admin.v1.UpdateAutoscaleRequest;
+import dev.quorate.proto.admin.v1.UpdateAutoscaleResponse;
+import dev.quorate.server.grpc.Answers;
+import dev.quorate.server.grpc.StatusMapping;
+import io.grpc.stub.StreamObserver;
+
+/** Tells how many nodes the cluster needs, and changes the settings for that. Runs on the event loop. */
+public final class AutoscaleGrpcService extends AutoscaleServiceGrpc.AutoscaleServiceImplBase {
+    private final NodeId self;
+    private final WholeNode whole;
+    private final Clock clock;
+
+    public AutoscaleGrpcService(NodeId self, WholeNode whole, Clock clock) {
+        this.self = self;
+        this.whole = whole;
+        this.clock = clock;
+    }
+
+    @Override
+    public void getAutoscale(GetAutoscaleRequest request, StreamObserver<GetAutoscaleResponse> observer) {
+        RingState ring = whole.ring().state();
+        if (!ring.allows(Feature.SCALING)) {
+            Answers.fail(observer, StatusMapping.of(Rejection.levelTooLow("Autoscaling", Feature.SCALING, ring)));
+            return;
+        }
+        Answers.send(
+                observer,
+                ScalingCodec.decision(whole.autoscaling().decision())
+                        .setNode(self.toString())
+                        .setRingVersion(ring.version().packed())
+                        .setSettings(ScalingCodec.settings(ring.scaling(), nowSeconds()))
+                        .build());
+    }
+
+    @Override
+    public void updateAutoscale(UpdateAutoscaleRequest request, StreamObserver<UpdateAutoscaleResponse> observer) {
+        long nowSeconds = nowSeconds();
+        whole.topology()
+                .updateScaling(
+                        now -> ScalingCodec.changed(now, request.getSettings(), nowSeconds),
+                        Answers.patience(),
+                        Answers.onceCommitted(
+                                observer,
+                                ring -> UpdateAutoscaleResponse.newBuilder()
+                                        .setRingVersion(ring.version().packed())
+                                        .setSettings(ScalingCodec.settings(ring.scaling(), nowSeconds))
+                                        .build()));
+    }
+
+    private long nowSeconds() {
+        return clock.wallMillis() / 1000;
+    }
+}

@@ -1,0 +1,170 @@
+package dev.quorate.server.grpc.admin;
+
+import dev.quorate.certificates.Pem;
+import dev.quorate.core.NodeCore;
+import dev.quorate.core.link.LinkStatus;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Check;
+import dev.quorate.core.peer.ClusterGreeting;
+import dev.quorate.core.peer.LinkTransport.Contact;
+import dev.quorate.core.ring.ClusterLink;
+import dev.quorate.core.ring.HostPort;
+import dev.quorate.core.topology.ChangeOutcome;
+import dev.quorate.core.topology.Rejection;
+import dev.quorate.core.topology.Topology;
+import dev.quorate.proto.admin.v1.AddLinkRequest;
+import dev.quorate.proto.admin.v1.AddLinkResponse;
+import dev.quorate.proto.admin.v1.Link;
+import dev.quorate.proto.admin.v1.LinkServiceGrpc;
+import dev.quorate.proto.admin.v1.ListLinksRequest;
+import dev.quorate.proto.admin.v1.ListLinksResponse;
+import dev.quorate.proto.admin.v1.RemoveLinkRequest;
+import dev.quorate.proto.admin.v1.RemoveLinkResponse;
+import dev.quorate.server.grpc.Answers;
+import dev.quorate.server.grpc.ProtoValues;
+import dev.quorate.server.grpc.StatusMapping;
+import dev.quorate.server.grpc.calls.AccessInterceptor;
+import dev.quorate.server.grpc.monitoring.NodeReport;
+import dev.quorate.server.grpc.peer.LinkGrpcTransport;
+import dev.quorate.server.grpc.peer.LinkPort;
+import io.grpc.Context;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/** Adds, removes and shows the links to other clusters. Runs on the event loop. */
+public final class LinkGrpcService extends LinkServiceGrpc.LinkServiceImplBase {
+    private final NodeCore core;
+    private final LinkPort port;
+    private final LinkGrpcTransport transport;
+
+    public LinkGrpcService(NodeCore core, LinkPort port, LinkGrpcTransport transport) {
+        this.core = core;
+        this.port = port;
+        this.transport = transport;
+    }
+
+    @Override
+    public void addLink(AddLinkRequest request, StreamObserver<AddLinkResponse> observer) {
+        ClusterLink unknown;
+        try {
+            Check.argument(request.getAddressesCount() > 0, "it needs a peer address of the other cluster");
+            request.getAddressesList().forEach(HostPort::parseForOthers);
+            unknown = new ClusterLink(request.getName(), "", 0, request.getAddressesList(), authority(request));
+        } catch (IllegalArgumentException | IOException unusable) {
+            Answers.invalid(observer, "link", unusable.getMessage());
+            return;
+        }
+        Context call = Context.current();
+        // The rest of the time is for the voters.
+        Duration timeout = Answers.patience().multipliedBy(3).dividedBy(4);
+        transport.probe(port, unknown, timeout, contact -> {
+            if (contact instanceof Contact.Missing missing) {
+                String because = missing.refused()
+                        ? missing.reason()
+                        : "no node of " + unknown.name() + " answers (" + missing.reason()
+                                + "); give the peer addresses of running nodes, port 7401 by default";
+                Answers.fail(
+                        observer,
+                        StatusMapping.of(
+                                Rejection.of(Rejection.Reason.LINK_REFUSED).with("because", because)));
+            } else if (contact instanceof Contact.Greeted greeted && !call.isCancelled()) {
+                port.ofAllLoops(
+                        true,
+                        own -> call.run(() -> add(request, unknown.authority(), own, greeted.greeting(), observer)));
+            }
+        });
+    }
+
+    /** Only certificates enter the ring, even if a key was sent with them. */
+    private Bytes authority(AddLinkRequest request) throws IOException {
+        if (request.getAuthority().isEmpty()) {
+            return core.whole().ring().state().links().stream()
+                    .filter(link -> link.name().equals(request.getName()))
+                    .map(ClusterLink::authority)
+                    .findFirst()
+                    .orElse(Bytes.EMPTY);
+        }
+        Check.argument(
+                transport.hasTls(),
+                "its authority is of no use, since " + port.self() + " has no TLS: set tls.ca first");
+        Pem pem = Pem.parse("its authority", request.getAuthorityBytes().toByteArray());
+        Check.argument(!pem.certificates().isEmpty(), "its authority holds no certificate");
+        return Bytes.owning(Pem.text(pem.certificates()).getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private void add(
+            AddLinkRequest request,
+            Bytes authority,
+            ClusterGreeting own,
+            ClusterGreeting theirs,
+            StreamObserver<AddLinkResponse> observer) {
+        ClusterLink link = new ClusterLink(
+                request.getName(), theirs.clusterId(), theirs.number(), request.getAddressesList(), authority);
+        Consumer<ChangeOutcome> done = Answers.onceCommitted(
+                observer,
+                ring -> AddLinkResponse.newBuilder()
+                        .setRingVersion(ring.version().packed())
+                        .setLinkedBack(theirs.linksToYou())
+                        .build());
+        Topology topology = core.whole().topology();
+        AccessInterceptor.credential()
+                .changing(() -> topology.addLink(link, own, theirs, request.getMerge(), Answers.patience(), done));
+    }
+
+    @Override
+    public void removeLink(RemoveLinkRequest request, StreamObserver<RemoveLinkResponse> observer) {
+        Consumer<ChangeOutcome> done = Answers.onceCommitted(
+                observer,
+                ring -> RemoveLinkResponse.newBuilder()
+                        .setRingVersion(ring.version().packed())
+                        .build());
+        core.whole().topology().removeLink(request.getName(), Answers.patience(), done);
+    }
+
+    @Override
+    public void listLinks(ListLinksRequest request, StreamObserver<ListLinksResponse> observer) {
+        ListLinksResponse.Builder response =
+                ListLinksResponse.newBuilder().setNode(port.self().toString());
+        core.ask(shard -> shard.links().status(), all -> {
+            LinkStatus.sum(all).forEach(status -> response.addLinks(message(status)));
+            Answers.send(observer, response.build());
+        });
+    }
+
+    private static Link.Builder message(LinkStatus status) {
+        LinkStatus.Sending sending = status.sending();
+        LinkStatus.Comparing comparing = status.comparing();
+        Link.Builder message = Link.newBuilder()
+                .setName(status.link().name())
+                .setClusterId(status.link().clusterId())
+                .setClusterNumber(status.link().number())
+                .addAllAddresses(status.link().addresses())
+                .setState(NodeReport.stateOf(status))
+                .setReason(status.reason())
+                .setLag(ProtoValues.duration(sending.lag().toNanos()))
+                .setWaitingKeys(sending.waitingKeys())
+                .setSentBytesPerSecond(sending.bytesPerSecond())
+                .setDifferedKeys(comparing.differedKeys())
+                .setComparing(comparing.active())
+                .setComparedPercent(comparing.percent());
+        if (status.roundTrip() != null) {
+            message.setRoundTrip(ProtoValues.duration(status.roundTrip().toNanos()));
+        }
+        if (comparing.completedAgo() != null) {
+            message.setComparedAgo(ProtoValues.duration(comparing.completedAgo().toNanos()));
+        }
+        status.skippedBuckets()
+                .forEach((name, reason) -> message.addSkippedBuckets(
+                        Link.SkippedBucket.newBuilder().setName(name).setReason(reason)));
+        for (LinkStatus.StuckKey key : sending.stuck()) {
+            message.addStuckKeys(Link.StuckKey.newBuilder()
+                    .setBucket(key.bucket())
+                    .setKey(ProtoValues.wrap(key.key()))
+                    .setReason(key.reason()));
+        }
+        return message;
+    }
+}

@@ -1,0 +1,140 @@
+package dev.quorate.server.grpc.admin;
+
+import dev.quorate.core.NodeCore;
+import dev.quorate.core.NodeState;
+import dev.quorate.core.antientropy.RepairStatus;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.runtime.Clock;
+import dev.quorate.proto.admin.v1.GetConfigRequest;
+import dev.quorate.proto.admin.v1.GetConfigResponse;
+import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
+import dev.quorate.proto.admin.v1.GetNodeMetricsResponse;
+import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
+import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
+import dev.quorate.proto.admin.v1.GetNodeStatusResponse.Recovery;
+import dev.quorate.proto.admin.v1.NodeServiceGrpc;
+import dev.quorate.server.grpc.Answers;
+import dev.quorate.server.grpc.ProtoValues;
+import dev.quorate.server.lmdb.StorageStats;
+import dev.quorate.server.metrics.NodeMetrics;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Shows operators the state of this node. */
+public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
+
+    private final String node;
+    private final String version;
+    private final NodeCore core;
+    private final NodeMetrics metrics;
+    private final Clock clock;
+    private final long startedNanos;
+    private final Supplier<StorageStats> storage;
+    private final Supplier<CompletionStage<String>> metricsText;
+    private final String configYaml;
+    private final String monitoringAddress;
+
+    /**
+     * @param metricsText called on the loop, completes there
+     * @param configYaml the effective settings, without secrets
+     */
+    public NodeGrpcService(
+            String node,
+            String version,
+            NodeCore core,
+            NodeMetrics metrics,
+            Supplier<StorageStats> storage,
+            Supplier<CompletionStage<String>> metricsText,
+            String configYaml,
+            String monitoringAddress) {
+        this.monitoringAddress = monitoringAddress;
+        this.node = node;
+        this.version = version;
+        this.core = core;
+        this.metrics = metrics;
+        this.clock = core.shard().replica().node().clock();
+        this.startedNanos = clock.nanos();
+        this.storage = storage;
+        this.metricsText = metricsText;
+        this.configYaml = configYaml;
+    }
+
+    @Override
+    public void getNodeStatus(GetNodeStatusRequest request, StreamObserver<GetNodeStatusResponse> observer) {
+        core.ask(
+                shard -> shard.antiEntropy().status(),
+                repairs -> metrics.refresh(() -> Answers.send(observer, status(RepairStatus.sum(repairs)))));
+    }
+
+    private GetNodeStatusResponse status(RepairStatus repair) {
+        StorageStats stored = storage.get();
+        long upNanos = clock.nanos() - startedNanos;
+        // The node serves, but leaves reads of some slots to their other owners.
+        boolean recovering = core.state() == NodeState.READY && repair.recoveringSlots() > 0;
+        GetNodeStatusResponse.Builder response = GetNodeStatusResponse.newBuilder()
+                .setNode(node)
+                .setState(recovering ? "RECOVERING" : core.state().name())
+                .setBoot(core.shard().boot())
+                .setUptime(ProtoValues.duration(upNanos))
+                .setVersion(version)
+                .setAppendedLsn(stored.appendedLsn())
+                .setSyncedLsn(stored.syncedLsn())
+                .setCheckpointLsn(stored.checkpointLsn())
+                .setMemoryTableBytes(metrics.value("storage_memory_table_bytes"))
+                .addAllLoopBusyPercent(metrics.busyPercent())
+                .setDataFileBytes(stored.dataFileBytes())
+                .setDiskFreeBytes(stored.freeDiskBytes())
+                .setDurability("sync")
+                .setMonitoringAddress(monitoringAddress)
+                .setStorageProblem(stored.shortage())
+                .setPid(ProcessHandle.current().pid());
+        if (recovering) {
+            response.setRecovery(recovery(repair));
+        }
+        return response.build();
+    }
+
+    @Override
+    public void getNodeMetrics(GetNodeMetricsRequest request, StreamObserver<GetNodeMetricsResponse> observer) {
+        var unused = metricsText.get().whenComplete((text, thrown) -> {
+            if (text == null) {
+                Failure failure = Failure.of(Failure.Kind.OVERLOADED)
+                        .with("node", node)
+                        .with("cause", "the metrics could not be written: " + thrown);
+                Answers.fail(observer, failure);
+                return;
+            }
+            var answer = GetNodeMetricsResponse.newBuilder().setText(text);
+            Answers.send(observer, answer.build());
+        });
+    }
+
+    @Override
+    public void getConfig(GetConfigRequest request, StreamObserver<GetConfigResponse> observer) {
+        var answer = GetConfigResponse.newBuilder().setYaml(configYaml);
+        Answers.send(observer, answer.build());
+    }
+
+    private Recovery recovery(RepairStatus repair) {
+        Recovery.Builder recovery = Recovery.newBuilder()
+                .setRecoveringSlots(repair.recoveringSlots())
+                .setOwnedSlots(core.whole().ring().table().slotsOf(NodeId.parse(node)));
+        long keysLeft = 0;
+        long millisLeft = 0;
+        for (RepairStatus.PeerStatus peer : repair.peers()) {
+            if (peer.recoveringSlots() == 0) {
+                continue;
+            }
+            // The node compares itself with all peers at the same time, so the slowest decides.
+            boolean known = peer.state() == RepairStatus.Activity.EXCHANGING && peer.millisLeft() >= 0;
+            keysLeft = known && keysLeft >= 0 ? keysLeft + peer.keysLeft() : -1;
+            millisLeft = known && millisLeft >= 0 ? Math.max(millisLeft, peer.millisLeft()) : -1;
+            if (peer.state() == RepairStatus.Activity.UNREACHABLE) {
+                recovery.addWaitsFor(peer.node().toString());
+            }
+        }
+        return recovery.setKeysLeft(keysLeft).setMillisLeft(millisLeft).build();
+    }
+}

@@ -1,0 +1,161 @@
+package dev.quorate.server.grpc.admin;
+
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Move;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.topology.RingPlan;
+import dev.quorate.proto.admin.v1.GetPlanResponse;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Writes a plan for operators. */
+final class PlanCodec {
+    private PlanCodec() {}
+
+    /** @throws IllegalArgumentException if it is not the id of a plan */
+    static long planId(String text) {
+        if (!text.matches("[0-9a-f]{16}")) {
+            throw new IllegalArgumentException("'" + text + "' is not the id of a plan: GetPlan returns it");
+        }
+        return Long.parseUnsignedLong(text, 16);
+    }
+
+    static GetPlanResponse response(RingPlan plan, long bytesPerSlot, @Nullable NodeId explain) {
+        GetPlanResponse.Builder response = GetPlanResponse.newBuilder()
+                .setPlanId("%016x".formatted(plan.planId()))
+                .setRingVersion(plan.basedOn().packed())
+                .setFewestMoves(fewestMoves(plan))
+                .setBytesPerSlot(bytesPerSlot)
+                .setBytes(plan.bytes())
+                .setMillis(bytesPerSlot == 0 ? -1 : plan.estimated().toMillis());
+        plan.changes().forEach((node, change) -> response.addChanges(ChangeCodec.staged(node, change)));
+        for (RingPlan.NodeShare share : plan.nodes()) {
+            response.addNodes(GetPlanResponse.Node.newBuilder()
+                    .setId(share.node().toString())
+                    .setStatusBefore(ChangeCodec.status(share.before()))
+                    .setStatusAfter(ChangeCodec.status(share.after()))
+                    .setWeight(share.weight())
+                    .setSlotsBefore(share.slotsBefore())
+                    .setSlotsAfter(share.slotsAfter())
+                    .setSlotsDue(share.target())
+                    .setSlotsIn(share.gets())
+                    .setSlotsOut(share.gives())
+                    .setBytesBefore(share.bytesBefore())
+                    .setBytesAfter(share.bytesAfter())
+                    .setPeakBytes(share.peakBytes())
+                    .setBecause(share.because()));
+        }
+        for (RingPlan.Traffic traffic : plan.traffic()) {
+            response.addFlows(GetPlanResponse.Flow.newBuilder()
+                    .setFrom(traffic.from().toString())
+                    .setTo(traffic.to().toString())
+                    .setSlots(traffic.slots())
+                    .setBytes(traffic.bytes()));
+        }
+        for (RingPlan.PlannedMove move : plan.moves()) {
+            response.addMoves(dev.quorate.proto.admin.v1.Move.newBuilder()
+                    .setKind(ChangeCodec.kind(move.kind()))
+                    .setSlot(move.slot())
+                    .setPosition(move.position())
+                    .setFrom(move.from().toString())
+                    .setTo(move.to().toString()));
+        }
+        plan.pinned().forEach(move -> response.addPinned(ChangeCodec.move(move)));
+        plan.dropped().forEach(move -> response.addDropped(ChangeCodec.move(move)));
+        plan.warnings().forEach(warning -> response.addWarnings(words(warning)));
+        if (explain != null) {
+            explain(plan, explain, response);
+        }
+        return response.build();
+    }
+
+    /** @param leftOut nodes that wait to join and are down, which may be why there is nothing to plan */
+    static GetPlanResponse empty(RingState ring, List<NodeId> leftOut) {
+        return GetPlanResponse.newBuilder()
+                .setRingVersion(ring.version().packed())
+                .setMillis(-1)
+                .addAllWarnings(leftOut.isEmpty() ? List.of() : List.of(words(RingPlan.Warning.leftOut(leftOut))))
+                .build();
+    }
+
+    /** A node that will own more slots must receive the difference, with one transfer for each. */
+    private static int fewestMoves(RingPlan plan) {
+        int fewest = 0;
+        for (RingPlan.NodeShare share : plan.nodes()) {
+            fewest += Math.max(0, share.target() - share.slotsBefore());
+        }
+        return fewest;
+    }
+
+    private static void explain(RingPlan plan, NodeId node, GetPlanResponse.Builder response) {
+        SortedMap<NodeId, RingPlan.NodeShare> shares = new TreeMap<>();
+        plan.nodes().forEach(share -> shares.put(share.node(), share));
+        RingPlan.NodeShare own = shares.get(node);
+        if (own == null) {
+            response.addExplanation("There is no node " + node + ".");
+            return;
+        }
+        response.addExplanation(
+                node + ", weight " + own.weight() + ": " + own.slotsBefore() + " slots now, " + own.target()
+                        + " expected by weights, racks and hosts, " + own.slotsAfter() + " after the plan"
+                        + (own.because().isEmpty() ? "." : ": " + own.because() + "."));
+        for (RingPlan.PlannedMove move : plan.moves()) {
+            if (move.from().equals(node) || move.to().equals(node)) {
+                response.addExplanation("slot " + move.slot() + ", position " + move.position() + ": "
+                        + (move.kind() == Move.MoveKind.MOVE
+                                ? move.from() + had(shares.get(move.from())) + " transfers it to " + move.to()
+                                        + had(shares.get(move.to()))
+                                : move.to() + had(shares.get(move.to())) + " replaces " + move.from()
+                                        + ", and gets the data from the other owners "
+                                        + ring(plan, move)));
+            }
+        }
+    }
+
+    private static String ring(RingPlan plan, RingPlan.PlannedMove move) {
+        return plan.table().owners(move.slot()).stream()
+                .filter(owner -> !owner.equals(move.to()))
+                .toList()
+                .toString();
+    }
+
+    private static String had(RingPlan.@Nullable NodeShare share) {
+        return share == null ? "" : " (" + share.slotsBefore() + " slots, " + share.target() + " expected)";
+    }
+
+    private static String words(RingPlan.Warning warning) {
+        String what = switch (warning.kind()) {
+            case FEWER_OWNERS_THAN_WANTED -> "slots have fewer owners than configured, because there are too few hosts";
+            case RACKS_SHARED -> "one rack has more than an even share of a slot's owners";
+            case RACKS_UNEVEN ->
+                "racks or datacenters have different sizes, so nodes in small ones get more data than their weight says";
+            case SHARE_OFF_WEIGHT -> "a node would get clearly more or less data than its weight says";
+            case TOO_FEW_SURVIVORS ->
+                "too few other owners of a dead node's slots are left to guarantee that no acknowledged write is lost: commit"
+                        + " refuses this plan, unless the replacement is staged as unsafe";
+            case UNSAFE_RECOVERY -> "acknowledged writes that only the dead node has will be lost";
+            case MOVES_DROPPED ->
+                "transfers under way are cancelled; the data that they copied is copied again or deleted";
+            case DATACENTERS_IGNORED ->
+                "all replicas of a key may stand in one datacenter: run 'kvctl cluster upgrade', then plan again";
+            case REPLICAS_CHANGE_DATACENTER ->
+                "replicas move between datacenters, so local-quorum reads may miss earlier writes: run"
+                        + " 'kvctl repair start' when the moves are complete";
+            case BUCKET_IN_ONE_DATACENTER ->
+                "a bucket has fewer replicas than the ring, and some of its keys would be lost with one"
+                        + " datacenter: use a bucket whose n is the ring's number of replicas";
+            case JOINING_NODE_DOWN ->
+                "nodes that wait to join are down, and get no slots: start them and plan again, or give them up with"
+                        + " 'kvctl cluster leave'";
+            case PAUSED -> "transfers are paused: nothing moves until 'kvctl cluster resume'";
+            case FEW_SLOTS_PER_NODE ->
+                "nodes own so few slots that their shares cannot be equal: see 'kvctl cluster split'";
+        };
+        StringJoiner details = new StringJoiner(", ", " (", ")").setEmptyValue("");
+        warning.details().forEach((name, value) -> details.add(name + " " + value));
+        return what + details;
+    }
+}

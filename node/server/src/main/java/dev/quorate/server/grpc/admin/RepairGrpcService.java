@@ -1,0 +1,90 @@
+package dev.quorate.server.grpc.admin;
+
+import dev.quorate.core.NodeCore;
+import dev.quorate.core.Shard;
+import dev.quorate.core.antientropy.RepairStatus;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.proto.admin.v1.GetRepairStatusRequest;
+import dev.quorate.proto.admin.v1.GetRepairStatusResponse;
+import dev.quorate.proto.admin.v1.RepairServiceGrpc;
+import dev.quorate.proto.admin.v1.StartRepairRequest;
+import dev.quorate.proto.admin.v1.StartRepairResponse;
+import dev.quorate.server.grpc.Answers;
+import io.grpc.stub.StreamObserver;
+import org.jspecify.annotations.Nullable;
+
+/** Starts anti-entropy and shows its state. */
+public final class RepairGrpcService extends RepairServiceGrpc.RepairServiceImplBase {
+    private final NodeId self;
+    private final NodeCore core;
+
+    public RepairGrpcService(NodeId self, NodeCore core) {
+        this.self = self;
+        this.core = core;
+    }
+
+    @Override
+    public void startRepair(StartRepairRequest request, StreamObserver<StartRepairResponse> observer) {
+        @Nullable NodeId peer;
+        try {
+            peer = request.getPeer().isEmpty() ? null : NodeId.parse(request.getPeer());
+        } catch (IllegalArgumentException malformed) {
+            Answers.invalid(observer, "peer", malformed.getMessage());
+            return;
+        }
+        core.ask(shard -> start(shard, peer), all -> started(peer, RepairStatus.sum(all), observer));
+    }
+
+    private static RepairStatus start(Shard shard, @Nullable NodeId peer) {
+        if (peer == null) {
+            shard.links().compare();
+        }
+        shard.antiEntropy().repair(peer);
+        return shard.antiEntropy().status();
+    }
+
+    private void started(@Nullable NodeId peer, RepairStatus status, StreamObserver<StartRepairResponse> observer) {
+        int peers = (int) status.peers().stream()
+                .filter(each -> peer == null || each.node().equals(peer))
+                .count();
+        if (peer != null && peers == 0) {
+            Answers.invalid(observer, "peer", peer + " owns no slot together with " + self);
+            return;
+        }
+        var answer = StartRepairResponse.newBuilder().setNode(self.toString()).setPeers(peers);
+        Answers.send(observer, answer.build());
+    }
+
+    @Override
+    public void getRepairStatus(GetRepairStatusRequest request, StreamObserver<GetRepairStatusResponse> observer) {
+        core.ask(shard -> shard.antiEntropy().status(), all -> Answers.send(observer, response(RepairStatus.sum(all))));
+    }
+
+    private GetRepairStatusResponse response(RepairStatus status) {
+        GetRepairStatusResponse.Builder response = GetRepairStatusResponse.newBuilder()
+                .setNode(self.toString())
+                .setRecoveringSlots(status.recoveringSlots())
+                .setSuspectLeaves(status.suspectLeaves())
+                .setScrubbedLeaves(status.scrubbedLeaves())
+                .setDamagedRecords(status.damagedRecords());
+        for (RepairStatus.PeerStatus peer : status.peers()) {
+            response.addPeers(GetRepairStatusResponse.Peer.newBuilder()
+                    .setNode(peer.node().toString())
+                    .setState(peer.state().name())
+                    .setSharedSlots(peer.sharedSlots())
+                    .setRecoveringSlots(peer.recoveringSlots())
+                    .setLastCompleteMillisAgo(peer.lastCompleteMillisAgo())
+                    .setSlotsDone(peer.slotsDone())
+                    .setSlotsInExchange(peer.slotsInExchange())
+                    .setKeysLeft(peer.keysLeft())
+                    .setMillisLeft(peer.millisLeft())
+                    .setComparedKeys(peer.comparedKeys())
+                    .setPulledKeys(peer.pulled())
+                    .setPushedKeys(peer.pushed())
+                    .setCompletedExchanges(peer.completedExchanges())
+                    .setRepairPending(peer.repairPending())
+                    .setProblem(peer.problem()));
+        }
+        return response.build();
+    }
+}

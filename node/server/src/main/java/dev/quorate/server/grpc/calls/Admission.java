@@ -1,0 +1,328 @@
+package dev.quorate.server.grpc.calls;
+
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.runtime.LoadShedder;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.proto.kv.v1.KvServiceGrpc;
+import dev.quorate.server.access.Credential;
+import dev.quorate.server.grpc.StatusMapping;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses clients' calls for which the node has no memory or no time. As an interceptor it decides at the headers, before the node reads the body. With a
+ * growing queue instead, all operations would be late.
+ *
+ * <p>{@link Capacity} has the limits of memory and {@link LoadShedder} those of time. Only this class of the server asks them. Confined to the event loop.
+ */
+public final class Admission implements ServerInterceptor {
+    private static final StatusRuntimeException NO_TIME = StatusMapping.exception(
+            Failure.of(Failure.Kind.OVERLOADED).with("cause", "more requests arrive than the node has time for"));
+
+    /** Created once, because a refusal must be cheap. The metrics have the numbers. */
+    private static final StatusRuntimeException NO_ROOM = StatusMapping.exception(Failure.of(Failure.Kind.OVERLOADED)
+            .with("cause", "too many operations are under way, or too many answers wait for clients to read them"));
+
+    private static final StatusRuntimeException NO_ROOM_FOR_REST = StatusMapping.exception(
+            Failure.of(Failure.Kind.OVERLOADED).with("cause", "too many large requests arrive at once"));
+
+    private static final StatusRuntimeException NO_ROOM_IN_STREAM =
+            StatusMapping.exception(StatusMapping.noRoomInStream());
+
+    /** gRPC sets it in calls that it repeats because of a service config. */
+    private static final Metadata.Key<String> EARLIER_ATTEMPTS =
+            Metadata.Key.of("grpc-previous-rpc-attempts", Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final Metadata.Key<String> TRACEPARENT =
+            Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** The points in the life of a call at which the node may be too busy for it. */
+    enum Stage {
+        /** Its headers have arrived. */
+        HEADERS,
+        /** A part of a message has arrived. */
+        PART,
+        /** Its request is complete. Many calls may have started since its headers, and a refusal here costs a tenth of one by the service. */
+        START,
+        /** A message has arrived in a call that is no operation, such as one for the ring. */
+        STATUS_REQUEST
+    }
+
+    private final Capacity capacity;
+    private final ClientConnections connections;
+    private final LoadShedder shedder;
+    private final Metrics.Counter refused;
+    private final Metrics.Counter refusedCalls;
+    private final Metrics.Counter overloaded;
+    private @Nullable ClientConnection caller;
+    private @Nullable Credential credential;
+    private boolean repeated;
+    private @Nullable String traceparent;
+    private int waitingCalls;
+
+    public Admission(Capacity capacity, ClientConnections connections, LoadShedder shedder, Metrics metrics) {
+        this.capacity = capacity;
+        this.connections = connections;
+        this.shedder = shedder;
+        this.refused = metrics.counter("admission_refused_total", "Operations refused: no time or memory");
+        this.refusedCalls =
+                metrics.counter("client_calls_refused_total", "Calls refused before their operations began");
+        this.overloaded = overloaded(metrics);
+        metrics.gauge("admission_multi_bytes", "Bytes of current MultiGets and MultiWrites", capacity::multiBytes);
+        metrics.gauge("admission_waiting_calls", "Calls waiting for earlier ones of their client", () -> waitingCalls);
+    }
+
+    /** Of this class and of core together. */
+    public static Metrics.Counter overloaded(Metrics metrics) {
+        return metrics.counter("client_overloaded_total", "Calls and operations answered with OVERLOADED");
+    }
+
+    /** The client whose call starts now. Only a method of the service may ask, before it returns. */
+    public ClientConnection caller() {
+        return Objects.requireNonNull(caller, "no call starts now");
+    }
+
+    /** Of {@link #caller}. */
+    public Credential credential() {
+        return Objects.requireNonNull(credential, "the listener checks access");
+    }
+
+    /** Whether gRPC has repeated the call that starts now, so that it may have been served before. */
+    public boolean isRepeated() {
+        return repeated;
+    }
+
+    /** The header of the call that starts now, unchecked. */
+    public @Nullable String traceparent() {
+        return traceparent;
+    }
+
+    /** Whether the call goes on. If not, its client has got the refusal. */
+    boolean admits(Stage stage, ServedCall<?, ?> call, ClientConnection client) {
+        StatusRuntimeException refusal = counted(refusal(stage, call, client), client);
+        if (refusal == null) {
+            return true;
+        }
+        if (stage == Stage.PART) {
+            // The service may be at work on earlier messages.
+            call.refuse(refusal);
+        } else {
+            call.close(refusal);
+        }
+        return false;
+    }
+
+    private @Nullable StatusRuntimeException refusal(Stage stage, ServedCall<?, ?> call, ClientConnection client) {
+        return switch (stage) {
+            case HEADERS -> atHeaders(client, call.isStream());
+            case PART -> {
+                // A client may always send one request.
+                boolean fits = client.arrivedBytes() == call.arrivedBytes()
+                        || !capacity.isExhaustedForArrivals(client.arrivedBytes());
+                yield fits ? null : call.isStream() ? NO_ROOM_IN_STREAM : NO_ROOM_FOR_REST;
+            }
+            case START -> atStart(client, call.admittedOf);
+            case STATUS_REQUEST -> capacity.isExhaustedForStatus(client.owedBytes()) ? NO_ROOM : null;
+        };
+    }
+
+    private @Nullable StatusRuntimeException atHeaders(ClientConnection client, boolean stream) {
+        // A stream slows its client down by itself.
+        return lacksRoom(client) ? NO_ROOM : stream || shedder.admits() ? null : NO_TIME;
+    }
+
+    private @Nullable StatusRuntimeException atStart(ClientConnection client, double admittedOf) {
+        return lacksRoom(client) ? NO_ROOM : shedder.serves(admittedOf) ? null : NO_TIME;
+    }
+
+    /** {@link Stage#HEADERS} of a unary call that gRPC does not see. Null if it goes on; else one of a few constants, which the caller sends. */
+    public @Nullable StatusRuntimeException refusalAtHeaders(ClientConnection client) {
+        return counted(atHeaders(client, false), client);
+    }
+
+    /** The same for {@link Stage#START}. */
+    public @Nullable StatusRuntimeException refusalAtStart(ClientConnection client, double admittedOf) {
+        return counted(atStart(client, admittedOf), client);
+    }
+
+    /** Of all unary calls, the share that is admitted now. */
+    public double share() {
+        return shedder.share();
+    }
+
+    private @Nullable StatusRuntimeException counted(
+            @Nullable StatusRuntimeException refusal, ClientConnection client) {
+        if (refusal != null) {
+            countRefusal();
+            client.refused();
+            refusedCalls.increment();
+            overloaded.increment();
+        }
+        return refusal;
+    }
+
+    private boolean lacksRoom(ClientConnection client) {
+        return capacity.isExhaustedFor(client.expectedBytes());
+    }
+
+    /** Why the client may not start another operation; null if it may. */
+    public @Nullable Failure objectionTo(ClientConnection client) {
+        if (!lacksRoom(client)) {
+            return null;
+        }
+        client.refused();
+        return refuse();
+    }
+
+    /**
+     * Admits a call of many operations. Its bytes count from now on; its operations count only when they start.
+     *
+     * @return null if it is admitted, else why not
+     */
+    public @Nullable Failure hold(long size) {
+        if (capacity.isExhaustedForMulti()) {
+            return refuse();
+        }
+        capacity.holdForMulti(size);
+        return null;
+    }
+
+    private void countRefusal() {
+        refused.increment();
+        capacity.punctuality().refused();
+    }
+
+    private Failure refuse() {
+        countRefusal();
+        return Failure.of(Failure.Kind.OVERLOADED).with("cause", capacity.account());
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        ClientConnection client = connections.of(call);
+        ServedCall<Q, A> served = ServedCall.of(call);
+        if (!KvServiceGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+            return statusCall(served, client, headers, next);
+        }
+        ClientConnection.AdmittedCall admitted = client.passing();
+        if (admitted == null && !admits(Stage.HEADERS, served, client)) {
+            return new ServerCall.Listener<>() {};
+        }
+        served.countFor(client, this);
+        boolean again = headers.containsKey(EARLIER_ATTEMPTS);
+        String trace = headers.get(TRACEPARENT);
+        if (served.isStream()) {
+            served.mayBeIdle();
+            caller = client;
+            credential = served.credential;
+            traceparent = trace;
+            repeated = again;
+            try {
+                return new ServedCall.Listener<>(served, next.startCall(served, headers));
+            } finally {
+                caller = null;
+            }
+        }
+        served.admittedOf = admitted == null ? share() : admitted.admittedOf();
+        return new ArrivingCall<>(served, client, again, trace, next.startCall(served, headers));
+    }
+
+    private <Q, A> ServerCall.Listener<Q> statusCall(
+            ServedCall<Q, A> call, ClientConnection client, Metadata headers, ServerCallHandler<Q, A> next) {
+        // Health sends a few bytes in a call that stays open for days.
+        if (call.getMethodDescriptor().getType() != MethodType.SERVER_STREAMING) {
+            call.countFor(client, this);
+        }
+        return new ServedCall.Listener<>(call, next.startCall(call, headers)) {
+            @Override
+            public void onMessage(Q message) {
+                if (admits(Stage.STATUS_REQUEST, call, client)) {
+                    super.onMessage(message);
+                }
+            }
+        };
+    }
+
+    /** Starts a call when all of it has arrived, if there is still time for it: large requests arrive long after their headers. */
+    private final class ArrivingCall<Q> extends ServedCall.Listener<Q> {
+        private final ServedCall<Q, ?> call;
+        private final ClientConnection client;
+        private final boolean again;
+        private final @Nullable String trace;
+        private @Nullable Runnable waiting;
+
+        ArrivingCall(
+                ServedCall<Q, ?> call,
+                ClientConnection client,
+                boolean again,
+                @Nullable String trace,
+                ServerCall.Listener<Q> listener) {
+            super(call, listener);
+            this.call = call;
+            this.client = client;
+            this.again = again;
+            this.trace = trace;
+        }
+
+        @Override
+        public void onHalfClose() {
+            if (!client.hasEnough()) {
+                begin();
+                return;
+            }
+            // With the deadline of this call, not of the one that ends before it.
+            Runnable later = Context.current().wrap(() -> {
+                stopWaiting();
+                try {
+                    begin();
+                } catch (RuntimeException defect) {
+                    // As gRPC does for a call that starts on its arrival.
+                    call.close(Status.UNKNOWN, new Metadata());
+                    throw defect;
+                }
+            });
+            waiting = later;
+            waitingCalls++;
+            client.beginLater(later);
+        }
+
+        @Override
+        public void onCancel() {
+            if (waiting != null) {
+                client.withdraw(waiting);
+                stopWaiting();
+            }
+            super.onCancel();
+        }
+
+        private void stopWaiting() {
+            waiting = null;
+            waitingCalls--;
+        }
+
+        private void begin() {
+            if (call.isClosed() || !admits(Stage.START, call, client)) {
+                return;
+            }
+            caller = client;
+            credential = call.credential;
+            traceparent = trace;
+            repeated = again;
+            try {
+                super.onHalfClose();
+            } finally {
+                caller = null;
+            }
+        }
+    }
+}

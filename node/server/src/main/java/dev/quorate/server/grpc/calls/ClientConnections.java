@@ -1,0 +1,174 @@
+package dev.quorate.server.grpc.calls;
+
+import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.runtime.EventLoop;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.server.system.LogRateLimits;
+import dev.quorate.server.system.SystemClock;
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.ServerCall;
+import io.grpc.ServerTransportFilter;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
+import io.grpc.netty.shaded.io.netty.channel.ServerChannelRecvByteBufAllocator;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The connections of clients. Closes a connection whose client reads nothing for {@link #PATIENCE} while answers wait for it, because other clients
+ * need that memory; also one whose requests pile up while direct memory is nearly used up. Confined to the event loop.
+ */
+public final class ClientConnections extends ServerTransportFilter {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientConnections.class);
+
+    static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    /** Looks are counted, not time, because a paused process does not look. */
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    private static final int ACCEPTS_PER_PASS = 16;
+
+    private static final Attributes.Key<ClientConnection> CONNECTION = Attributes.Key.create("quorate-connection");
+
+    /** The two ends of a connection, by which its gRPC and Netty objects are matched. */
+    private record Ends(
+            @Nullable SocketAddress local, @Nullable SocketAddress remote) {}
+
+    private final Capacity capacity;
+    private final EventLoop loop;
+    private final ClientConnection withoutSocket;
+    private final Metrics.Counter disconnected;
+    private final Metrics.Counter refused;
+    private final Map<Ends, ClientConnection> open = new HashMap<>();
+    private final LogRateLimits troubles = new LogRateLimits(new SystemClock());
+    private boolean looking;
+
+    public ClientConnections(Capacity capacity, EventLoop loop, Metrics metrics) {
+        this.capacity = capacity;
+        this.loop = loop;
+        this.withoutSocket = new ClientConnection(capacity, null, Integer.MAX_VALUE);
+        this.disconnected = metrics.counter(
+                "clients_disconnected_total",
+                "Clients disconnected: no answers read for " + PATIENCE.toSeconds() + " s, or no memory for requests");
+        this.refused =
+                metrics.counter("client_connections_refused_total", "Connections closed at once (limits.connections)");
+        metrics.gauge("client_connections", "Open client connections", open::size);
+    }
+
+    /**
+     * Creates listeners that register their connections here.
+     *
+     * @param connections counts those of the port, on all loops
+     * @param mostConnections of the port; it closes further ones at once
+     * @param mostCalls concurrent calls of a connection, as its client learns when it connects
+     */
+    public ChannelFactory<ServerChannel> watching(
+            ChannelFactory<ServerChannel> factory, AtomicInteger connections, int mostConnections, int mostCalls) {
+        return () -> {
+            ServerChannel listener = factory.newChannel();
+            // By default a pass of the loop accepts one connection, and a busy loop makes only a few passes a second.
+            listener.config()
+                    .setRecvByteBufAllocator(new ServerChannelRecvByteBufAllocator()
+                            .respectMaybeMoreData(false)
+                            .maxMessagesPerRead(ACCEPTS_PER_PASS));
+            listener.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+                @Override
+                public void channelRead(ChannelHandlerContext context, Object message) {
+                    Channel channel = (Channel) message;
+                    if (connections.incrementAndGet() > mostConnections) {
+                        connections.decrementAndGet();
+                        refuse(channel, mostConnections);
+                        return;
+                    }
+                    var unused = channel.closeFuture().addListener(closed -> connections.decrementAndGet());
+                    accepted(channel, mostCalls);
+                    context.fireChannelRead(message);
+                }
+            });
+            return listener;
+        };
+    }
+
+    private void refuse(Channel channel, int limit) {
+        refused.increment();
+        if (troubles.permits(refused)) {
+            LOG.warn(
+                    "refused a connection from {}: {} has {} already. Next: close unused clients, or raise limits.connections",
+                    channel.remoteAddress(),
+                    channel.localAddress(),
+                    limit);
+        }
+        channel.unsafe().closeForcibly();
+    }
+
+    private void accepted(Channel channel, int mostCalls) {
+        Ends ends = new Ends(channel.localAddress(), channel.remoteAddress());
+        ClientConnection connection = new ClientConnection(capacity, channel, mostCalls);
+
+        open.put(ends, connection);
+        var unused = channel.closeFuture().addListener(closed -> open.remove(ends, connection));
+        if (!looking) {
+            looking = true;
+            loop.after(INTERVAL, this::look);
+        }
+    }
+
+    @Override
+    public Attributes transportReady(Attributes transport) {
+        ClientConnection connection = open.get(new Ends(
+                transport.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR), transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+        if (connection == null) {
+            return transport;
+        }
+        connection.established(() -> disconnect(
+                connection,
+                "its requests arrive faster than the node reads them, and direct memory is nearly used up"));
+        return transport.toBuilder().set(CONNECTION, connection).build();
+    }
+
+    /** Of the client that calls. */
+    ClientConnection of(ServerCall<?, ?> call) {
+        ClientConnection connection = of(call.getAttributes());
+        return connection == null ? withoutSocket : connection;
+    }
+
+    /** Null without a socket. */
+    public static @Nullable ClientConnection of(Attributes transport) {
+        return transport.get(CONNECTION);
+    }
+
+    private void look() {
+        looking = !open.isEmpty();
+        if (looking) {
+            loop.after(INTERVAL, this::look);
+        }
+        for (ClientConnection connection : new ArrayList<>(open.values())) {
+            if (connection.look() >= PATIENCE.toSeconds() / INTERVAL.toSeconds()) {
+                disconnect(
+                        connection,
+                        "it read nothing for " + PATIENCE.toSeconds() + " s while " + connection.owedBytes()
+                                + " bytes of answers waited for it");
+            }
+        }
+    }
+
+    private void disconnect(ClientConnection connection, String why) {
+        disconnected.increment();
+        // The client may connect again and do the same for weeks; the metric counts each time.
+        if (troubles.permits(connection.host())) {
+            LOG.warn("disconnected client {}: {}", connection, why);
+        }
+        connection.disconnect();
+    }
+}

@@ -1,0 +1,273 @@
+package dev.quorate.server.grpc.kv;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientScan;
+import dev.quorate.core.operation.ClientWrite;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.runtime.HybridClock;
+import dev.quorate.proto.kv.v1.Consistency;
+import dev.quorate.proto.kv.v1.DeleteRequest;
+import dev.quorate.proto.kv.v1.DeleteResponse;
+import dev.quorate.proto.kv.v1.GetRequest;
+import dev.quorate.proto.kv.v1.GetResponse;
+import dev.quorate.proto.kv.v1.KeptExpiry;
+import dev.quorate.proto.kv.v1.Mode;
+import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.ReadOptions;
+import dev.quorate.proto.kv.v1.ScanRequest;
+import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.proto.kv.v1.WriteOptions;
+import dev.quorate.server.grpc.ProtoValues;
+import dev.quorate.server.grpc.StatusMapping;
+import java.time.Duration;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/** Translates between the messages of the client API and core's requests and answers. Core checks the values. */
+public final class KvCodec {
+    private KvCodec() {}
+
+    static Result<ClientGet> get(GetRequest request) {
+        return get(
+                request.getBucket(),
+                request.getKey(),
+                request.getOptions(),
+                ProtoValues.duration(request.hasTouch(), request.getTouch()));
+    }
+
+    /** One key of many. */
+    static Result<ClientGet> get(String bucket, ByteString key, ReadOptions options) {
+        return get(bucket, key, options, null);
+    }
+
+    private static Result<ClientGet> get(String bucket, ByteString key, ReadOptions options, @Nullable Duration touch) {
+        dev.quorate.core.operation.Consistency consistency = consistency(options.getConsistency());
+        if (consistency == null) {
+            return Result.failed(unknownConsistency(options.getConsistencyValue()));
+        }
+        if (options.getMode() == Mode.UNRECOGNIZED) {
+            return Result.failed(unknownMode(options.getModeValue()));
+        }
+        return Result.of(new ClientGet(
+                bucketName(bucket),
+                ProtoValues.copyOf(key),
+                consistency,
+                count(options.hasR(), options.getR()),
+                count(options.hasPr(), options.getPr()),
+                mode(options.getMode()),
+                touch));
+    }
+
+    static Result<ClientScan> scan(ScanRequest request) {
+        ReadOptions options = request.getOptions();
+        dev.quorate.core.operation.Consistency consistency = consistency(options.getConsistency());
+        if (consistency == null) {
+            return Result.failed(unknownConsistency(options.getConsistencyValue()));
+        }
+        if (request.getAllBuckets() && !request.getBucket().isEmpty()) {
+            return Result.failed(StatusMapping.invalidField("bucket", "it must be empty with all_buckets"));
+        }
+        KeyHash first = hash(request.getFirstHash(), KeyHash.LOWEST);
+        KeyHash last = hash(request.getLastHash(), KeyHash.HIGHEST);
+        if (first == null || last == null) {
+            return Result.failed(StatusMapping.invalidField(
+                    first == null ? "first_hash" : "last_hash", "it must be empty or have 16 bytes"));
+        }
+        ClientScan.Detail values =
+                request.getLatestOnly() ? ClientScan.Detail.LATEST_VALUE : ClientScan.Detail.ALL_VALUES;
+        return Result.of(new ClientScan(
+                request.getAllBuckets() ? null : bucketName(request.getBucket()),
+                ProtoValues.copyOf(request.getPrefix()),
+                request.getKeysOnly() ? ClientScan.Detail.KEY : values,
+                first,
+                last,
+                count(true, request.getPageSize()).orElseThrow(),
+                ProtoValues.copyOf(request.getPageToken()),
+                consistency,
+                count(options.hasR(), options.getR())));
+    }
+
+    private static @Nullable KeyHash hash(ByteString bytes, KeyHash ifEmpty) {
+        if (bytes.isEmpty()) {
+            return ifEmpty;
+        }
+        return bytes.size() == KeyHash.LENGTH ? KeyHash.fromBytes(ProtoValues.copyOf(bytes)) : null;
+    }
+
+    static ScanResponse scanResponse(ClientScan.ScanAnswer answer) {
+        ScanResponse.Builder response =
+                ScanResponse.newBuilder().setNextPageToken(ProtoValues.wrap(answer.nextPageToken()));
+        for (ClientScan.ScannedKey key : answer.keys()) {
+            ScanResponse.Entry.Builder entry = ScanResponse.Entry.newBuilder()
+                    .setBucket(key.bucket())
+                    .setKey(ProtoValues.wrap(key.key()))
+                    .setContext(ProtoValues.wrap(key.contextToken()))
+                    .setPartial(key.partial());
+            key.siblings().forEach(sibling -> entry.addSiblings(sibling(sibling)));
+            response.addEntries(entry);
+        }
+        return response.build();
+    }
+
+    static Result<ClientWrite> put(PutRequest request) {
+        return write(
+                request.getBucket(),
+                request.getKey(),
+                ProtoValues.copyOf(request.getValue()),
+                request.getContext(),
+                request.getOptions());
+    }
+
+    static Result<ClientWrite> delete(DeleteRequest request) {
+        return write(request.getBucket(), request.getKey(), null, request.getContext(), request.getOptions());
+    }
+
+    private static Result<ClientWrite> write(
+            String bucket, ByteString key, @Nullable Bytes value, ByteString context, WriteOptions options) {
+        dev.quorate.core.operation.Consistency consistency = consistency(options.getConsistency());
+        if (consistency == null) {
+            return Result.failed(unknownConsistency(options.getConsistencyValue()));
+        }
+        if (options.getMode() == Mode.UNRECOGNIZED) {
+            return Result.failed(unknownMode(options.getModeValue()));
+        }
+        return Result.of(new ClientWrite(
+                bucketName(bucket),
+                ProtoValues.copyOf(key),
+                value,
+                ProtoValues.copyOf(context),
+                consistency,
+                count(options.hasW(), options.getW()),
+                count(options.hasPw(), options.getPw()),
+                options.getReturnSiblings(),
+                options.getIfAbsent(),
+                ProtoValues.copyOf(options.getRequestId()),
+                // Unsigned on the wire; which of two billion attempts it is decides nothing.
+                options.getAttempt() < 0 ? Integer.MAX_VALUE : options.getAttempt(),
+                mode(options.getMode()),
+                options.getIfCurrent(),
+                ProtoValues.duration(options.hasExpireAfter(), options.getExpireAfter()),
+                keptExpiry(options),
+                options.getCarried()));
+    }
+
+    private static OptionalLong keptExpiry(WriteOptions options) {
+        if (!options.hasKeptExpiry()) {
+            return OptionalLong.empty();
+        }
+        KeptExpiry kept = options.getKeptExpiry();
+        // Reads show whole seconds.
+        return OptionalLong.of(
+                kept.hasExpireTime()
+                        ? Math.min(kept.getExpireTime().getSeconds(), ClientWrite.NEVER - 1)
+                        : ClientWrite.NEVER);
+    }
+
+    /**
+     * A write that gRPC itself has repeated, perhaps at another node. An earlier attempt may have been applied, and later writes of others must stay. So a
+     * value becomes a sibling, as in every later attempt. A delete is refused, because it would have no effect and report success.
+     */
+    static Result<ClientWrite> repeated(ClientWrite write) {
+        if (write.value() == null && (write.contextToken().isEmpty() || write.carried())) {
+            return Result.failed(StatusMapping.invalidField(
+                    "context",
+                    "missing in a delete that gRPC has repeated; an earlier attempt may have been applied,"
+                            + " so read the key, and delete with the context of that answer"));
+        }
+        return Result.of(write.inLaterAttempt());
+    }
+
+    static GetResponse getResponse(ClientAnswer answer) {
+        GetResponse.Builder response = GetResponse.newBuilder()
+                .setContext(ProtoValues.wrap(answer.contextToken()))
+                .setReport(ReportMessages.of(answer.report()))
+                .setWeakNotFound(answer.siblings().isEmpty() && !answer.report().strict())
+                .setPartial(answer.partial());
+        for (dev.quorate.core.version.Sibling sibling : answer.siblings()) {
+            response.addSiblings(sibling(sibling));
+        }
+        return response.build();
+    }
+
+    static PutResponse putResponse(ClientAnswer answer) {
+        PutResponse.Builder response = PutResponse.newBuilder()
+                .setContext(ProtoValues.wrap(answer.contextToken()))
+                .setReport(ReportMessages.of(answer.report()));
+        for (dev.quorate.core.version.Sibling sibling : answer.siblings()) {
+            response.addSiblings(sibling(sibling));
+        }
+        return response.build();
+    }
+
+    static DeleteResponse deleteResponse(ClientAnswer answer) {
+        DeleteResponse.Builder response = DeleteResponse.newBuilder()
+                .setContext(ProtoValues.wrap(answer.contextToken()))
+                .setReport(ReportMessages.of(answer.report()));
+        for (dev.quorate.core.version.Sibling sibling : answer.siblings()) {
+            response.addSiblings(sibling(sibling));
+        }
+        return response.build();
+    }
+
+    public static Sibling sibling(dev.quorate.core.version.Sibling sibling) {
+        long millis = HybridClock.millisOf(sibling.hybridTime());
+        Sibling.Builder message = Sibling.newBuilder()
+                .setVersionIdBytes(VersionIds.of(sibling.dot()))
+                .setUpdateTime(ProtoValues.timestamp(millis));
+        if (sibling.expires()) {
+            message.setExpireTime(ProtoValues.timestamp(
+                    1000 * (dev.quorate.core.version.Sibling.EPOCH_SECONDS + sibling.expirySeconds())));
+        }
+        return switch (sibling.kind()) {
+            case VALUE -> message.setValue(ProtoValues.wrap(sibling.value())).build();
+            case TOMBSTONE -> message.build();
+            case COMPRESSED -> throw new IllegalArgumentException(sibling.dot() + " is still compressed");
+        };
+    }
+
+    public static String bucketName(String written) {
+        return written.isEmpty() ? Bucket.DEFAULT_NAME : written;
+    }
+
+    private static OptionalInt count(boolean present, int unsigned) {
+        // A number beyond the signed range becomes the largest int, which core refuses as too large.
+        return present ? OptionalInt.of(unsigned < 0 ? Integer.MAX_VALUE : unsigned) : OptionalInt.empty();
+    }
+
+    private static dev.quorate.core.operation.@Nullable Consistency consistency(Consistency level) {
+        return switch (level) {
+            case CONSISTENCY_UNSPECIFIED -> dev.quorate.core.operation.Consistency.DEFAULT;
+            case CONSISTENCY_ONE -> dev.quorate.core.operation.Consistency.ONE;
+            case CONSISTENCY_QUORUM -> dev.quorate.core.operation.Consistency.QUORUM;
+            case CONSISTENCY_ALL -> dev.quorate.core.operation.Consistency.ALL;
+            case CONSISTENCY_LOCAL_QUORUM -> dev.quorate.core.operation.Consistency.LOCAL_QUORUM;
+            case UNRECOGNIZED -> null;
+        };
+    }
+
+    /** Null leaves it to the bucket. */
+    public static dev.quorate.core.model.@Nullable Mode mode(Mode mode) {
+        return switch (mode) {
+            case MODE_UNSPECIFIED, UNRECOGNIZED -> null;
+            case MODE_STRICT -> dev.quorate.core.model.Mode.STRICT;
+            case MODE_SLOPPY -> dev.quorate.core.model.Mode.SLOPPY;
+        };
+    }
+
+    private static Failure unknownMode(int number) {
+        return StatusMapping.invalidField("options.mode", "unknown mode " + number);
+    }
+
+    private static Failure unknownConsistency(int number) {
+        return StatusMapping.invalidField("options.consistency", "unknown level " + number);
+    }
+}

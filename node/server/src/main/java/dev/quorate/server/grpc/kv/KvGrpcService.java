@@ -1,0 +1,236 @@
+package dev.quorate.server.grpc.kv;
+
+import com.google.protobuf.ByteString;
+import com.google.rpc.Status;
+import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientWrite;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Result;
+import dev.quorate.proto.kv.v1.DeleteRequest;
+import dev.quorate.proto.kv.v1.DeleteResponse;
+import dev.quorate.proto.kv.v1.GetRequest;
+import dev.quorate.proto.kv.v1.GetResponse;
+import dev.quorate.proto.kv.v1.KvServiceGrpc;
+import dev.quorate.proto.kv.v1.MultiGetRequest;
+import dev.quorate.proto.kv.v1.MultiGetResponse;
+import dev.quorate.proto.kv.v1.MultiWriteRequest;
+import dev.quorate.proto.kv.v1.MultiWriteResponse;
+import dev.quorate.proto.kv.v1.PipelineRequest;
+import dev.quorate.proto.kv.v1.PipelineResponse;
+import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.PutResponse;
+import dev.quorate.proto.kv.v1.ScanRequest;
+import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.server.grpc.Answers;
+import dev.quorate.server.grpc.ServerContext;
+import dev.quorate.server.grpc.StatusMapping;
+import dev.quorate.server.grpc.peer.ClusterIdentity;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The client API. Runs on the event loop from the first byte to the last. */
+public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
+    /** In both directions: the default limit of gRPC clients in all languages. */
+    public static final int MESSAGE_BYTES = 4 << 20;
+    /** Keys of a MultiGet, writes of a MultiWrite. */
+    static final int MAX_MULTI = 1000;
+
+    /** For the way of the answer: a quorum that is met just at the deadline does not help the client. */
+    static final long MARGIN_NANOS = 5_000_000;
+
+    private final ClientOperations operations;
+    private final ServerContext context;
+    private final ClusterIdentity identity;
+    private final int pipelineOperations;
+    private final Duration longest;
+    private final Set<PipelineStream> pipelines = new LinkedHashSet<>();
+    private boolean stopping;
+
+    /** Informs the clients with open streams, so that they can ask the new owners. Call on the loop. */
+    public void ringChanged() {
+        pipelines.forEach(PipelineStream::ringChanged);
+    }
+
+    /** @param longest duration of a call of many operations, however slowly the client reads */
+    public KvGrpcService(
+            ClientOperations operations,
+            ServerContext context,
+            ClusterIdentity identity,
+            int pipelineOperations,
+            Duration longest) {
+        this.operations = operations;
+        this.context = context;
+        this.identity = identity;
+        this.pipelineOperations = pipelineOperations;
+        this.longest = longest;
+    }
+
+    @Override
+    public void get(GetRequest request, StreamObserver<GetResponse> observer) {
+        var call = new UnaryCall<>(observer, KvCodec::getResponse);
+        operations.get(KvCodec.get(request), timeLeft(), request.getSerializedSize(), call);
+    }
+
+    @Override
+    public void put(PutRequest request, StreamObserver<PutResponse> observer) {
+        var call = new UnaryCall<>(observer, KvCodec::putResponse);
+        operations.write(KvCodec.put(request), timeLeft(), request.getSerializedSize(), call);
+    }
+
+    @Override
+    public void delete(DeleteRequest request, StreamObserver<DeleteResponse> observer) {
+        var call = new UnaryCall<>(observer, KvCodec::deleteResponse);
+        operations.write(KvCodec.delete(request), timeLeft(), request.getSerializedSize(), call);
+    }
+
+    @Override
+    public void scan(ScanRequest request, StreamObserver<ScanResponse> observer) {
+        var call = new UnaryCall<>(observer, KvCodec::scanResponse);
+        operations.scan(KvCodec.scan(request), timeLeft(), request.getSerializedSize(), call);
+    }
+
+    @Override
+    public void multiGet(MultiGetRequest request, StreamObserver<MultiGetResponse> observer) {
+        @Nullable Deadline deadline = Context.current().getDeadline();
+        ClientOperations own = operations.ofCaller();
+        List<MultiStream.Item<MultiGetResponse>> items = new ArrayList<>(request.getKeysCount());
+        for (ByteString key : request.getKeysList()) {
+            int index = items.size();
+            items.add(done -> {
+                Result<ClientGet> get = KvCodec.get(request.getBucket(), key, request.getOptions());
+                MultiGetResponse.Builder outcome = MultiGetResponse.newBuilder().setIndex(index);
+                own.get(get, timeLeft(deadline), key.size(), new ClientOperations.Recipient<>() {
+                    @Override
+                    public void answered(ClientAnswer answer) {
+                        done.accept(
+                                outcome.setResponse(KvCodec.getResponse(answer)).build());
+                    }
+
+                    @Override
+                    public void failed(Status status) {
+                        done.accept(outcome.setError(status).build());
+                    }
+                });
+            });
+        }
+        stream(observer, items, request.getSerializedSize(), "keys");
+    }
+
+    @Override
+    public void multiWrite(MultiWriteRequest request, StreamObserver<MultiWriteResponse> observer) {
+        @Nullable Deadline deadline = Context.current().getDeadline();
+        ClientOperations own = operations.ofCaller();
+        List<MultiStream.Item<MultiWriteResponse>> items = new ArrayList<>(request.getWritesCount());
+        for (MultiWriteRequest.Write write : request.getWritesList()) {
+            int index = items.size();
+            items.add(done -> {
+                Result<ClientWrite> decoded = decode(write);
+                var outcome = MultiWriteResponse.newBuilder().setIndex(index);
+                own.write(decoded, timeLeft(deadline), write.getSerializedSize(), new ClientOperations.Recipient<>() {
+                    @Override
+                    public void answered(ClientAnswer answer) {
+                        if (write.hasDelete()) {
+                            outcome.setDelete(KvCodec.deleteResponse(answer));
+                        } else {
+                            outcome.setPut(KvCodec.putResponse(answer));
+                        }
+                        done.accept(outcome.build());
+                    }
+
+                    @Override
+                    public void failed(Status status) {
+                        done.accept(outcome.setError(status).build());
+                    }
+                });
+            });
+        }
+        stream(observer, items, request.getSerializedSize(), "writes");
+    }
+
+    @Override
+    public StreamObserver<PipelineRequest> pipeline(StreamObserver<PipelineResponse> observer) {
+        PipelineStream stream = new PipelineStream(
+                (ServerCallStreamObserver<PipelineResponse>) observer,
+                operations.ofCaller(),
+                context,
+                pipelineOperations,
+                identity::epoch,
+                pipelines::remove);
+        pipelines.add(stream);
+        stream.open(identity.pipelineGreeting().toBuilder()
+                .setLoops(context.loop().siblings().size())
+                .setLoop(context.loop().index())
+                .build());
+        if (stopping) {
+            stream.nodeStops();
+        }
+        return stream;
+    }
+
+    /** Ends each stream after its last outcome, and new ones at once. Call on the loop. */
+    public void endStreams() {
+        stopping = true;
+        new ArrayList<>(pipelines).forEach(PipelineStream::nodeStops);
+    }
+
+    /** Streams that have not ended. */
+    public int openStreams() {
+        return pipelines.size();
+    }
+
+    private static Result<ClientWrite> decode(MultiWriteRequest.Write write) {
+        return switch (write.getOpCase()) {
+            case PUT -> KvCodec.put(write.getPut());
+            case DELETE -> KvCodec.delete(write.getDelete());
+            case OP_NOT_SET -> Result.failed(StatusMapping.invalidField("writes.op", "must be put or delete"));
+        };
+    }
+
+    private <T> void stream(StreamObserver<T> observer, List<MultiStream.Item<T>> items, long size, String field) {
+        if (items.size() > MAX_MULTI) {
+            Answers.invalid(observer, field, "must be at most " + MAX_MULTI + ", not " + items.size());
+            return;
+        }
+        Failure refused = operations.hold(size);
+        if (refused != null) {
+            Answers.fail(observer, refused);
+            return;
+        }
+        new MultiStream<>((ServerCallStreamObserver<T>) observer, items, () -> operations.letGo(size))
+                .start(context.loop(), longest);
+    }
+
+    private static @Nullable Duration timeLeft() {
+        return timeLeft(Context.current().getDeadline());
+    }
+
+    /** Until the client's deadline, with a margin; null if it set none. */
+    private static @Nullable Duration timeLeft(@Nullable Deadline deadline) {
+        return deadline == null ? null : Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS) - MARGIN_NANOS);
+    }
+
+    /** Takes the outcome of a call with one answer. */
+    private record UnaryCall<A, T>(StreamObserver<T> observer, Function<A, T> encoder)
+            implements ClientOperations.Recipient<A> {
+        @Override
+        public void answered(A answer) {
+            Answers.send(observer, encoder.apply(answer));
+        }
+
+        @Override
+        public void failed(Status status) {
+            Answers.fail(observer, status);
+        }
+    }
+}

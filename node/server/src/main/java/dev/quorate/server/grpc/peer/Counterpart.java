@@ -1,0 +1,70 @@
+package dev.quorate.server.grpc.peer;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.proto.peer.v1.PeerGreeting;
+import dev.quorate.server.grpc.ConnectionEnd;
+import dev.quorate.server.tls.Handshakes;
+import io.grpc.Channel;
+import io.grpc.ChannelCredentials;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** What a {@link PeerConnector} connects to: a member of this cluster, or any node of another one. Its text names it in the log. */
+interface Counterpart {
+    /** Addresses to try beyond those of the route. */
+    default List<String> moreAddresses() {
+        return List.of();
+    }
+
+    /** Why this node may not connect there, in words that follow the address; empty if it may. */
+    default Optional<String> objectionTo(InetSocketAddress socket) {
+        return Optional.empty();
+    }
+
+    /** TLS, if this node has it. */
+    ChannelCredentials credentials() throws IOException;
+
+    /** Whether plaintext may follow this failure of TLS, if it is allowed at all. */
+    boolean mayLackTls(Handshakes.Mismatch mismatch);
+
+    /** The cause and the next step, in words that follow the address. */
+    String explain(Handshakes.Mismatch mismatch, Throwable thrown);
+
+    /** Adds what the other node needs before it reads the greeting. */
+    default Channel introduced(Channel channel) {
+        return channel;
+    }
+
+    /** Why the node that answered at this address is the wrong one; empty if it is the right one. */
+    Optional<String> objectionTo(PeerGreeting answer, String address);
+
+    PeerGreeting greeting();
+
+    /** @param challenge that was sent with the greeting */
+    void greeted(PeerGreeting answer, ByteString challenge);
+
+    /** The other node has ended the stream with this refusal. Returns it as the operator of this node should read it. */
+    ConnectionEnd refused(ConnectionEnd end, String address);
+
+    /** No address has worked in this round. */
+    default void unreachable() {}
+
+    /** Another cluster has named the packed version of its ring, before the answers of the same message. */
+    default void heardOfRing(long version) {}
+
+    /** The stream has begun or ceased to take requests, or the reason has changed. */
+    default void changed() {}
+
+    /** The stream that this loop of the other node has opened to this one, if their answers may travel with each other's requests. */
+    default @Nullable PeerStream oppositeStream(int peerLoop) {
+        return null;
+    }
+
+    void answered(long connection, long operationId, PeerReply reply);
+
+    void lost(long connection);
+}

@@ -1,0 +1,155 @@
+package dev.quorate.server.grpc.peer;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.core.model.Check;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.Compared.KeyDigest;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.peer.Testimony;
+import dev.quorate.core.ring.ShardRange;
+import dev.quorate.proto.peer.v1.Collect;
+import dev.quorate.proto.peer.v1.FloorWatched;
+import dev.quorate.proto.peer.v1.KeyDigests;
+import dev.quorate.proto.peer.v1.PageScanned;
+import dev.quorate.proto.peer.v1.PeerAnswer;
+import dev.quorate.proto.peer.v1.PeerOperation;
+import dev.quorate.proto.peer.v1.RaiseFloor;
+import dev.quorate.proto.peer.v1.ScanPage;
+import dev.quorate.proto.peer.v1.Vouch;
+import dev.quorate.proto.peer.v1.VouchMoment;
+import dev.quorate.proto.peer.v1.Vouched;
+import dev.quorate.server.grpc.ProtoValues;
+import java.util.BitSet;
+import java.util.List;
+
+/** The messages of collections and scans between nodes. Decoders throw as those of {@link PeerCodec} do. */
+final class LifecycleCodec {
+    private LifecycleCodec() {}
+
+    static void put(PeerRequest.OfCollection step, PeerOperation.Builder operation) {
+        if (step instanceof PeerRequest.Vouch vouch) {
+            operation.setVouch(Vouch.newBuilder()
+                    .setKeys(AntiEntropyCodec.message(vouch.keys()))
+                    .addAllSince(
+                            vouch.since().stream().map(LifecycleCodec::message).toList()));
+        } else if (step instanceof PeerRequest.Collect collect) {
+            operation.setCollect(Collect.newBuilder().setKeys(AntiEntropyCodec.message(collect.keys())));
+        } else if (step instanceof PeerRequest.RaiseFloor raise) {
+            operation.setRaiseFloor(RaiseFloor.newBuilder().setAbove(raise.above()));
+        }
+    }
+
+    static PeerRequest request(Vouch message) {
+        return new PeerRequest.Vouch(
+                keys(message.getKeys()),
+                message.getSinceList().stream().map(LifecycleCodec::moment).toList());
+    }
+
+    static PeerRequest request(Collect message) {
+        return new PeerRequest.Collect(keys(message.getKeys()));
+    }
+
+    private static List<KeyDigest> keys(KeyDigests message) {
+        List<KeyDigest> keys = AntiEntropyCodec.digests(message.getHashes(), message.getDigestsList());
+        Check.argument(
+                keys.stream()
+                                .map(key -> key.hash().slot(ShardRange.MAX_BITS))
+                                .distinct()
+                                .count()
+                        == 1,
+                "%s keys that are not of one range",
+                keys.size());
+        return keys;
+    }
+
+    static ScanPage message(PeerRequest.ScanPage request) {
+        return ScanPage.newBuilder()
+                .setFirst(ProtoValues.wrap(request.first().toBytes()))
+                .setLast(ProtoValues.wrap(request.last().toBytes()))
+                .setRowEpoch(request.rowEpoch())
+                .setBucket(request.bucketId())
+                .setPrefix(ProtoValues.wrap(request.prefix()))
+                .setKeysOnly(request.keysOnly())
+                .setMaxKeys(request.maxKeys())
+                .build();
+    }
+
+    static PeerRequest request(ScanPage message) {
+        KeyHash first = AntiEntropyCodec.hash(message.getFirst());
+        KeyHash last = AntiEntropyCodec.hash(message.getLast());
+        Check.argument(
+                first.compareTo(last) <= 0 && message.getMaxKeys() > 0,
+                "%s keys from %s to %s",
+                message.getMaxKeys(),
+                first,
+                last);
+        return new PeerRequest.ScanPage(
+                first,
+                last,
+                message.getRowEpoch(),
+                message.getBucket(),
+                ProtoValues.copyOf(message.getPrefix()),
+                message.getKeysOnly(),
+                message.getMaxKeys());
+    }
+
+    /** Returns false if the reply is none of these. */
+    static boolean put(PeerReply reply, PeerAnswer.Builder answer) {
+        if (reply instanceof PeerReply.Vouched vouched) {
+            Vouched.Builder message = Vouched.newBuilder()
+                    .setFloor(vouched.floor())
+                    .setAdmitted(vouched.admitted())
+                    .addAllLinks(vouched.links());
+            vouched.testimonies()
+                    .forEach(testimony -> message.addTestimoniesBuilder()
+                            .setMoment(message(testimony.moment()))
+                            .setHolding(ByteString.copyFrom(testimony.holding().toByteArray()))
+                            .setObjecting(
+                                    ByteString.copyFrom(testimony.objecting().toByteArray())));
+            answer.setVouched(message);
+        } else if (reply instanceof PeerReply.FloorWatched watched) {
+            answer.setFloorWatched(
+                    FloorWatched.newBuilder().setAbove(watched.above()).setFloor(watched.floor()));
+        } else if (reply instanceof PeerReply.PageScanned page) {
+            answer.setScanPage(PageScanned.newBuilder()
+                    .addAllRecords(page.records().stream()
+                            .map(AntiEntropyCodec::message)
+                            .toList())
+                    .setCoveredTo(ProtoValues.wrap(page.coveredTo().toBytes())));
+        } else {
+            return false;
+        }
+        return true;
+    }
+
+    static PeerReply reply(Vouched message) {
+        List<Testimony> testimonies = message.getTestimoniesList().stream()
+                .map(each -> new Testimony(
+                        moment(each.getMoment()),
+                        BitSet.valueOf(each.getHolding().toByteArray()),
+                        BitSet.valueOf(each.getObjecting().toByteArray())))
+                .toList();
+        Check.argument(!testimonies.isEmpty(), "an answer of no member");
+        return new PeerReply.Vouched(
+                testimonies, message.getFloor(), message.getAdmitted(), List.copyOf(message.getLinksList()));
+    }
+
+    static PeerReply reply(PageScanned message) {
+        return new PeerReply.PageScanned(
+                AntiEntropyCodec.records(message.getRecordsList()), AntiEntropyCodec.hash(message.getCoveredTo()));
+    }
+
+    private static VouchMoment message(Testimony.Moment moment) {
+        return VouchMoment.newBuilder()
+                .setNode(moment.node().number())
+                .setBoot(moment.boot())
+                .setRemovals(moment.removals())
+                .build();
+    }
+
+    private static Testimony.Moment moment(VouchMoment message) {
+        return new Testimony.Moment(new NodeId(message.getNode()), message.getBoot(), message.getRemovals());
+    }
+}

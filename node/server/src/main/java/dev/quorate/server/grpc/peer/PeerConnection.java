@@ -1,0 +1,454 @@
+package dev.quorate.server.grpc.peer;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.core.model.Check;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.peer.PeerTransport;
+import dev.quorate.core.runtime.EventLoop;
+import dev.quorate.core.version.MalformedException;
+import dev.quorate.proto.peer.v1.ExchangeRequest;
+import dev.quorate.proto.peer.v1.ExchangeResponse;
+import dev.quorate.proto.peer.v1.PeerAnswer;
+import dev.quorate.proto.peer.v1.PeerGreeting;
+import dev.quorate.proto.peer.v1.PeerOperation;
+import dev.quorate.proto.peer.v1.ReplicaServiceGrpc;
+import dev.quorate.server.grpc.ConnectionEnd;
+import dev.quorate.server.grpc.peer.ConnectionLiveness.ConnectionState;
+import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.server.tls.Handshakes;
+import dev.quorate.server.tls.TransportSecurity;
+import io.grpc.Attributes;
+import io.grpc.ChannelCredentials;
+import io.grpc.Context;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.stub.ClientCallStreamObserver;
+import io.grpc.stub.ClientResponseObserver;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One stream to a peer, with its own channel: first a greeting in both directions, then requests and answers in batches.
+ *
+ * <p>When the peer's process ends, the connection is reset, which this node notices at once. A paused process or a broken network resets nothing. So
+ * {@link ConnectionLiveness} judges the connection regularly.
+ *
+ * <p>A write to a socket costs as much as several operations. So a message of requests also carries the answers that wait for the same peer, while this
+ * connection is known to be quick. If it breaks then, those requests of the peer end by their timeouts.
+ */
+final class PeerConnection implements ClientResponseObserver<ExchangeRequest, ExchangeResponse> {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
+    private static final Duration GREETING_LIMIT = Duration.ofSeconds(5);
+    private static final int MESSAGE_OPERATIONS = 1024;
+
+    /** Answers do not travel behind more requests than this, or to a peer that is so busy that it may stop reading requests. */
+    private static final int CARRYING_BYTES = 64 << 10;
+
+    private static final int CARRYING_LOAD = 50;
+
+    /** Nor later than this after the peer's last answer: a path that has begun to drop everything takes few of them. */
+    private static final long CARRYING_NANOS = Duration.ofMillis(20).toNanos();
+
+    private final long number;
+    private final Counterpart peer;
+    /** For messages. */
+    final String address;
+
+    final InetSocketAddress socketAddress;
+    final boolean encrypted;
+    private final ByteString challenge = PeerProof.newChallenge();
+
+    private final long streamId = challenge.asReadOnlyByteBuffer().getLong() | 1;
+    private final PeerGrpcTransport transport;
+    private final ConnectionLiveness liveness;
+    private final NettyEventLoop loop;
+    private final PeerConnector connector;
+
+    private final ArrayDeque<PeerOperation> queue = new ArrayDeque<>();
+    private long queuedBytes;
+    private boolean drainScheduled;
+
+    private @Nullable ManagedChannel channel;
+    private @Nullable ClientCallStreamObserver<ExchangeRequest> stream;
+    private EventLoop.@Nullable Timer timer;
+    private boolean greeted;
+    private boolean established;
+    private boolean stalled;
+    private boolean ended;
+    private boolean mayLackTls;
+    private boolean missedItsLoop;
+    private int peerLoop;
+    private int largestOperation;
+    private long peerBoot;
+    private int peerLoad;
+    private long answeredAtNanos;
+
+    PeerConnection(
+            long number, String address, InetSocketAddress socketAddress, boolean encrypted, PeerConnector connector) {
+        this.encrypted = encrypted;
+
+        this.number = number;
+        this.peer = connector.peer;
+        this.address = address;
+        this.socketAddress = socketAddress;
+        this.transport = connector.transport;
+        this.liveness = new ConnectionLiveness(transport.context.clock());
+        this.loop = transport.context.loop();
+        this.connector = connector;
+    }
+
+    long number() {
+        return number;
+    }
+
+    void open() {
+        timer = loop.after(
+                GREETING_LIMIT,
+                () -> close(address + " did not accept the connection and greet within " + GREETING_LIMIT.toSeconds()
+                        + " s"));
+        ChannelCredentials credentials;
+        try {
+            credentials = encrypted ? peer.credentials() : InsecureChannelCredentials.create();
+        } catch (IOException unusable) {
+            end(ConnectionEnd.mismatch(String.valueOf(unusable.getMessage())));
+            return;
+        }
+        // The stream belongs to the node, not to the call under way.
+        guarded(() -> Context.ROOT.run(() -> {
+            ManagedChannel opened = DirectChannel.to(socketAddress, credentials, loop)
+                    .withOption(ChannelOption.ALLOCATOR, transport.context.buffers())
+                    .localSocketPicker(new Source(connector.sourceFor(socketAddress)))
+                    .directExecutor()
+                    .maxInboundMessageSize(transport.limits.messageBytes())
+                    .keepAliveTime(ConnectionLiveness.KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+                    .keepAliveTimeout(ConnectionLiveness.KEEPALIVE_SECONDS / 2, TimeUnit.SECONDS)
+                    .keepAliveWithoutCalls(true)
+                    .build();
+            channel = opened;
+            var unused = ReplicaServiceGrpc.newStub(peer.introduced(opened)).exchange(this);
+        }));
+    }
+
+    private static final class Source extends NettyChannelBuilder.LocalSocketPicker {
+        private final @Nullable SocketAddress address;
+
+        Source(@Nullable SocketAddress address) {
+            this.address = address;
+        }
+
+        @Override
+        public @Nullable SocketAddress createSocketAddress(SocketAddress remote, Attributes attributes) {
+            return address;
+        }
+    }
+
+    /** Whether it was closed because its source port was chosen for another number of loops. */
+    boolean missedItsLoop() {
+        return missedItsLoop;
+    }
+
+    boolean isEstablished() {
+        return established && !ended;
+    }
+
+    private void stalled(boolean now) {
+        if (stalled != now) {
+            stalled = now;
+            peer.changed();
+        }
+    }
+
+    /** Whether TLS has failed in such a way that the same address may be tried without it. */
+    boolean leavesPlaintext() {
+        return mayLackTls && allowsPlaintext();
+    }
+
+    private boolean allowsPlaintext() {
+        TransportSecurity security = transport.context.security();
+        return !security.hasTls() || security.allowsPlaintextWith(socketAddress.getAddress());
+    }
+
+    /** Whether requests may be sent now. */
+    boolean usable() {
+        return established && !stalled && !ended;
+    }
+
+    /** Why an open connection is not used, for the operator; empty if unknown. */
+    String trouble() {
+        return stalled ? unanswered() + ", although the connection is open" : "";
+    }
+
+    private String unanswered() {
+        return address + " has not answered for " + liveness.quietMillis() + " ms";
+    }
+
+    long send(long operationId, PeerRequest request, Duration timeout) {
+        if (!usable()) {
+            return PeerTransport.NOT_SENT;
+        }
+        if (queuedBytes >= transport.limits.queueBytes()) {
+            transport.queueFull.increment();
+            return PeerTransport.NOT_SENT;
+        }
+        PeerOperation operation = PeerCodec.operation(operationId, request, timeout);
+        if (operation.getSerializedSize() > largestOperation) {
+            transport.tooLarge.increment();
+            return PeerTransport.TOO_LARGE;
+        }
+        queue.add(operation);
+        queuedBytes += operation.getSerializedSize();
+        if (!drainScheduled) {
+            drainScheduled = true;
+            loop.atEndOfPass(() -> guarded(() -> {
+                drainScheduled = false;
+                drain();
+            }));
+        }
+        return number;
+    }
+
+    void close(String reason) {
+        end(ConnectionEnd.closed(reason));
+    }
+
+    @Override
+    public void beforeStart(ClientCallStreamObserver<ExchangeRequest> requests) {
+        stream = requests;
+        // The channel may call from any thread, and the state belongs to the loop.
+        requests.setOnReadyHandler(() -> onLoop(this::ready));
+    }
+
+    private void ready() {
+        ClientCallStreamObserver<ExchangeRequest> out = stream;
+        if (out == null || ended) {
+            return;
+        }
+        if (!greeted) {
+            greeted = true;
+            PeerGreeting.Builder greeting = transport.limits.addTo(peer.greeting()).toBuilder()
+                    .setChallenge(challenge)
+                    .setLoops(loop.siblings().size())
+                    .setLoop(loop.index());
+            // An earlier release would carry answers to whichever loop its own stream has reached.
+            if (loop.siblings().size() == 1) {
+                greeting.setStream(streamId);
+            } else {
+                greeting.setStreamOfLoop(streamId);
+            }
+            out.onNext(ExchangeRequest.newBuilder().setGreeting(greeting).build());
+        }
+        drain();
+    }
+
+    /** Sends now what would leave at the end of this pass, so that it can carry answers. */
+    void drainEarly() {
+        if (!queue.isEmpty()) {
+            guarded(this::drain);
+        }
+    }
+
+    /** Sends waiting requests while the peer reads them. */
+    private void drain() {
+        ClientCallStreamObserver<ExchangeRequest> out = stream;
+        while (out != null && established && !ended && !queue.isEmpty() && out.isReady()) {
+            ExchangeRequest.Builder message = ExchangeRequest.newBuilder();
+            long bytes = 0;
+            while (!queue.isEmpty()
+                    && message.getOperationsCount() < MESSAGE_OPERATIONS
+                    && bytes < PeerLimits.BATCH_BYTES) {
+                PeerOperation operation = queue.remove();
+                bytes += operation.getSerializedSize();
+                message.addOperations(operation);
+            }
+            queuedBytes -= bytes;
+            Check.state(queue.isEmpty() == (queuedBytes == 0), "the queue of a connection and its size disagree");
+            transport.messagesSent.increment();
+            transport.requestsSent.add(message.getOperationsCount());
+            PeerStream opposite =
+                    bytes <= CARRYING_BYTES && peerLoad < CARRYING_LOAD ? peer.oppositeStream(peerLoop) : null;
+            if (opposite != null && transport.context.clock().nanos() - answeredAtNanos < CARRYING_NANOS) {
+                opposite.moveAnswersTo(message, peerBoot, CARRYING_BYTES);
+                transport.answersCarried.add(message.getAnswersCount());
+            }
+            out.onNext(message.build());
+        }
+    }
+
+    @Override
+    public void onNext(ExchangeResponse response) {
+        onLoop(() -> received(response));
+    }
+
+    private void received(ExchangeResponse response) {
+        if (ended) {
+            return;
+        }
+        liveness.heard();
+        stalled(false);
+        if (!established) {
+            Optional<String> objection = response.hasGreeting()
+                    ? peer.objectionTo(response.getGreeting(), address)
+                    : Optional.of(address + " did not greet");
+            if (objection.isPresent()) {
+                // Also if the peer was removed: NODE_REMOVED would mean this node.
+                end(ConnectionEnd.mismatch(objection.get()));
+                return;
+            }
+            missedItsLoop = connector.missedItsLoop(response.getGreeting());
+            if (missedItsLoop) {
+                close(address + " has another number of event loops");
+                return;
+            }
+            establish(response.getGreeting());
+        }
+        if (response.getRingVersion() != 0) {
+            peer.heardOfRing(response.getRingVersion());
+        }
+        peerLoad = response.getLoad();
+        answered(response.getAnswersList());
+    }
+
+    /** Answers that came with the peer's requests. They are dropped if they are for an earlier connection. */
+    void carried(long answeredStream, List<PeerAnswer> answers) {
+        if (answeredStream == streamId && established && !ended) {
+            liveness.heard();
+            stalled(false);
+            guarded(() -> answered(answers));
+        }
+    }
+
+    private void answered(List<PeerAnswer> answers) {
+        answeredAtNanos = transport.context.clock().nanos();
+        for (PeerAnswer answer : answers) {
+            PeerReply reply;
+            try {
+                reply = PeerCodec.reply(answer);
+            } catch (MalformedException | IllegalArgumentException unreadable) {
+                // The caller's timeout then reports the outcome as unknown, which is right.
+                if (transport.logLimits.permits(peer.toString())) {
+                    LOG.warn("{} sent an answer that cannot be decoded: {}", peer, unreadable.getMessage());
+                }
+                continue;
+            }
+            peer.answered(number, answer.getId(), reply);
+        }
+    }
+
+    private void establish(PeerGreeting greeting) {
+        established = true;
+        largestOperation = PeerLimits.largestOperation(greeting);
+        peerBoot = greeting.getBoot();
+        peerLoop = greeting.getLoop();
+        connector.established(greeting);
+        watch();
+        peer.greeted(greeting, challenge);
+    }
+
+    private void watch() {
+        if (timer != null) {
+            timer.cancel();
+        }
+        long scheduledNanos = transport.context.clock().nanos();
+        timer = loop.after(
+                ConnectionLiveness.PROBE_INTERVAL, () -> guarded(() -> actOn(liveness.judge(scheduledNanos))));
+    }
+
+    private void actOn(ConnectionState state) {
+        if (state == ConnectionState.DEAD) {
+            close(unanswered());
+            return;
+        }
+        if (!encrypted && !allowsPlaintext()) {
+            close("the cluster requires TLS now");
+            return;
+        }
+        stalled(state == ConnectionState.STALLED);
+        if (state != ConnectionState.ACTIVE && stream != null && stream.isReady()) {
+            stream.onNext(ExchangeRequest.getDefaultInstance());
+        }
+        watch();
+    }
+
+    @Override
+    public void onError(Throwable thrown) {
+        Handshakes.Mismatch mismatch = Handshakes.mismatch(thrown).orElse(null);
+        if (mismatch != null) {
+            onLoop(() -> {
+                mayLackTls = encrypted && peer.mayLackTls(mismatch);
+                end(ConnectionEnd.mismatch(address + " " + peer.explain(mismatch, thrown)));
+            });
+            return;
+        }
+        Status status = Status.fromThrowable(thrown);
+        if (status.getCode() == Status.Code.PERMISSION_DENIED) {
+            // TLS leaves out a certificate whose authority the other node has not asked for, and the refusal comes only
+            // here.
+            onLoop(() -> {
+                mayLackTls = encrypted && peer.mayLackTls(Handshakes.Mismatch.DISTRUSTS);
+                end(ConnectionEnd.mismatch(address + " refuses this node: " + status.getDescription()));
+            });
+            return;
+        }
+        ConnectionEnd reason = ConnectionEnd.of(address, thrown);
+        onLoop(() ->
+                end(ended || reason.reason() == ConnectionEnd.Reason.CLOSED ? reason : peer.refused(reason, address)));
+    }
+
+    @Override
+    public void onCompleted() {
+        onLoop(() -> close(address + " ended the stream"));
+    }
+
+    private void end(ConnectionEnd reason) {
+        if (ended) {
+            return;
+        }
+        ended = true;
+        queue.clear();
+        queuedBytes = 0;
+        if (timer != null) {
+            timer.cancel();
+        }
+        if (stream != null) {
+            stream.cancel(reason.toString(), null);
+        }
+        if (channel != null) {
+            channel.shutdownNow();
+        }
+        connector.ended(this, established, reason);
+    }
+
+    private void onLoop(Runnable task) {
+        if (loop.isCurrent()) {
+            guarded(task);
+        } else {
+            loop.execute(() -> guarded(task));
+        }
+    }
+
+    /** An exception that one peer or its address causes ends that connection only, not the process. */
+    private void guarded(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException thrown) {
+            // The connector tries again every second.
+            if (transport.logLimits.permits(peer + thrown.getClass().getName())) {
+                LOG.error("the connection to {} at {} failed with an unexpected exception", peer, address, thrown);
+            }
+            close(address + ": " + thrown);
+        }
+    }
+}

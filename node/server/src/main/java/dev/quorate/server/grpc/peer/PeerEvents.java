@@ -1,0 +1,22 @@
+package dev.quorate.server.grpc.peer;
+
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.ring.NodeStatus;
+import org.jspecify.annotations.Nullable;
+
+/** Receives the events of the transport, on the event loop. */
+public interface PeerEvents {
+    void onPeerReply(NodeId peer, long connection, long operationId, PeerReply reply);
+
+    void onConnectionLost(NodeId peer, long connection);
+
+    /** The peer's greeting has this version of the ring. */
+    void onRingVersion(NodeId peer, long packedVersion);
+
+    /** The peer proved its identity over a new connection, and reported its addresses. */
+    void onFound(NodeId peer, PeerProof.Location there);
+
+    /** The peer has a ring in which this node is no longer a member: it has that status there, or with null its disk is not welcome. */
+    void onRefusedAsGone(NodeId peer, String words, @Nullable NodeStatus status);
+}

@@ -1,0 +1,155 @@
+package dev.quorate.server.grpc.peer;
+
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.Loops;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.runtime.DeadlineWheel;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.proto.peer.v1.ExchangeRequest;
+import dev.quorate.proto.peer.v1.ExchangeResponse;
+import dev.quorate.proto.peer.v1.ReplicaServiceGrpc;
+import dev.quorate.server.grpc.ServerContext;
+import dev.quorate.server.system.LogRateLimits;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Serves the requests of the peers' streams that end at one event loop. */
+public final class PeerGrpcService extends ReplicaServiceGrpc.ReplicaServiceImplBase {
+    /** Takes a peer's request; {@code answer} is called at most once. */
+    public interface Requests {
+        void onPeerRequest(NodeId from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer);
+    }
+
+    /** Receives what peers report when they connect to this node. */
+    public interface Greetings {
+        void onRingVersion(NodeId from, long packedVersion);
+
+        /** The peer also reported its peer address. */
+        default void onAddress(NodeId from, String address) {}
+    }
+
+    // For the streams.
+    final ServerContext context;
+    final PeerLimits limits;
+    final ClusterIdentity identity;
+    final Requests requests;
+    final Greetings greetings;
+    final Optional<LinkPort> links;
+    final IntSupplier load;
+    final DeadlineWheel wheel;
+    final LogRateLimits refusalLines;
+    final LogRateLimits tooLargeLines;
+    final PeerTraffic traffic;
+    final Metrics.Counter received;
+    final Metrics.Counter malformed;
+
+    /** Set by {@link PeerGrpcTransport#carryAnswersOf}. */
+    @Nullable
+    PeerGrpcTransport transport;
+
+    /** One loop of a peer. */
+    private record StreamSource(NodeId peer, int loop) {}
+
+    private final Map<StreamSource, PeerStream> greeted = new HashMap<>();
+
+    /** Those from the first loop of each peer, at whichever loop of this node they end. */
+    private Map<NodeId, PeerStream> firstStreams = new ConcurrentHashMap<>();
+
+    private final Set<PeerStream> open = new LinkedHashSet<>();
+
+    public PeerGrpcService(
+            ServerContext context,
+            PeerLimits limits,
+            ClusterIdentity identity,
+            Requests requests,
+            Greetings greetings,
+            IntSupplier load,
+            Optional<LinkPort> links) {
+        this.links = links;
+        this.context = context;
+        this.limits = limits;
+        this.identity = identity;
+        this.requests = requests;
+        this.greetings = greetings;
+        this.load = load;
+        this.wheel = new DeadlineWheel(context.clock(), context.loop());
+        this.refusalLines = new LogRateLimits(context.clock());
+        this.tooLargeLines = new LogRateLimits(context.clock());
+        this.traffic = PeerTraffic.of(context.metrics());
+        this.received = context.metrics().counter("peer_operations_received_total", "Requests received");
+        this.malformed = context.metrics().counter("peer_operations_malformed_total", "Undecodable requests received");
+    }
+
+    @Override
+    public StreamObserver<ExchangeRequest> exchange(StreamObserver<ExchangeResponse> observer) {
+        PeerStream stream = new PeerStream((ServerCallStreamObserver<ExchangeResponse>) observer, this);
+        open.add(stream);
+        stream.open();
+        return stream;
+    }
+
+    /** Call before the port opens, so that a second process of a peer is recognised at any loop. */
+    public void sharePeersWith(PeerGrpcService ofFirstLoop) {
+        firstStreams = ofFirstLoop.firstStreams;
+    }
+
+    /** Each loop of a peer has one stream. When it opens another, the earlier one is dead, even if it looks open here. */
+    void greeted(NodeId peer, int peerLoop, PeerStream stream) {
+        if (peerLoop == Loops.FIRST) {
+            firstStreams.put(peer, stream);
+        }
+        @Nullable PeerStream former = greeted.put(new StreamSource(peer, peerLoop), stream);
+        if (former != null && former != stream) {
+            former.end(peer + " has opened a newer stream.");
+        }
+    }
+
+    @Nullable
+    PeerStream streamOf(NodeId peer, int peerLoop) {
+        return greeted.get(new StreamSource(peer, peerLoop));
+    }
+
+    /** It may belong to another loop. */
+    @Nullable
+    PeerStream firstStreamOf(NodeId peer) {
+        return firstStreams.get(peer);
+    }
+
+    /** Ends the streams of a node, for example because it is no longer a member. Call on the loop. */
+    public void endStreamsOf(NodeId peer, String why) {
+        open.stream().filter(stream -> stream.isOf(peer)).toList().forEach(stream -> stream.end(why));
+    }
+
+    void ended(@Nullable NodeId peer, int peerLoop, PeerStream stream) {
+        open.remove(stream);
+        if (peer != null) {
+            greeted.remove(new StreamSource(peer, peerLoop), stream);
+            firstStreams.remove(peer, stream);
+        }
+    }
+
+    /** Ends the streams of other clusters, so that they greet again and learn of a change. Call on the loop. */
+    public void endStreamsOfClusters() {
+        open.stream()
+                .filter(PeerStream::isOfAnotherCluster)
+                .toList()
+                .forEach(stream -> stream.end("The links, the buckets or the level of that cluster have changed."));
+    }
+
+    /** Ends all streams. Call on the loop. */
+    public void endStreams() {
+        new ArrayList<>(open).forEach(stream -> stream.end("The node is shutting down."));
+    }
+}

@@ -1,0 +1,227 @@
+package dev.quorate.server.grpc.peer;
+
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.peer.PeerTransport;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.server.grpc.ServerContext;
+import dev.quorate.server.system.HostLookup;
+import dev.quorate.server.system.LogRateLimits;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps a stream from one event loop to each other member, with a new {@link PeerConnection} whenever the last one has ended. */
+public final class PeerGrpcTransport implements PeerTransport {
+    // For the connectors and their connections.
+    public final ServerContext context;
+    final PeerLimits limits;
+    final HostLookup lookup;
+    final LogRateLimits logLimits;
+    final Metrics.Counter messagesSent;
+    final Metrics.Counter requestsSent;
+    final Metrics.Counter answersCarried;
+    final Metrics.Counter connectionsEstablished;
+    final Metrics.Counter connectionsLost;
+    final Metrics.Counter queueFull;
+    final Metrics.Counter tooLarge;
+
+    /** On the first loop, the transports of the others. */
+    final List<FollowingTransport> followers = new ArrayList<>();
+
+    private final SortedMap<NodeId, PeerConnector> connectors = new TreeMap<>();
+    private @Nullable PeerEvents events;
+    private List<String> seeds = List.of();
+    private @Nullable PeerGrpcService service;
+    /** Null unless the transport runs. */
+    private @Nullable BiFunction<NodeId, PeerRoute, PeerConnector> newConnector;
+
+    public PeerGrpcTransport(ServerContext context, PeerLimits limits) {
+        Metrics metrics = context.metrics();
+        this.context = context;
+        this.limits = limits;
+        this.lookup = new HostLookup(context.loop(), metrics);
+        this.logLimits = new LogRateLimits(context.clock());
+        this.messagesSent = metrics.counter("peer_messages_sent_total", "Messages sent");
+        this.requestsSent = metrics.counter("peer_requests_sent_total", "Requests sent");
+        this.answersCarried = metrics.counter("peer_answers_carried_total", "Answers sent in messages of requests");
+        this.connectionsEstablished = metrics.counter("peer_links_established_total", "Connections established");
+        this.connectionsLost = metrics.counter("peer_links_lost_total", "Connections lost");
+        this.queueFull =
+                metrics.counter("peer_requests_refused_total", "Requests not sent: queue full (limits.peerQueue)");
+        this.tooLarge = metrics.counter("peer_requests_too_large_total", "Requests not sent: too large");
+        metrics.gauge(
+                "peers_reachable",
+                "Reachable peers",
+                () -> connectors.values().stream()
+                        .filter(PeerConnector::reachable)
+                        .count());
+    }
+
+    /**
+     * Begins to connect, and goes on until {@link #stop}. Call on the loop.
+     *
+     * @param seeds peer addresses of unspecified members, tried while no peer is reachable
+     */
+    public void start(
+            ClusterIdentity identity, PeerEvents events, SortedMap<NodeId, PeerRoute> peers, List<String> seeds) {
+        this.seeds = List.copyOf(seeds);
+        this.events = events;
+        newConnector =
+                (peer, route) -> new PeerConnector(new MemberCounterpart(peer, identity, events, this), route, this);
+        meet(peers);
+    }
+
+    /** From now on, the answers of that service travel with the requests to the same peer. Call on the loop. */
+    public void carryAnswersOf(PeerGrpcService own) {
+        service = own;
+        own.transport = this;
+    }
+
+    @Nullable
+    PeerStream streamFrom(NodeId peer, int peerLoop) {
+        return service == null ? null : service.streamOf(peer, peerLoop);
+    }
+
+    PeerEvents events() {
+        return Objects.requireNonNull(events, "the transport has started");
+    }
+
+    /** Tells the other loops about the stream to a peer. */
+    void publish(NodeId peer) {
+        PeerConnector connector = connectors.get(peer);
+        FollowingTransport.FirstStream stream = connector == null || followers.isEmpty() ? null : connector.describe();
+        for (int loop = 1; loop <= followers.size(); loop++) {
+            FollowingTransport follower = followers.get(loop - 1);
+            context.loop().loops().send(loop, () -> follower.learn(peer, stream));
+        }
+    }
+
+    /** Sends the request of another loop over that connection, or refuses it. */
+    void relay(NodeId peer, long connection, long taggedId, PeerRequest request, Duration timeout) {
+        PeerConnection present = connectionTo(peer);
+        long sent =
+                present == null || present.number() != connection ? NOT_SENT : present.send(taggedId, request, timeout);
+        if (sent == NOT_SENT) {
+            answered(peer, connection, taggedId, PeerReply.Refused.OVERLOADED);
+        } else if (sent == TOO_LARGE) {
+            answered(peer, connection, taggedId, new PeerReply.Refused(PeerReply.Refusal.RECORD_TOO_LARGE));
+        }
+    }
+
+    void answered(NodeId peer, long connection, long operationId, PeerReply reply) {
+        int loop = (int) (operationId >>> FollowingTransport.ID_BITS);
+        if (loop == 0 || loop > followers.size()) {
+            events().onPeerReply(peer, connection, operationId, reply);
+        } else {
+            FollowingTransport follower = followers.get(loop - 1);
+            context.loop().loops().send(loop, () -> follower.answered(peer, connection, operationId, reply));
+        }
+    }
+
+    /** Whether the peer was reached, or has failed to answer, since this transport met it. */
+    boolean hasTried(NodeId peer) {
+        PeerConnector connector = connectors.get(peer);
+        return connector != null && connector.tried();
+    }
+
+    @Nullable
+    PeerConnection connectionTo(NodeId peer) {
+        PeerConnector connector = connectors.get(peer);
+        return connector == null ? null : connector.connection();
+    }
+
+    /** Empty while any peer is reachable. */
+    List<String> seedsToTry() {
+        return connectors.values().stream().anyMatch(PeerConnector::reachable) ? List.of() : seeds;
+    }
+
+    /**
+     * Connects to new peers, and updates the addresses of the others. Without effect before {@link #start}. Call on the loop.
+     */
+    public void meet(SortedMap<NodeId, PeerRoute> peers) {
+        peers.forEach((peer, route) -> {
+            PeerConnector known = connectors.get(peer);
+            if (known != null) {
+                known.moveTo(route);
+            } else if (newConnector != null) {
+                PeerConnector connector = newConnector.apply(peer, route);
+                connectors.put(peer, connector);
+                connector.connect();
+            }
+        });
+    }
+
+    /** A peer has connected to this node and reported its address. Call on the loop. */
+    public void heardFrom(NodeId peer, String address) {
+        PeerConnector connector = connectors.get(peer);
+        if (connector != null) {
+            connector.heardFrom(address);
+        }
+    }
+
+    /** Ends the connection to a node that is no longer a member. Call on the loop. */
+    public void partFrom(NodeId peer) {
+        PeerConnector connector = connectors.remove(peer);
+        if (connector != null) {
+            connector.stop("it is no longer a member of the cluster");
+            publish(peer);
+        }
+    }
+
+    /** The number of peers that have neither been reached yet, nor failed to answer. */
+    public int untriedPeers() {
+        return (int) connectors.values().stream().filter(each -> !each.tried()).count();
+    }
+
+    @Override
+    public boolean reachable(NodeId peer) {
+        PeerConnector connector = connectors.get(peer);
+        return connector != null && connector.reachable();
+    }
+
+    /** Whether the peer is reachable through TLS. */
+    public boolean encrypted(NodeId peer) {
+        PeerConnector connector = connectors.get(peer);
+        return connector != null && connector.encrypted();
+    }
+
+    @Override
+    public String unreachableBecause(NodeId peer) {
+        PeerConnector connector = connectors.get(peer);
+        return connector == null ? peer + " is not a member" : connector.unreachableBecause();
+    }
+
+    @Override
+    public int levelOf(NodeId peer) {
+        PeerConnector connector = connectors.get(peer);
+        return connector == null ? 0 : connector.level();
+    }
+
+    /** Ends the connection to a peer, so that both greet again. Call on the loop. */
+    public void reconnect(NodeId peer, String why) {
+        PeerConnector connector = connectors.get(peer);
+        if (connector != null) {
+            connector.reconnect(why);
+        }
+    }
+
+    @Override
+    public long send(NodeId peer, long operationId, PeerRequest request, Duration timeout) {
+        @Nullable PeerConnector connector = connectors.get(peer);
+        return connector == null ? NOT_SENT : connector.send(operationId, request, timeout);
+    }
+
+    /** Ends all streams. Call on the loop. */
+    public void stop() {
+        newConnector = null;
+        lookup.stop();
+        connectors.values().forEach(connector -> connector.stop("this node is shutting down"));
+    }
+}

@@ -1,0 +1,493 @@
+package dev.quorate.server.grpc.peer;
+
+import com.google.rpc.Status;
+import dev.quorate.core.model.Check;
+import dev.quorate.core.model.Key;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.Loops;
+import dev.quorate.core.peer.ClusterGreeting;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.runtime.DeadlineWheel;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.version.MalformedException;
+import dev.quorate.proto.peer.v1.ExchangeRequest;
+import dev.quorate.proto.peer.v1.ExchangeResponse;
+import dev.quorate.proto.peer.v1.PeerAnswer;
+import dev.quorate.proto.peer.v1.PeerGreeting;
+import dev.quorate.proto.peer.v1.PeerOperation;
+import dev.quorate.proto.peer.v1.PeerRefusal;
+import dev.quorate.server.grpc.ConnectionEnd;
+import dev.quorate.server.grpc.ServerContext;
+import dev.quorate.server.grpc.StatusMapping;
+import dev.quorate.server.grpc.calls.PeerPortGuard;
+import dev.quorate.server.tls.Caller;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One peer's stream of requests. The answers of one pass of the event loop leave in one message. With too many requests under way, the node reads no
+ * further message, until flow control stops the sender.
+ */
+final class PeerStream implements StreamObserver<ExchangeRequest> {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerStream.class);
+
+    /** With this many unanswered operations, the node reads no further message. An operation without an answer ends at its timeout. */
+    static final int MAX_OPEN = 16_384;
+
+    private static final PeerReply TOO_LARGE = new PeerReply.Refused(PeerReply.Refusal.RECORD_TOO_LARGE);
+
+    /** Larger answers are sent after the others. Otherwise, reads of small values would wait for keys with many siblings. */
+    private static final int SMALL_BYTES = 16 << 10;
+
+    /** More than any release has. */
+    private static final int MOST_LOOPS = 64;
+
+    private interface RequestSink {
+        void accept(PeerRequest request, Duration timeout, Consumer<PeerReply> answer);
+    }
+
+    private final ServerCallStreamObserver<ExchangeResponse> observer;
+    private final ServerContext context;
+    private final ConnectionLiveness liveness;
+    private final PeerGrpcService service;
+    private final Caller caller = PeerPortGuard.caller();
+    private final ArrayDeque<PeerAnswer> answers = new ArrayDeque<>();
+    private final ArrayDeque<PeerAnswer> largeAnswers = new ArrayDeque<>();
+    // After the greeting: where requests go, their sender in words, and its id if it is a member.
+    private @Nullable RequestSink sink;
+    private String sender = "a peer";
+    private @Nullable NodeId peer;
+    /** The boot number of the peer's process, which is unique. */
+    private long boot;
+    /** The address that the peer reported; empty if none. */
+    private String address = "";
+
+    private int peerLoop;
+    private int largestOperation;
+
+    /** By which the peer recognises answers that come with this node's requests; 0 if it takes none there. */
+    private long streamId;
+
+    private boolean greetingAnswered;
+    private boolean drainScheduled;
+    private boolean mayReceive;
+    private boolean signOfLifeDue;
+    private boolean closed;
+    private int open;
+    /** Of the operations under way and of the waiting answers. */
+    private long heldBytes;
+    /** Of the waiting answers, and of the last messages until the socket has taken them. */
+    private long owedBytes;
+
+    private long sentBytes;
+
+    PeerStream(ServerCallStreamObserver<ExchangeResponse> observer, PeerGrpcService service) {
+
+        this.observer = observer;
+        this.context = service.context;
+        this.liveness = new ConnectionLiveness(context.clock());
+        this.service = service;
+    }
+
+    /** Call from the service method, while handlers may still be set. */
+    void open() {
+        observer.disableAutoRequest();
+        observer.setOnReadyHandler(this::drain);
+        observer.setOnCancelHandler(this::close);
+        boolean probes = service.links
+                .filter(port -> PeerPortGuard.shows(port.familyDigest()))
+                .isPresent();
+        if (probes || PeerPortGuard.mayBeMember(caller) || caller.kind() == Caller.Kind.LINKED) {
+            observer.request(1);
+        } else {
+            refuse(PeerPortGuard.notLinked());
+        }
+    }
+
+    @Override
+    public void onNext(ExchangeRequest message) {
+        if (closed) {
+            return;
+        }
+        liveness.heard();
+        if (sink == null) {
+            sink = greet(message);
+            if (sink == null) {
+                return;
+            }
+        } else if (message.getOperationsCount() == 0) {
+            signOfLifeDue = true;
+            scheduleDrain();
+        }
+        for (PeerOperation operation : message.getOperationsList()) {
+            begin(sink, operation);
+        }
+        PeerConnection opposite = message.getAnswersCount() == 0 ? null : oppositeConnection();
+        if (opposite != null) {
+            opposite.carried(message.getAnsweredStream(), message.getAnswersList());
+        }
+        mayReceive = true;
+        receive();
+    }
+
+    private @Nullable PeerConnection oppositeConnection() {
+        return peer == null || service.transport == null ? null : service.transport.connectionTo(peer);
+    }
+
+    /** Adds waiting small answers to a message of requests, if that goes to the process which has asked. */
+    void moveAnswersTo(ExchangeRequest.Builder message, long receiverBoot, int mostBytes) {
+        if (streamId == 0 || receiverBoot != boot || answers.isEmpty()) {
+            return;
+        }
+        long bytes = 0;
+        while (!answers.isEmpty() && bytes < mostBytes) {
+            PeerAnswer answer = answers.remove();
+            bytes += answer.getSerializedSize();
+            message.addAnswers(answer);
+        }
+        message.setAnsweredStream(streamId);
+        heldBytes -= bytes;
+        owe(-bytes);
+        // There may be room for the peer's next message now.
+        scheduleDrain();
+    }
+
+    private @Nullable RequestSink greet(ExchangeRequest message) {
+        if (!message.hasGreeting()) {
+            refuse(StatusMapping.peerProtocolBroken("The first message of a peer must be its greeting."));
+            return null;
+        }
+        PeerGreeting greeting = message.getGreeting();
+        if (greeting.hasLink() && service.links.isPresent()) {
+            return greetCluster(greeting, service.links.get());
+        }
+        if (!PeerPortGuard.mayBeMember(caller)) {
+            refuse(PeerPortGuard.notANode());
+            return null;
+        }
+        Optional<ConnectionEnd> objection =
+                service.identity.objectionTo(greeting).or(() -> objectionToTwin(greeting));
+        if (objection.isPresent()) {
+            if (service.refusalLines.permits(objection.get())) {
+                LOG.warn("refused a peer's stream: {}", objection.get());
+            }
+            refuse(StatusMapping.of(objection.get()));
+            return null;
+        }
+        NodeId from = new NodeId(greeting.getNode());
+        peer = from;
+        sender = "peer " + from;
+        boot = greeting.getBoot();
+        peerLoop = withinLoops(greeting.getLoop());
+        streamId = greeting.getStream() | greeting.getStreamOfLoop();
+        address = greeting.getWhereabouts().getPeerAddress();
+
+        service.greeted(from, peerLoop, this);
+        service.greetings.onRingVersion(from, greeting.getRingVersion());
+        if (greeting.hasWhereabouts()) {
+            service.greetings.onAddress(from, address);
+        }
+        largestOperation = PeerLimits.largestOperation(greeting);
+        answerGreeting(service.identity.answerTo(greeting));
+        return (request, timeout, answer) -> service.requests.onPeerRequest(from, request, timeout, answer);
+    }
+
+    /** A cluster gets an answer, which it needs to add a link. Only a linked one gets more, and with TLS only by the certificate of its own link. */
+    private @Nullable RequestSink greetCluster(PeerGreeting greeting, LinkPort port) {
+        if (!port.serves()) {
+            end("The node is starting, stopping, or no longer a member.");
+            return null;
+        }
+        ClusterGreeting theirs = LinkPort.decode(greeting);
+        boolean vouchedFor = PeerPortGuard.mayBeMember(caller) || caller.links().contains(theirs.number());
+        if (!vouchedFor && caller.kind() == Caller.Kind.LINKED) {
+            refuse(PeerPortGuard.notLinked());
+            return null;
+        }
+        sender = "n" + greeting.getNode() + " of cluster number " + theirs.number();
+        largestOperation = PeerLimits.largestOperation(greeting);
+        port.ofAllLoops(port.isLinkedWith(theirs), own -> {
+            if (!closed) {
+                answerGreeting(port.encode(own));
+                scheduleDrain();
+                sendSignsOfLife();
+            }
+        });
+        return vouchedFor
+                ? (request, timeout, answer) -> port.onRequest(theirs, request, timeout, answer)
+                : (request, timeout, answer) -> answer.accept(PeerReply.Refused.NOT_READY);
+    }
+
+    /** Unasked: on a slow line, the requests for them wait behind a large record. */
+    private void sendSignsOfLife() {
+        service.wheel.after(ConnectionLiveness.PROBE_INTERVAL, () -> {
+            if (!closed) {
+                signOfLifeDue = true;
+                scheduleDrain();
+                sendSignsOfLife();
+            }
+        });
+    }
+
+    private void answerGreeting(PeerGreeting own) {
+        greetingAnswered = true;
+        observer.onNext(ExchangeResponse.newBuilder()
+                .setGreeting(service.limits.addTo(own).toBuilder()
+                        .setLoops(context.loop().siblings().size())
+                        .setLoop(context.loop().index()))
+                .setRingVersion(own.hasLink() ? service.identity.epoch() : 0)
+                .setLoad(service.load.getAsInt())
+                .build());
+    }
+
+    /** Bounds a number of a greeting. */
+    static int withinLoops(int sent) {
+        return (int) Math.min(Integer.toUnsignedLong(sent), MOST_LOOPS);
+    }
+
+    boolean isOf(NodeId member) {
+        return member.equals(peer);
+    }
+
+    boolean isOfAnotherCluster() {
+        return sink != null && peer == null;
+    }
+
+    /**
+     * Two processes may have the same node id, for example after a configuration was copied to another machine. If the later one replaced the stream of the
+     * other, that one would replace it again, many times a second, and neither could serve. Their addresses may be equal, since the configuration is.
+     */
+    private Optional<ConnectionEnd> objectionToTwin(PeerGreeting greeting) {
+        NodeId from = new NodeId(greeting.getNode());
+        // The other loops of a process connect only once its first one has been accepted.
+        PeerStream living = greeting.getLoop() == Loops.FIRST ? service.firstStreamOf(from) : null;
+        return living == null || living.liveness.isReplaceable() || living.boot == greeting.getBoot()
+                ? Optional.empty()
+                : Optional.of(ConnectionEnd.mismatch(
+                        "another process already runs as " + from + " (it reports the address '" + living.address
+                                + "', this one '" + greeting.getWhereabouts().getPeerAddress()
+                                + "'): stop one of them, or configure another node id and data directory for it"));
+    }
+
+    private void begin(RequestSink to, PeerOperation operation) {
+        service.received.increment();
+        long id = operation.getId();
+        PeerRequest request;
+        try {
+            request = PeerCodec.request(operation);
+        } catch (MalformedException | IllegalArgumentException unreadable) {
+            service.malformed.increment();
+            if (service.refusalLines.permits(sender)) {
+                LOG.warn("{} sent operation {} that cannot be decoded: {}", sender, id, unreadable.getMessage());
+            }
+            answer(PeerCodec.answer(id, new PeerReply.Refused(PeerReply.Refusal.MALFORMED)));
+            return;
+        }
+        Metrics.Counter traffic =
+                isOfAnotherCluster() ? service.traffic.linkCounter(request) : service.traffic.counter(request);
+        OpenRequest pending = new OpenRequest(id, request, operation.getSerializedSize(), traffic);
+        open++;
+        heldBytes += pending.size;
+        pending.expiry = service.wheel.after(PeerCodec.timeout(operation), pending::expire);
+        try {
+            to.accept(request, PeerCodec.timeout(operation), pending::answer);
+        } catch (RuntimeException defect) {
+            context.defects().note("peer request", defect);
+            pending.expire();
+        }
+    }
+
+    private void answer(PeerAnswer answer) {
+        if (!closed) {
+            int size = answer.getSerializedSize();
+            (size > SMALL_BYTES ? largeAnswers : answers).add(answer);
+            heldBytes += size;
+            owe(size);
+            scheduleDrain();
+        }
+    }
+
+    private void scheduleDrain() {
+        if (!drainScheduled) {
+            drainScheduled = true;
+            context.loop().atEndOfPass(this::drainAsScheduled);
+        }
+    }
+
+    private void drainAsScheduled() {
+        PeerConnection opposite = answers.isEmpty() ? null : oppositeConnection();
+        if (opposite != null) {
+            opposite.drainEarly();
+        }
+        drainScheduled = false;
+        context.defects().confine("answers to " + sender, this::drain, () -> end("Sending answers failed."));
+    }
+
+    private void drain() {
+        lookWhetherTaken();
+        while (!closed && greetingAnswered && (signOfLifeDue || waiting() > 0) && observer.isReady()) {
+            ExchangeResponse.Builder message = ExchangeResponse.newBuilder().setLoad(service.load.getAsInt());
+            if (isOfAnotherCluster()) {
+                message.setRingVersion(service.identity.epoch());
+            }
+            long bytes = 0;
+            while (!answers.isEmpty() && bytes < PeerLimits.BATCH_BYTES) {
+                PeerAnswer answer = answers.remove();
+                bytes += answer.getSerializedSize();
+                message.addAnswers(answer);
+            }
+            // At least one large answer, however many small ones there are.
+            for (boolean room = true; room && !largeAnswers.isEmpty(); room = bytes < PeerLimits.BATCH_BYTES) {
+                PeerAnswer answer = largeAnswers.remove();
+                bytes += answer.getSerializedSize();
+                message.addAnswers(answer);
+            }
+            heldBytes -= bytes;
+            signOfLifeDue = false;
+            sentBytes += bytes;
+            observer.onNext(message.build());
+            lookWhetherTaken();
+        }
+        receive();
+    }
+
+    private int waiting() {
+        return answers.size() + largeAnswers.size();
+    }
+
+    private void owe(long bytes) {
+        owedBytes += bytes;
+        context.capacity().holdForPeer(bytes);
+    }
+
+    private void lookWhetherTaken() {
+        if (!closed && observer.isReady()) {
+            owe(-sentBytes);
+            sentBytes = 0;
+        }
+    }
+
+    /** Reads the next message if there is room for it. Answers that the peer does not read count like operations under way. */
+    private void receive() {
+        boolean room = open + waiting() < MAX_OPEN && heldBytes < service.limits.queueBytes();
+        if (mayReceive && !closed && room) {
+            mayReceive = false;
+            observer.request(1);
+        }
+    }
+
+    @Override
+    public void onError(Throwable thrown) {
+        close();
+    }
+
+    @Override
+    public void onCompleted() {
+        if (!closed) {
+            close();
+            observer.onCompleted();
+        }
+    }
+
+    void end(String why) {
+        refuse(StatusMapping.streamEnded(why));
+    }
+
+    private void refuse(Status status) {
+        if (!closed) {
+            close();
+            observer.onError(StatusMapping.exception(status));
+        }
+    }
+
+    private void close() {
+        closed = true;
+        answers.clear();
+        largeAnswers.clear();
+        owe(-owedBytes);
+        sentBytes = 0;
+        service.ended(peer, peerLoop, this);
+    }
+
+    /** One operation under way. */
+    private final class OpenRequest {
+        private final long id;
+        private final @Nullable Key key;
+        private final int size;
+        private final Metrics.Counter traffic;
+        private boolean over;
+        private DeadlineWheel.Handle expiry = DeadlineWheel.Handle.NONE;
+
+        OpenRequest(long id, PeerRequest request, int size, Metrics.Counter traffic) {
+            this.id = id;
+            this.key = request instanceof PeerRequest.Keyed keyed ? keyed.key() : null;
+            this.size = size;
+            this.traffic = traffic;
+            traffic.add(size);
+        }
+
+        void answer(PeerReply reply) {
+            if (leave()) {
+                PeerAnswer answer = PeerCodec.answer(id, reply);
+                if (answer.getSerializedSize() > largestOperation) {
+                    if (reply instanceof PeerReply.ForwardedWrite) {
+                        // The write was applied, and a refusal would deny that. The peer's timeout reports "unknown".
+                        tellTooLarge("the answer has " + answer.getSerializedSize()
+                                + " bytes, more than the limit of a message");
+                        receive();
+                        return;
+                    }
+                    answer = PeerCodec.answer(id, TOO_LARGE);
+                }
+                if (answer.getRefused() == PeerRefusal.PEER_REFUSAL_RECORD_TOO_LARGE) {
+                    tellTooLarge(
+                            "the versions of both nodes together exceed the limit of a message or of the commit log");
+                }
+                traffic.add(answer.getSerializedSize());
+                PeerStream.this.answer(answer);
+            }
+        }
+
+        private void tellTooLarge(String why) {
+            if (service.tooLargeLines.permits(key == null ? "no key" : key)) {
+                String hash = key == null
+                        ? "HASH"
+                        : service.identity.hasher().hash(key).toString();
+                LOG.warn(
+                        "a key cannot be exchanged with {}: {}. Other keys are not affected. Find it with 'kvctl scan"
+                                + " --all-buckets --keys-only --hash {}'; resolve its siblings (kvctl key resolve), or"
+                                + " delete it",
+                        sender,
+                        why,
+                        hash);
+            }
+        }
+
+        /** The peer no longer waits. */
+        void expire() {
+            if (leave()) {
+                receive();
+            }
+        }
+
+        private boolean leave() {
+            if (over) {
+                return false;
+            }
+            over = true;
+            expiry.cancel();
+            open--;
+            heldBytes -= size;
+            Check.state(open >= 0 && heldBytes >= 0, "a request of a peer ended twice");
+            return true;
+        }
+    }
+}

@@ -1,0 +1,310 @@
+package dev.quorate.server.grpc.calls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.runtime.EventLoop;
+import dev.quorate.core.runtime.LoadShedder;
+import dev.quorate.proto.kv.v1.GetRequest;
+import dev.quorate.proto.kv.v1.GetResponse;
+import dev.quorate.proto.kv.v1.GetTopologyRequest;
+import dev.quorate.proto.kv.v1.GetTopologyResponse;
+import dev.quorate.proto.kv.v1.KvServiceGrpc;
+import dev.quorate.proto.kv.v1.MultiGetRequest;
+import dev.quorate.proto.kv.v1.MultiGetResponse;
+import dev.quorate.proto.kv.v1.PipelineRequest;
+import dev.quorate.proto.kv.v1.PipelineResponse;
+import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.proto.kv.v1.Topology;
+import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
+import dev.quorate.server.grpc.StatusMapping;
+import dev.quorate.server.metrics.LoopMetrics;
+import dev.quorate.server.system.CapturedLog;
+import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.server.system.SystemClock;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Server;
+import io.grpc.ServerInterceptors;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.StreamObserver;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Clients that do not take what they asked for, over real sockets. */
+class ClientConnectionsTest {
+    private static final int ANSWER_BYTES = 300_000;
+    private static final int BUDGET_BYTES = 4_000_000;
+
+    private final NettyEventLoop loop = new NettyEventLoop("test", defect -> {});
+    private final LoopMetrics metrics = new LoopMetrics();
+    private final List<ManagedChannel> channels = new ArrayList<>();
+    private static final ByteString LATE = ByteString.copyFromUtf8("late");
+
+    private final AtomicLong looks = new AtomicLong();
+    private final AtomicReference<StreamObserver<GetResponse>> late = new AtomicReference<>();
+    private final Map<ClientCall<?, ?>, AtomicReference<Status>> unread = new HashMap<>();
+    private Server server;
+
+    @BeforeEach
+    void start() throws Exception {
+        Capacity capacity = new Capacity(10_000, BUDGET_BYTES, metrics);
+        ClientConnections connections = new ClientConnections(capacity, new FastTimers(), metrics);
+        Admission admission =
+                new Admission(capacity, connections, new LoadShedder(new SystemClock(), loop, metrics), metrics);
+        server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .bossEventLoopGroup(loop.group())
+                .workerEventLoopGroup(loop.group())
+                .channelFactory(connections.watching(
+                        new SharedPort().listenerOf(loop), new SharedPort().connections(), 100, 1024))
+                .addTransportFilter(connections)
+                .directExecutor()
+                .addService(ServerInterceptors.intercept(new LargeAnswers(admission), admission))
+                .addService(ServerInterceptors.intercept(new LargeRing(), admission))
+                .build()
+                .start();
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        // gRPC's client keeps the buffers of a broken connection until the call has read them.
+        unread.keySet().forEach(call -> call.request(Integer.MAX_VALUE));
+        channels.forEach(ManagedChannel::shutdownNow);
+        server.shutdownNow();
+        loop.stop();
+        await().until(() -> unread.values().stream().allMatch(end -> end.get() != null));
+    }
+
+    @Test
+    void aClientThatReadsNothingIsRefusedAndThenDisconnectedWhileOthersAreServed() {
+        List<AtomicReference<Status>> idle = new ArrayList<>();
+        ManagedChannel takesNothing = channel();
+        for (int i = 0; i < 50; i++) {
+            idle.add(ask(takesNothing, KvServiceGrpc.getGetMethod(), GetRequest.getDefaultInstance()));
+        }
+        KvServiceGrpc.KvServiceBlockingStub other = KvServiceGrpc.newBlockingStub(channel());
+        await().until(() -> ended(idle, Status.Code.RESOURCE_EXHAUSTED) > 0);
+        assertThat(metrics.value("admission_bytes")).isBetween((long) BUDGET_BYTES / 4, BUDGET_BYTES * 3L / 4);
+        assertThat(get(other)).isEqualTo(ANSWER_BYTES);
+
+        await().until(() -> metrics.value("clients_disconnected_total") == 1);
+        await().until(() -> metrics.value("admission_bytes") == 0);
+        await().until(() -> takesNothing.getState(false) != ConnectivityState.READY);
+        assertThat(get(other)).isEqualTo(ANSWER_BYTES);
+    }
+
+    @Test
+    void answersWithoutValuesCountToo() {
+        List<AtomicReference<Status>> idle = new ArrayList<>();
+        ManagedChannel takesNothing = channel();
+        for (int i = 0; i < 50; i++) {
+            idle.add(ask(
+                    takesNothing, TopologyServiceGrpc.getGetTopologyMethod(), GetTopologyRequest.getDefaultInstance()));
+        }
+        await().until(() -> ended(idle, Status.Code.RESOURCE_EXHAUSTED) > 0);
+        assertThat(metrics.value("admission_bytes")).isBetween((long) BUDGET_BYTES / 4, BUDGET_BYTES * 3L / 4);
+        assertThat(TopologyServiceGrpc.newBlockingStub(channel()).getTopology(GetTopologyRequest.getDefaultInstance()))
+                .isNotNull();
+    }
+
+    @Test
+    void aClientThatConnectsAgainAndReadsNothingDoesNotFillTheLog() {
+        try (CapturedLog log = new CapturedLog(ClientConnections.class)) {
+            for (int time = 1; time <= 3; time++) {
+                ask(channel(), KvServiceGrpc.getGetMethod(), GetRequest.getDefaultInstance());
+                int disconnected = time;
+                await().until(() -> metrics.value("clients_disconnected_total") == disconnected);
+            }
+            assertThat(log.lines()).singleElement().asString().contains("/127.0.0.1:", "read nothing for 30 s");
+        }
+    }
+
+    @Test
+    void aSlowOrIdleClientStaysConnected() {
+        ManagedChannel slow = channel();
+        KvServiceGrpc.KvServiceBlockingStub quiet = KvServiceGrpc.newBlockingStub(channel());
+        assertThat(get(quiet)).isEqualTo(ANSWER_BYTES);
+        // A stream whose last message was small, and that says nothing more.
+        AtomicReference<Status> stream =
+                ask(slow, KvServiceGrpc.getPipelineMethod(), PipelineRequest.getDefaultInstance());
+        await().until(() -> metrics.value("client_connections") == 2);
+        for (int i = 0; i < 40; i++) {
+            long before = looks.get();
+            await().pollInterval(Duration.ofMillis(2)).until(() -> looks.get() > before + 1);
+            assertThat(get(KvServiceGrpc.newBlockingStub(slow))).isEqualTo(ANSWER_BYTES);
+        }
+        assertThat(stream.get()).isNull();
+        assertThat(metrics.value("clients_disconnected_total")).isZero();
+        await().until(() -> metrics.value("admission_bytes") == 0);
+    }
+
+    /** Its other keys may take as long as replicas that are slow or gone. */
+    @Test
+    void aClientThatWaitsForTheRestOfAnAnswerStaysConnected() {
+        AtomicReference<Status> waiting =
+                ask(channel(), KvServiceGrpc.getMultiGetMethod(), MultiGetRequest.getDefaultInstance());
+        await().until(() -> metrics.value("admission_bytes") > 0);
+        long before = looks.get();
+        await().until(() -> looks.get() > before + 2 * ClientConnections.PATIENCE.toSeconds());
+        assertThat(waiting.get()).isNull();
+        assertThat(metrics.value("clients_disconnected_total")).isZero();
+    }
+
+    @Test
+    void anAnswerToACancelledCallIsReleased() throws Exception {
+        ManagedChannel channel = channel();
+        ClientCall<GetRequest, GetResponse> call = channel.newCall(KvServiceGrpc.getGetMethod(), CallOptions.DEFAULT);
+        call.start(new ClientCall.Listener<>() {}, new Metadata());
+        call.sendMessage(GetRequest.newBuilder().setKey(LATE).build());
+        call.halfClose();
+        await().until(() -> late.get() != null);
+        call.cancel("given up", null);
+        // Behind the cancellation on the same connection.
+        assertThat(get(KvServiceGrpc.newBlockingStub(channel))).isEqualTo(ANSWER_BYTES);
+        loop.ask(Duration.ofSeconds(10), () -> {
+            LargeAnswers.answer(late.get());
+            return true;
+        });
+        await().until(() -> metrics.value("admission_bytes") == 0);
+    }
+
+    private static long ended(List<AtomicReference<Status>> calls, Status.Code code) {
+        return calls.stream()
+                .filter(call -> call.get() != null && call.get().getCode() == code)
+                .count();
+    }
+
+    private static int get(KvServiceGrpc.KvServiceBlockingStub kv) {
+        return kv.withDeadlineAfter(10, TimeUnit.SECONDS)
+                .get(GetRequest.getDefaultInstance())
+                .getSiblings(0)
+                .getValue()
+                .size();
+    }
+
+    private ManagedChannel channel() {
+        ManagedChannel channel = NettyChannelBuilder.forAddress(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), server.getPort()))
+                .usePlaintext()
+                .flowControlWindow(64 << 10)
+                .build();
+        channels.add(channel);
+        return channel;
+    }
+
+    /** Asks, and takes nothing. */
+    private <Q, A> AtomicReference<Status> ask(ManagedChannel channel, MethodDescriptor<Q, A> method, Q request) {
+        AtomicReference<Status> end = new AtomicReference<>();
+        ClientCall<Q, A> call = channel.newCall(method, CallOptions.DEFAULT);
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        end.set(status);
+                    }
+                },
+                new Metadata());
+        unread.put(call, end);
+        call.sendMessage(request);
+        if (method.getType().clientSendsOneMessage()) {
+            call.halfClose();
+        }
+        return end;
+    }
+
+    /** Asks once more before it has an answer, as the node's own service does. */
+    private final class LargeAnswers extends KvServiceGrpc.KvServiceImplBase {
+        private final Admission admission;
+
+        LargeAnswers(Admission admission) {
+            this.admission = admission;
+        }
+
+        @Override
+        public void get(GetRequest request, StreamObserver<GetResponse> observer) {
+            Failure objection = admission.objectionTo(admission.caller());
+            if (objection != null) {
+                observer.onError(StatusMapping.exception(objection));
+                return;
+            }
+            if (request.getKey().equals(LATE)) {
+                late.set(observer);
+            } else {
+                answer(observer);
+            }
+        }
+
+        static void answer(StreamObserver<GetResponse> observer) {
+            observer.onNext(GetResponse.newBuilder()
+                    .addSiblings(Sibling.newBuilder().setValue(ByteString.copyFrom(new byte[ANSWER_BYTES])))
+                    .build());
+            observer.onCompleted();
+        }
+
+        @Override
+        public void multiGet(MultiGetRequest request, StreamObserver<MultiGetResponse> observer) {
+            observer.onNext(MultiGetResponse.newBuilder().setIndex(1).build());
+        }
+
+        @Override
+        public StreamObserver<PipelineRequest> pipeline(StreamObserver<PipelineResponse> observer) {
+            observer.onNext(PipelineResponse.newBuilder().setLoad(1).build());
+            return new StreamObserver<>() {
+                @Override
+                public void onNext(PipelineRequest request) {}
+
+                @Override
+                public void onError(Throwable thrown) {}
+
+                @Override
+                public void onCompleted() {}
+            };
+        }
+    }
+
+    private static final class LargeRing extends TopologyServiceGrpc.TopologyServiceImplBase {
+        @Override
+        public void getTopology(GetTopologyRequest request, StreamObserver<GetTopologyResponse> observer) {
+            observer.onNext(GetTopologyResponse.newBuilder()
+                    .setTopology(Topology.newBuilder().setHashSeed(ByteString.copyFrom(new byte[ANSWER_BYTES])))
+                    .build());
+            observer.onCompleted();
+        }
+    }
+
+    /** A second of them takes 20 ms. */
+    private final class FastTimers implements EventLoop {
+        @Override
+        public void execute(Runnable task) {
+            loop.execute(task);
+        }
+
+        @Override
+        public Timer after(Duration delay, Runnable task) {
+            return loop.after(delay.dividedBy(50), () -> {
+                looks.incrementAndGet();
+                task.run();
+            });
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package dev.quorate.server.grpc.join;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.replica.ReplicationConfig;
+import dev.quorate.proto.admin.v1.InitClusterRequest;
+import dev.quorate.server.metrics.LoopMetrics;
+import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.server.tls.TransportSecurity;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class NewCharterTest {
+    private final NettyEventLoop loop = new NettyEventLoop("test", thrown -> {});
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        loop.stop();
+    }
+
+    /** kvctl repeats its request while seeds are missing, and only it has the token of the first admin. */
+    @Test
+    void aRepeatedRequestGetsTheAnswerToItsFirstAttemptAndAnotherOneDoesNot() {
+        Bytes accepted = drawn(charter("hash of the token"));
+        NewCharter repeated = charter("hash of the token");
+
+        assertThat(repeated.isOwn(accepted)).isTrue();
+        assertThat(repeated.response(accepted).getNodes(0).getPeerAddress()).isEqualTo("h4:7401");
+        assertThat(charter("hash of another token").isOwn(accepted)).isFalse();
+    }
+
+    @Test
+    void requestsWithoutATokenAreNeverTheSame() {
+        assertThat(charter("").isOwn(drawn(charter("")))).isFalse();
+    }
+
+    private static Bytes drawn(NewCharter charter) {
+        return charter.draw(List.of(
+                        JoinCodec.newcomer(MembershipGrpcServiceTest.request().build())))
+                .charter();
+    }
+
+    private NewCharter charter(String tokenHash) {
+        InitClusterRequest request = InitClusterRequest.newBuilder()
+                .setSlots(4)
+                .setAdminTokenSha256(ByteString.copyFromUtf8(tokenHash))
+                .build();
+        return new NewCharter(request, ReplicationConfig.DEFAULTS, TransportSecurity.none(loop, new LoopMetrics()));
+    }
+}
