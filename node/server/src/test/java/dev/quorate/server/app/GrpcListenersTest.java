@@ -17,6 +17,7 @@ import dev.quorate.server.config.ConfigFile;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.TestContext;
+import dev.quorate.server.grpc.calls.TestCalls;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.system.SocketBuffers;
@@ -75,7 +76,7 @@ class GrpcListenersTest {
         server = new GrpcListeners(
                         settings(folder, limits),
                         TestContext.of(loop, new SystemClock(), capacity, metrics),
-                        (port, open) -> {})
+                        (port, listener) -> listener.intercept(TestCalls.asAdmin()))
                 .clients(List.of(new Taking()), NO_SHORTCUT);
         channel = newChannel();
         return KvServiceGrpc.newFutureStub(channel).withDeadlineAfter(30, TimeUnit.SECONDS);
@@ -256,7 +257,8 @@ class GrpcListenersTest {
                 usual.defects(),
                 metrics,
                 usual.security());
-        server = new GrpcListeners(settings(folder, ""), context, (port, open) -> {})
+        server = new GrpcListeners(
+                        settings(folder, ""), context, (port, listener) -> listener.intercept(TestCalls.asAdmin()))
                 .clients(List.of(new Taking()), NO_SHORTCUT);
         PipelineRequest large = PipelineRequest.newBuilder()
                 .addOperations(PipelineRequest.Operation.newBuilder().setPut(LARGE))

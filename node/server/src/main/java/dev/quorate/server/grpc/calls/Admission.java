@@ -5,7 +5,6 @@ import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.LoadShedder;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
-import dev.quorate.server.access.Credential;
 import dev.quorate.server.grpc.StatusMapping;
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -63,10 +62,6 @@ public final class Admission implements ServerInterceptor {
     private final Metrics.Counter refused;
     private final Metrics.Counter refusedCalls;
     private final Metrics.Counter overloaded;
-    private @Nullable ClientConnection caller;
-    private @Nullable Credential credential;
-    private boolean repeated;
-    private @Nullable String traceparent;
     private int waitingCalls;
 
     public Admission(Capacity capacity, ClientConnections connections, LoadShedder shedder, Metrics metrics) {
@@ -84,26 +79,6 @@ public final class Admission implements ServerInterceptor {
     /** Of this class and of core together. */
     public static Metrics.Counter overloaded(Metrics metrics) {
         return metrics.counter("client_overloaded_total", "Calls and operations answered with OVERLOADED");
-    }
-
-    /** The client whose call starts now. Only a method of the service may ask, before it returns. */
-    public ClientConnection caller() {
-        return Objects.requireNonNull(caller, "no call starts now");
-    }
-
-    /** Of {@link #caller}. */
-    public Credential credential() {
-        return Objects.requireNonNull(credential, "the listener checks access");
-    }
-
-    /** Whether gRPC has repeated the call that starts now, so that it may have been served before. */
-    public boolean isRepeated() {
-        return repeated;
-    }
-
-    /** The header of the call that starts now, unchecked. */
-    public @Nullable String traceparent() {
-        return traceparent;
     }
 
     /** Whether the call goes on. If not, its client has got the refusal. */
@@ -219,22 +194,24 @@ public final class Admission implements ServerInterceptor {
             return new ServerCall.Listener<>() {};
         }
         served.countFor(client, this);
-        boolean again = headers.containsKey(EARLIER_ATTEMPTS);
-        String trace = headers.get(TRACEPARENT);
+        CallContext caller = new CallContext(
+                client,
+                Objects.requireNonNull(served.credential, "the listener checks access"),
+                headers.containsKey(EARLIER_ATTEMPTS),
+                headers.get(TRACEPARENT),
+                served.staysOpen());
+        Context context = Context.current().withValue(CallContext.KEY, caller);
         if (served.isStream()) {
             served.mayBeIdle();
-            caller = client;
-            credential = served.credential;
-            traceparent = trace;
-            repeated = again;
+            Context previous = context.attach();
             try {
                 return new ServedCall.Listener<>(served, next.startCall(served, headers));
             } finally {
-                caller = null;
+                context.detach(previous);
             }
         }
         served.admittedOf = admitted == null ? share() : admitted.admittedOf();
-        return new ArrivingCall<>(served, client, again, trace, next.startCall(served, headers));
+        return new ArrivingCall<>(served, client, context, next.startCall(served, headers));
     }
 
     private <Q, A> ServerCall.Listener<Q> statusCall(
@@ -257,21 +234,16 @@ public final class Admission implements ServerInterceptor {
     private final class ArrivingCall<Q> extends ServedCall.Listener<Q> {
         private final ServedCall<Q, ?> call;
         private final ClientConnection client;
-        private final boolean again;
-        private final @Nullable String trace;
+        /** Has the caller and the deadline of this call, even if the end of another call starts it. */
+        private final Context context;
+
         private @Nullable Runnable waiting;
 
-        ArrivingCall(
-                ServedCall<Q, ?> call,
-                ClientConnection client,
-                boolean again,
-                @Nullable String trace,
-                ServerCall.Listener<Q> listener) {
+        ArrivingCall(ServedCall<Q, ?> call, ClientConnection client, Context context, ServerCall.Listener<Q> listener) {
             super(call, listener);
             this.call = call;
             this.client = client;
-            this.again = again;
-            this.trace = trace;
+            this.context = context;
         }
 
         @Override
@@ -280,8 +252,7 @@ public final class Admission implements ServerInterceptor {
                 begin();
                 return;
             }
-            // With the deadline of this call, not of the one that ends before it.
-            Runnable later = Context.current().wrap(() -> {
+            Runnable later = () -> {
                 stopWaiting();
                 try {
                     begin();
@@ -290,7 +261,7 @@ public final class Admission implements ServerInterceptor {
                     call.close(Status.UNKNOWN, new Metadata());
                     throw defect;
                 }
-            });
+            };
             waiting = later;
             waitingCalls++;
             client.beginLater(later);
@@ -314,15 +285,7 @@ public final class Admission implements ServerInterceptor {
             if (call.isClosed() || !admits(Stage.START, call, client)) {
                 return;
             }
-            caller = client;
-            credential = call.credential;
-            traceparent = trace;
-            repeated = again;
-            try {
-                super.onHalfClose();
-            } finally {
-                caller = null;
-            }
+            context.run(super::onHalfClose);
         }
     }
 }

@@ -78,7 +78,8 @@ final class ServedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         }
     }
 
-    private boolean staysOpen() {
+    /** Whether either side may send more than one message. */
+    boolean staysOpen() {
         return getMethodDescriptor().getType() != MethodType.UNARY;
     }
 

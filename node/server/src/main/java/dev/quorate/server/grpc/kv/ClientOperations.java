@@ -13,17 +13,17 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Permissions;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.runtime.Metrics;
-import dev.quorate.server.access.Credential;
 import dev.quorate.server.access.Denial;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.calls.Admission;
+import dev.quorate.server.grpc.calls.CallContext;
 import dev.quorate.server.grpc.calls.ClientConnection;
 import dev.quorate.server.grpc.monitoring.HotKeys;
 import dev.quorate.server.grpc.monitoring.SlowRequests;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Passes clients' operations of all kinds of calls to core: with rights, admission, latency, and a status for each failure. */
@@ -35,17 +35,29 @@ public final class ClientOperations {
         void failed(Status status);
     }
 
+    private enum OperationKind {
+        GET("get"),
+        PUT("put"),
+        DELETE("delete"),
+        SCAN("scan");
+
+        private final String logName;
+
+        OperationKind(String logName) {
+            this.logName = logName;
+        }
+
+        boolean writes() {
+            return this == PUT || this == DELETE;
+        }
+    }
+
     private final Router router;
     private final Shard shard;
     private final HotKeys hotKeys;
     private final SlowRequests slowRequests;
     private final ServerContext context;
     private final Admission admission;
-    private final @Nullable ClientConnection client;
-    private final @Nullable Credential credential;
-    private final boolean repeated;
-    private final @Nullable String traceparent;
-    private final boolean ofStream;
     private final Metrics.Histogram getNanos;
     private final Metrics.Histogram writeNanos;
     private final Metrics.Histogram scanNanos;
@@ -62,11 +74,6 @@ public final class ClientOperations {
         this.shard = core.shards().get(context.loop().index());
         this.context = context;
         this.admission = admission;
-        this.client = null;
-        this.credential = null;
-        this.repeated = false;
-        this.traceparent = null;
-        this.ofStream = false;
         this.getNanos = metrics.histogram("client_get_nanos", "Duration of clients' reads");
         this.writeNanos = metrics.histogram("client_write_nanos", "Duration of clients' writes");
         this.scanNanos = metrics.histogram("client_scan_nanos", "Duration of pages of scans");
@@ -76,111 +83,74 @@ public final class ClientOperations {
         this.overloaded = Admission.overloaded(metrics);
     }
 
-    private ClientOperations(
-            ClientOperations all,
-            ClientConnection client,
-            Credential credential,
-            boolean repeated,
-            @Nullable String traceparent,
-            boolean ofStream) {
-        this.hotKeys = all.hotKeys;
-        this.slowRequests = all.slowRequests;
-        this.router = all.router;
-        this.shard = all.shard;
-        this.context = all.context;
-        this.admission = all.admission;
-        this.client = client;
-        this.credential = credential;
-        this.repeated = repeated;
-        this.traceparent = traceparent;
-        this.ofStream = ofStream;
-        this.getNanos = all.getNanos;
-        this.writeNanos = all.writeNanos;
-        this.scanNanos = all.scanNanos;
-        this.failures = all.failures;
-        this.unavailable = all.unavailable;
-        this.overloaded = all.overloaded;
-    }
-
-    /** For a call that also starts operations later. Call before the service's method returns. */
-    ClientOperations ofCaller() {
-        return new ClientOperations(
-                this,
-                admission.caller(),
-                admission.credential(),
-                admission.isRepeated(),
-                admission.traceparent(),
-                true);
-    }
-
-    ClientOperations of(ClientConnection from, Credential shown) {
-        return new ClientOperations(this, from, shown, false, null, true);
-    }
-
-    ClientOperations ofUnaryCall(ClientConnection from, Credential shown, @Nullable String trace) {
-        return new ClientOperations(this, from, shown, false, trace, false);
-    }
-
-    ClientConnection client() {
-        ClientConnection known = client;
-        return known == null ? admission.caller() : known;
-    }
-
-    private Credential credential() {
-        Credential known = credential;
-        return known == null ? admission.credential() : known;
-    }
-
     /** @param timeout null for the default */
-    void get(Result<ClientGet> request, @Nullable Duration timeout, long size, Recipient<ClientAnswer> caller) {
+    void get(
+            CallContext call,
+            Result<ClientGet> request,
+            @Nullable Duration timeout,
+            long requestBytes,
+            Recipient<ClientAnswer> recipient) {
         request.match(
-                get -> passes(credential().objectionTo(get), caller)
+                get -> passes(call.credential().objectionTo(get), recipient)
                         && run(
-                                "get",
+                                call,
+                                OperationKind.GET,
                                 get.bucket(),
                                 get.key(),
-                                getNanos,
-                                from -> router.get(get, timeout, from::owedBytes),
+                                () -> router.get(get, timeout, call.connection()::owedBytes),
                                 timeout,
-                                size,
-                                caller),
-                failure -> refuse(failure, caller));
+                                requestBytes,
+                                recipient),
+                failure -> refuse(failure, recipient));
     }
 
     /** @param timeout null for the default */
-    void write(Result<ClientWrite> request, @Nullable Duration timeout, long size, Recipient<ClientAnswer> caller) {
-        boolean again = client == null ? admission.isRepeated() : repeated;
-        (again ? request.match(KvCodec::repeated, Result::<ClientWrite>failed) : request)
+    void write(
+            CallContext call,
+            Result<ClientWrite> request,
+            @Nullable Duration timeout,
+            long requestBytes,
+            Recipient<ClientAnswer> recipient) {
+        (call.repeated() ? request.match(KvCodec::repeated, Result::<ClientWrite>failed) : request)
                 .match(
-                        write -> passes(credential().objectionTo(write), caller)
+                        write -> passes(call.credential().objectionTo(write), recipient)
                                 && run(
-                                        write.value() == null ? "delete" : "put",
+                                        call,
+                                        write.value() == null ? OperationKind.DELETE : OperationKind.PUT,
                                         write.bucket(),
                                         write.key(),
-                                        writeNanos,
-                                        from -> router.write(write, timeout),
+                                        () -> router.write(write, timeout),
                                         timeout,
-                                        size,
-                                        caller),
-                        failure -> refuse(failure, caller));
+                                        requestBytes,
+                                        recipient),
+                        failure -> refuse(failure, recipient));
     }
 
     /** @param timeout null for the default */
     void scan(
+            CallContext call,
             Result<ClientScan> request,
             @Nullable Duration timeout,
-            long size,
-            Recipient<ClientScan.ScanAnswer> caller) {
+            long requestBytes,
+            Recipient<ClientScan.ScanAnswer> recipient) {
         request.match(
-                scan -> passes(credential().objectionTo(scan), caller)
-                        && run("scan", "", null, scanNanos, from -> router.scan(scan, timeout), timeout, size, caller),
-                failure -> refuse(failure, caller));
+                scan -> passes(call.credential().objectionTo(scan), recipient)
+                        && run(
+                                call,
+                                OperationKind.SCAN,
+                                "",
+                                null,
+                                () -> router.scan(scan, timeout),
+                                timeout,
+                                requestBytes,
+                                recipient),
+                failure -> refuse(failure, recipient));
     }
 
     /** Admits a call of many operations; returns null, or why it is refused. */
     @Nullable
-    Failure hold(long size) {
-        Failure refused = admission.hold(size);
+    Failure hold(long requestBytes) {
+        Failure refused = admission.hold(requestBytes);
         if (refused != null) {
             overloaded.increment();
             failures.increment();
@@ -189,8 +159,8 @@ public final class ClientOperations {
     }
 
     /** The end of a call that {@link #hold} admitted. */
-    void letGo(long size) {
-        context.capacity().holdForMulti(-size);
+    void letGo(long requestBytes) {
+        context.capacity().holdForMulti(-requestBytes);
     }
 
     /** The time left for an operation that has waited before its start. */
@@ -204,69 +174,67 @@ public final class ClientOperations {
         return shard.load();
     }
 
-    private boolean passes(@Nullable Denial denial, Recipient<?> caller) {
+    private boolean passes(@Nullable Denial denial, Recipient<?> recipient) {
         if (denial != null) {
             failures.increment();
-            caller.failed(StatusMapping.of(denial));
+            recipient.failed(StatusMapping.of(denial));
         }
         return denial == null;
     }
 
-    private boolean refuse(Failure failure, Recipient<?> caller) {
+    private boolean refuse(Failure failure, Recipient<?> recipient) {
         if (failure.kind() == Failure.Kind.OVERLOADED) {
             overloaded.increment();
         }
         failures.increment();
-        caller.failed(StatusMapping.of(failure));
+        recipient.failed(StatusMapping.of(failure));
         return false;
     }
 
     /** @param key null for a scan */
     private <A> boolean run(
-            String name,
+            CallContext call,
+            OperationKind kind,
             String bucket,
             @Nullable Bytes key,
-            Metrics.Histogram latency,
-            Function<ClientConnection, CompletionStage<Result<A>>> operation,
+            Supplier<CompletionStage<Result<A>>> operation,
             @Nullable Duration timeout,
-            long size,
-            Recipient<A> caller) {
+            long requestBytes,
+            Recipient<A> recipient) {
         if (timeout != null && (timeout.isNegative() || timeout.isZero())) {
-            return refuse(Failure.of(Failure.Kind.DEADLINE).with("cause", "the request arrived too late"), caller);
+            return refuse(Failure.of(Failure.Kind.DEADLINE).with("cause", "the request arrived too late"), recipient);
         }
 
         if (key != null) {
-            hotKeys.note(bucket, key, latency == writeNanos);
+            hotKeys.note(bucket, key, kind.writes());
         }
-        String trace = client == null ? admission.traceparent() : traceparent;
-        ClientConnection from = client();
+        ClientConnection from = call.connection();
         Failure refused = admission.objectionTo(from);
         if (refused != null) {
-            return refuse(refused, caller);
+            return refuse(refused, recipient);
         }
-        Credential shown = credential();
 
-        from.began(ofStream);
-        context.capacity().hold(size);
+        from.began(call.streamed());
+        context.capacity().hold(requestBytes);
         long startNanos = context.clock().nanos();
         CompletionStage<Result<A>> stage;
         long heldBefore = context.capacity().heldBytes();
         try {
-            stage = operation.apply(from);
+            stage = operation.get();
         } catch (RuntimeException thrown) {
-            ended(latency, startNanos, size, null);
-            from.ended(ofStream);
+            ended(kind, startNanos, requestBytes, null);
+            from.ended(call.streamed());
             failures.increment();
-            caller.failed(context.defects().report(name, thrown));
+            recipient.failed(context.defects().report(kind.logName, thrown));
             return false;
         }
         // The local value, which core keeps until the other replicas have answered.
         long read = Math.max(0, context.capacity().heldBytes() - heldBefore);
         from.read(read);
         var unused = stage.whenComplete((result, thrown) -> {
-            long nanos = ended(latency, startNanos, size, result);
+            long nanos = ended(kind, startNanos, requestBytes, result);
             from.read(-read);
-            from.ended(ofStream);
+            from.ended(call.streamed());
             if (result instanceof Result.Answered<A> answered) {
                 from.answered(bytesOf(answered.answer()));
             } else if (result instanceof Result.Failed<A> failed
@@ -276,50 +244,61 @@ public final class ClientOperations {
             }
             try {
                 if (slowRequests.isSlow(nanos) && key != null && result != null) {
-                    slowRequests.log(name, bucket, key, nanos, result, trace);
+                    slowRequests.log(kind.logName, bucket, key, nanos, result, call.traceparent());
                 }
-                tell(name, result, thrown, shown, caller);
+                tell(call, kind, result, thrown, recipient);
             } catch (RuntimeException defect) {
                 // The stage would hide it, and the client would wait for its deadline.
-                caller.failed(context.defects().report(name, defect));
+                recipient.failed(context.defects().report(kind.logName, defect));
             }
-            from.beginWaiting(call -> context.defects().confine("waiting call", call, () -> {}));
+            from.beginWaiting(next -> context.defects().confine("waiting call", next, () -> {}));
         });
         return true;
     }
 
     private <A> void tell(
-            String name,
+            CallContext call,
+            OperationKind kind,
             @Nullable Result<A> result,
             @Nullable Throwable thrown,
-            Credential shown,
-            Recipient<A> caller) {
+            Recipient<A> recipient) {
         if (result instanceof Result.Answered<A> answered) {
-            caller.answered(answered.answer());
+            recipient.answered(answered.answer());
         } else if (result instanceof Result.Failed<A> failed) {
             switch (failed.failure().kind()) {
                 case QUORUM_NOT_MET, NOT_ENOUGH_REPLICAS_ALIVE, DEADLINE -> unavailable.increment();
                 default -> {}
             }
-            refuse(Permissions.shownTo(shown.user(), failed.failure().without(Failure.REPLICA_TIMES)), caller);
+            refuse(
+                    Permissions.shownTo(
+                            call.credential().user(), failed.failure().without(Failure.REPLICA_TIMES)),
+                    recipient);
         } else {
             failures.increment();
-            caller.failed(
-                    context.defects().report(name, thrown == null ? new IllegalStateException("no result") : thrown));
+            recipient.failed(context.defects()
+                    .report(kind.logName, thrown == null ? new IllegalStateException("no result") : thrown));
         }
     }
 
     /** Returns the duration. */
-    private long ended(Metrics.Histogram latency, long startNanos, long size, @Nullable Result<?> result) {
+    private long ended(OperationKind kind, long startNanos, long requestBytes, @Nullable Result<?> result) {
         long nanos = context.clock().nanos() - startNanos;
-        latency.record(nanos);
+        latencyOf(kind).record(nanos);
         if (result instanceof Result.Failed<?> failed && failed.failure().kind() == Failure.Kind.OVERLOADED) {
             context.capacity().punctuality().refused();
-        } else if (latency != scanNanos) {
+        } else if (kind != OperationKind.SCAN) {
             context.capacity().punctuality().answeredAfter(nanos);
         }
-        context.capacity().hold(-size);
+        context.capacity().hold(-requestBytes);
         return nanos;
+    }
+
+    private Metrics.Histogram latencyOf(OperationKind kind) {
+        return switch (kind) {
+            case GET -> getNanos;
+            case PUT, DELETE -> writeNanos;
+            case SCAN -> scanNanos;
+        };
     }
 
     private static long bytesOf(Object answer) {

@@ -25,6 +25,7 @@ import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.StatusMapping;
+import dev.quorate.server.grpc.calls.CallContext;
 import dev.quorate.server.grpc.peer.ClusterIdentity;
 import io.grpc.Context;
 import io.grpc.Deadline;
@@ -78,39 +79,42 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
 
     @Override
     public void get(GetRequest request, StreamObserver<GetResponse> observer) {
-        var call = new UnaryCall<>(observer, KvCodec::getResponse);
-        operations.get(KvCodec.get(request), timeLeft(), request.getSerializedSize(), call);
+        var recipient = new UnaryCall<>(observer, KvCodec::getResponse);
+        operations.get(CallContext.current(), KvCodec.get(request), timeLeft(), request.getSerializedSize(), recipient);
     }
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> observer) {
-        var call = new UnaryCall<>(observer, KvCodec::putResponse);
-        operations.write(KvCodec.put(request), timeLeft(), request.getSerializedSize(), call);
+        var recipient = new UnaryCall<>(observer, KvCodec::putResponse);
+        operations.write(
+                CallContext.current(), KvCodec.put(request), timeLeft(), request.getSerializedSize(), recipient);
     }
 
     @Override
     public void delete(DeleteRequest request, StreamObserver<DeleteResponse> observer) {
-        var call = new UnaryCall<>(observer, KvCodec::deleteResponse);
-        operations.write(KvCodec.delete(request), timeLeft(), request.getSerializedSize(), call);
+        var recipient = new UnaryCall<>(observer, KvCodec::deleteResponse);
+        operations.write(
+                CallContext.current(), KvCodec.delete(request), timeLeft(), request.getSerializedSize(), recipient);
     }
 
     @Override
     public void scan(ScanRequest request, StreamObserver<ScanResponse> observer) {
-        var call = new UnaryCall<>(observer, KvCodec::scanResponse);
-        operations.scan(KvCodec.scan(request), timeLeft(), request.getSerializedSize(), call);
+        var recipient = new UnaryCall<>(observer, KvCodec::scanResponse);
+        operations.scan(
+                CallContext.current(), KvCodec.scan(request), timeLeft(), request.getSerializedSize(), recipient);
     }
 
     @Override
     public void multiGet(MultiGetRequest request, StreamObserver<MultiGetResponse> observer) {
         @Nullable Deadline deadline = Context.current().getDeadline();
-        ClientOperations own = operations.ofCaller();
+        CallContext call = CallContext.current();
         List<MultiStream.Item<MultiGetResponse>> items = new ArrayList<>(request.getKeysCount());
         for (ByteString key : request.getKeysList()) {
             int index = items.size();
             items.add(done -> {
                 Result<ClientGet> get = KvCodec.get(request.getBucket(), key, request.getOptions());
                 MultiGetResponse.Builder outcome = MultiGetResponse.newBuilder().setIndex(index);
-                own.get(get, timeLeft(deadline), key.size(), new ClientOperations.Recipient<>() {
+                operations.get(call, get, timeLeft(deadline), key.size(), new ClientOperations.Recipient<>() {
                     @Override
                     public void answered(ClientAnswer answer) {
                         done.accept(
@@ -130,29 +134,34 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
     @Override
     public void multiWrite(MultiWriteRequest request, StreamObserver<MultiWriteResponse> observer) {
         @Nullable Deadline deadline = Context.current().getDeadline();
-        ClientOperations own = operations.ofCaller();
+        CallContext call = CallContext.current();
         List<MultiStream.Item<MultiWriteResponse>> items = new ArrayList<>(request.getWritesCount());
         for (MultiWriteRequest.Write write : request.getWritesList()) {
             int index = items.size();
             items.add(done -> {
                 Result<ClientWrite> decoded = decode(write);
                 var outcome = MultiWriteResponse.newBuilder().setIndex(index);
-                own.write(decoded, timeLeft(deadline), write.getSerializedSize(), new ClientOperations.Recipient<>() {
-                    @Override
-                    public void answered(ClientAnswer answer) {
-                        if (write.hasDelete()) {
-                            outcome.setDelete(KvCodec.deleteResponse(answer));
-                        } else {
-                            outcome.setPut(KvCodec.putResponse(answer));
-                        }
-                        done.accept(outcome.build());
-                    }
+                operations.write(
+                        call,
+                        decoded,
+                        timeLeft(deadline),
+                        write.getSerializedSize(),
+                        new ClientOperations.Recipient<>() {
+                            @Override
+                            public void answered(ClientAnswer answer) {
+                                if (write.hasDelete()) {
+                                    outcome.setDelete(KvCodec.deleteResponse(answer));
+                                } else {
+                                    outcome.setPut(KvCodec.putResponse(answer));
+                                }
+                                done.accept(outcome.build());
+                            }
 
-                    @Override
-                    public void failed(Status status) {
-                        done.accept(outcome.setError(status).build());
-                    }
-                });
+                            @Override
+                            public void failed(Status status) {
+                                done.accept(outcome.setError(status).build());
+                            }
+                        });
             });
         }
         stream(observer, items, request.getSerializedSize(), "writes");
@@ -162,7 +171,8 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
     public StreamObserver<PipelineRequest> pipeline(StreamObserver<PipelineResponse> observer) {
         PipelineStream stream = new PipelineStream(
                 (ServerCallStreamObserver<PipelineResponse>) observer,
-                operations.ofCaller(),
+                CallContext.current(),
+                operations,
                 context,
                 pipelineOperations,
                 identity::epoch,

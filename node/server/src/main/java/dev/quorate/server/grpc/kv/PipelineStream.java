@@ -7,6 +7,7 @@ import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.StatusMapping;
+import dev.quorate.server.grpc.calls.CallContext;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayDeque;
@@ -42,6 +43,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private static final long UNTAKEN_BYTES = 4 << 20;
 
     private final ServerCallStreamObserver<PipelineResponse> observer;
+    private final CallContext call;
     private final ClientOperations operations;
     private final ServerContext context;
     private final int maxOperations;
@@ -75,12 +77,14 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
 
     PipelineStream(
             ServerCallStreamObserver<PipelineResponse> observer,
+            CallContext call,
             ClientOperations operations,
             ServerContext context,
             int maxOperations,
             LongSupplier epoch,
             Consumer<PipelineStream> ended) {
         this.observer = observer;
+        this.call = call;
         this.operations = operations;
         this.context = context;
         this.maxOperations = maxOperations;
@@ -157,7 +161,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     private void keepWaiting(long bytes) {
-        operations.client().arrived(bytes - waitingBytes);
+        call.connection().arrived(bytes - waitingBytes);
         waitingBytes = bytes;
     }
 
@@ -173,7 +177,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     private boolean mayBegin() {
-        return outcomeBytes < UNTAKEN_BYTES && !operations.client().areEnough(underWay);
+        return outcomeBytes < UNTAKEN_BYTES && !call.connection().areEnough(underWay);
     }
 
     private void goOn() {
@@ -196,7 +200,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     private void begin(PipelineRequest.Operation operation, boolean later) {
-        Call call = new Call(operation);
+        StreamedOperation recipient = new StreamedOperation(operation);
         underWay++;
         java.time.@Nullable Duration timeout = operation.hasTimeout() ? timeout(operation.getTimeout()) : null;
         if (later) {
@@ -204,10 +208,11 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         }
         int size = operation.getSerializedSize();
         switch (operation.getOpCase()) {
-            case GET -> operations.get(KvCodec.get(operation.getGet()), timeout, size, call);
-            case PUT -> operations.write(KvCodec.put(operation.getPut()), timeout, size, call);
-            case DELETE -> operations.write(KvCodec.delete(operation.getDelete()), timeout, size, call);
-            case OP_NOT_SET -> call.failed(StatusMapping.invalidRequest("operations.op", "must be get, put or delete"));
+            case GET -> operations.get(call, KvCodec.get(operation.getGet()), timeout, size, recipient);
+            case PUT -> operations.write(call, KvCodec.put(operation.getPut()), timeout, size, recipient);
+            case DELETE -> operations.write(call, KvCodec.delete(operation.getDelete()), timeout, size, recipient);
+            case OP_NOT_SET ->
+                recipient.failed(StatusMapping.invalidRequest("operations.op", "must be get, put or delete"));
         }
     }
 
@@ -285,7 +290,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
 
     private void keep(long bytes) {
         outcomeBytes += bytes;
-        operations.client().owe(bytes);
+        call.connection().owe(bytes);
     }
 
     private void close() {
@@ -297,11 +302,11 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     /** One operation of the stream. */
-    private final class Call implements ClientOperations.Recipient<ClientAnswer> {
+    private final class StreamedOperation implements ClientOperations.Recipient<ClientAnswer> {
         private final long id;
         private final PipelineRequest.Operation.OpCase kind;
 
-        Call(PipelineRequest.Operation operation) {
+        StreamedOperation(PipelineRequest.Operation operation) {
             this.id = operation.getId();
             this.kind = operation.getOpCase();
         }

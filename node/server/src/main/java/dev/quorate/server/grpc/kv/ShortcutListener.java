@@ -9,6 +9,7 @@ import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.server.access.Credential;
 import dev.quorate.server.grpc.calls.AccessInterceptor;
+import dev.quorate.server.grpc.calls.CallContext;
 import dev.quorate.server.grpc.calls.ClientConnection;
 import dev.quorate.server.grpc.kv.CallHeaders.UnaryMethod;
 import io.grpc.StatusRuntimeException;
@@ -173,18 +174,25 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
 
     /** The parsers copy what they keep of the bytes. */
     private void begin(HeldCall call, int size, ShortcutCall answer) throws InvalidProtocolBufferException {
-        ClientOperations operations =
-                shortcut.operations.ofUnaryCall(client, call.credential, call.plain.traceparent());
+        ClientOperations operations = shortcut.operations;
+        CallContext caller = new CallContext(
+                client, call.credential, /* repeated= */ false, call.plain.traceparent(), /* streamed= */ false);
         byte[] bytes = shortcut.scratch;
         Duration timeout = timeLeft(call);
         switch (call.plain.method()) {
             case GET ->
-                operations.get(KvCodec.get(GetRequest.parser().parseFrom(bytes, 0, size)), timeout, size, answer);
+                operations.get(
+                        caller, KvCodec.get(GetRequest.parser().parseFrom(bytes, 0, size)), timeout, size, answer);
             case PUT ->
-                operations.write(KvCodec.put(PutRequest.parser().parseFrom(bytes, 0, size)), timeout, size, answer);
+                operations.write(
+                        caller, KvCodec.put(PutRequest.parser().parseFrom(bytes, 0, size)), timeout, size, answer);
             case DELETE ->
                 operations.write(
-                        KvCodec.delete(DeleteRequest.parser().parseFrom(bytes, 0, size)), timeout, size, answer);
+                        caller,
+                        KvCodec.delete(DeleteRequest.parser().parseFrom(bytes, 0, size)),
+                        timeout,
+                        size,
+                        answer);
         }
     }
 

@@ -56,10 +56,10 @@ class AdmissionTest {
     private static final ByteString SLOW = ByteString.copyFromUtf8("slow");
 
     private final List<Deadline> begun = new ArrayList<>();
+    private final List<CallContext> calls = new ArrayList<>();
     private final LoopMetrics metrics = new LoopMetrics();
     private final LoadShedder shedder = new LoadShedder(new SlowClock(), new ManualTimers(), metrics);
     private final Capacity capacity = new Capacity(10, CAPACITY_BYTES, metrics);
-    private Admission admission;
     private Runnable lastTimer;
     private Server server;
     private ManagedChannel channel;
@@ -67,11 +67,12 @@ class AdmissionTest {
 
     @BeforeEach
     void start() throws Exception {
-        admission =
+        Admission admission =
                 new Admission(capacity, new ClientConnections(capacity, new ManualTimers(), metrics), shedder, metrics);
         String name = InProcessServerBuilder.generateName();
         server = InProcessServerBuilder.forName(name)
                 .directExecutor()
+                .intercept(TestCalls.asAdmin())
                 .addService(ServerInterceptors.intercept(
                         ServerInterceptors.intercept(new Always(), new ExpectedCluster("this", "n1")), admission))
                 .addService(ServerInterceptors.intercept(new Ring(), admission))
@@ -186,10 +187,44 @@ class AdmissionTest {
         assertThat(metrics.value("admission_waiting_calls")).isEqualTo(1);
     }
 
+    @Test
+    void aCallThatHasWaitedStartsWithItsOwnHeaders() {
+        for (int i = 0; i < 100; i++) {
+            getSlowly(60).cancel("given up", null);
+        }
+        calls.clear();
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER), "first");
+        headers.put(Metadata.Key.of("grpc-previous-rpc-attempts", Metadata.ASCII_STRING_MARSHALLER), "1");
+        getSlowly(60, headers);
+        getSlowly(60);
+        assertThat(calls).isEmpty();
+
+        begun.forEach(underWay -> slow.ended(false));
+        slow.beginWaiting(Runnable::run);
+
+        assertThat(calls).extracting(CallContext::traceparent).containsExactly("first", null);
+        assertThat(calls).extracting(CallContext::repeated).containsExactly(true, false);
+        assertThatThrownBy(CallContext::current).hasMessage("no call starts now");
+    }
+
+    @Test
+    void onlyCallsOfManyOperationsAreStreamed() {
+        getSlowly(60);
+        leaveAnswerOf(1);
+        KvServiceGrpc.newStub(channel).pipeline(StreamRecorder.create());
+
+        assertThat(calls).extracting(CallContext::streamed).containsExactly(false, true, true);
+    }
+
     private ClientCall<GetRequest, GetResponse> getSlowly(int seconds) {
+        return getSlowly(seconds, new Metadata());
+    }
+
+    private ClientCall<GetRequest, GetResponse> getSlowly(int seconds, Metadata headers) {
         ClientCall<GetRequest, GetResponse> call = channel.newCall(
                 KvServiceGrpc.getGetMethod(), CallOptions.DEFAULT.withDeadlineAfter(seconds, TimeUnit.SECONDS));
-        call.start(new ClientCall.Listener<>() {}, new Metadata());
+        call.start(new ClientCall.Listener<>() {}, headers);
         call.sendMessage(GetRequest.newBuilder().setKey(SLOW).build());
         call.halfClose();
         return call;
@@ -230,9 +265,10 @@ class AdmissionTest {
     private final class Always extends KvServiceGrpc.KvServiceImplBase {
         @Override
         public void get(GetRequest request, StreamObserver<GetResponse> observer) {
+            calls.add(CallContext.current());
             if (request.getKey().equals(SLOW)) {
                 begun.add(Context.current().getDeadline());
-                slow = admission.caller();
+                slow = CallContext.current().connection();
                 slow.began(false);
                 slow.answered(1 << 20);
                 return;
@@ -244,6 +280,7 @@ class AdmissionTest {
         /** Answers with as many bytes as were sent, and has more to say. */
         @Override
         public void multiGet(MultiGetRequest request, StreamObserver<MultiGetResponse> observer) {
+            calls.add(CallContext.current());
             observer.onNext(MultiGetResponse.newBuilder()
                     .setResponse(GetResponse.newBuilder().setContext(request.getKeys(0)))
                     .build());
@@ -251,6 +288,7 @@ class AdmissionTest {
 
         @Override
         public StreamObserver<PipelineRequest> pipeline(StreamObserver<PipelineResponse> observer) {
+            calls.add(CallContext.current());
             observer.onCompleted();
             return StreamRecorder.create();
         }

@@ -79,6 +79,7 @@ class ClientConnectionsTest {
                         new SharedPort().listenerOf(loop), new SharedPort().connections(), 100, 1024))
                 .addTransportFilter(connections)
                 .directExecutor()
+                .intercept(TestCalls.asAdmin())
                 .addService(ServerInterceptors.intercept(new LargeAnswers(admission), admission))
                 .addService(ServerInterceptors.intercept(new LargeRing(), admission))
                 .build()
@@ -242,7 +243,7 @@ class ClientConnectionsTest {
 
         @Override
         public void get(GetRequest request, StreamObserver<GetResponse> observer) {
-            Failure objection = admission.objectionTo(admission.caller());
+            Failure objection = admission.objectionTo(CallContext.current().connection());
             if (objection != null) {
                 observer.onError(StatusMapping.exception(objection));
                 return;

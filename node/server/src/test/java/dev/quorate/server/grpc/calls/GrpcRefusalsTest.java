@@ -73,6 +73,7 @@ class GrpcRefusalsTest {
                         new SharedPort().listenerOf(loop), new SharedPort().connections(), 100, 1000))
                 .addTransportFilter(connections)
                 .directExecutor()
+                .intercept(TestCalls.asAdmin())
                 .addService(
                         new UnreadableRequests(LIMIT).inFrontOf(ServerInterceptors.intercept(new Echo(), admission)));
         GrpcRefusals.install(builder, LIMIT);

@@ -2,14 +2,40 @@ package dev.quorate.server.grpc.calls;
 
 import com.google.protobuf.Message;
 import dev.quorate.core.runtime.Capacity;
+import dev.quorate.server.access.Access;
+import dev.quorate.server.access.Credential;
+import dev.quorate.server.metrics.LoopMetrics;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import java.util.Map;
 
-/** The parts of a call, for tests that have no listener to make them. */
+/** The parts of a call, for tests that have no whole node to make them. */
 public final class TestCalls {
     private TestCalls() {}
 
-    public static ClientConnection connectionWithoutSocket(Capacity capacity) {
-        return new ClientConnection(capacity, null, 1024);
+    /** A stream of an admin, without a socket. */
+    public static CallContext stream(Capacity capacity) {
+        return new CallContext(new ClientConnection(capacity, null, 1024), admin(), false, null, true);
+    }
+
+    /** Takes the place of the check of rights, and makes every caller an admin. */
+    public static ServerInterceptor asAdmin() {
+        Credential admin = admin();
+        return new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                ServedCall<Q, A> served = ServedCall.of(call);
+                served.credential = admin;
+                return next.startCall(served, headers);
+            }
+        };
+    }
+
+    private static Credential admin() {
+        return new Access(new LoopMetrics()).adminCertificate();
     }
 
     public static Map<String, Object> auditedFields(Message request) {

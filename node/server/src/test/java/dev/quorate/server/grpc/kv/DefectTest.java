@@ -19,12 +19,12 @@ import dev.quorate.core.runtime.LoadShedder;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
-import dev.quorate.server.access.Access;
 import dev.quorate.server.grpc.Defects;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.TestContext;
 import dev.quorate.server.grpc.calls.Admission;
+import dev.quorate.server.grpc.calls.CallContext;
 import dev.quorate.server.grpc.calls.ClientConnections;
 import dev.quorate.server.grpc.calls.TestCalls;
 import dev.quorate.server.grpc.monitoring.HotKeys;
@@ -53,6 +53,7 @@ class DefectTest {
     private final NettyEventLoop loop = new NettyEventLoop("test", ofTheNode::add);
     private final ServerContext context =
             TestContext.of(loop, new SystemClock(), new Capacity(1, 1 << 20, metrics), metrics);
+    private final CallContext call = TestCalls.stream(context.capacity());
 
     @AfterEach
     void stop() throws Exception {
@@ -85,7 +86,7 @@ class DefectTest {
         }
         FailsLater client = new FailsLater();
         PipelineStream stream = new PipelineStream(
-                client, operations(new ManualStorage()), context, 1000, () -> 1, client.ended::complete);
+                client, call, operations(new ManualStorage()), context, 1000, () -> 1, client.ended::complete);
         long waiting = loop.ask(Duration.ofSeconds(20), () -> {
             stream.open(PipelineResponse.Greeting.getDefaultInstance());
             stream.onNext(request.build());
@@ -121,7 +122,7 @@ class DefectTest {
         ServerContext busy = TestContext.of(loop, slow, context.capacity(), metrics);
         FailsLater client = new FailsLater();
         PipelineStream stream = new PipelineStream(
-                client, operations(new ManualStorage()), busy, 1000, () -> 1, client.ended::complete);
+                client, call, operations(new ManualStorage()), busy, 1000, () -> 1, client.ended::complete);
         CompletableFuture<Integer> messagesAtNextPass = new CompletableFuture<>();
 
         loop.execute(() -> {
@@ -142,8 +143,8 @@ class DefectTest {
         ClientGet get = new ClientGet(
                 "default", Bytes.utf8("k"), Consistency.DEFAULT, OptionalInt.empty(), OptionalInt.empty(), null);
 
-        operations.get(Result.of(get), null, 10, new Caller());
-        operations.get(Result.of(get), null, 10, new Caller());
+        operations.get(call, Result.of(get), null, 10, new Caller());
+        operations.get(call, Result.of(get), null, 10, new Caller());
 
         assertThat(heard).hasSize(2);
         assertThat(heard.get(0).getMessage()).contains("n1-4f-1").doesNotContain("planted");
@@ -167,12 +168,11 @@ class DefectTest {
         Admission admission =
                 new Admission(capacity, connections, new LoadShedder(new SystemClock(), loop, metrics), metrics);
         return new ClientOperations(
-                        context,
-                        core,
-                        admission,
-                        new HotKeys(core.shard()),
-                        new SlowRequests(core.shard(), Duration.ofHours(1)))
-                .of(TestCalls.connectionWithoutSocket(capacity), new Access(metrics).adminCertificate());
+                context,
+                core,
+                admission,
+                new HotKeys(core.shard()),
+                new SlowRequests(core.shard(), Duration.ofHours(1)));
     }
 
     /** The client's end of a stream, which takes the greeting and throws when the second turn has outcomes for it. */
