@@ -93,7 +93,7 @@ final class BadDirectoryIT {
                 "at offset " + damaged,
                 "LSN",
                 "which was synced",
-                "restore this node's directory from a copy");
+                "start the node with an empty one");
 
         flip(segment, damaged + FRAME_HEADER_BYTES + 5);
         assertStartsWithEverything();
@@ -108,7 +108,7 @@ final class BadDirectoryIT {
             Files.move(segment, aside.resolve(segment.getFileName()));
         }
 
-        assertComplains(run(), 1, data.resolve("log").toString(), "the commit log is missing", "restore the log");
+        assertComplains(run(), 1, data.resolve("log").toString(), "the commit log is missing", "put it back");
 
         for (Path segment : segments) {
             Files.move(aside.resolve(segment.getFileName()), segment);
@@ -145,7 +145,7 @@ final class BadDirectoryIT {
         byte[] whole = Files.readAllBytes(file);
         Files.write(file, java.util.Arrays.copyOf(whole, THREE_PAGES));
 
-        assertComplains(run(), 1, file.toString(), "is truncated", "restore this node's directory");
+        assertComplains(run(), 1, file.toString(), "is truncated", "start the node with an empty one");
 
         Files.write(file, whole);
         assertStartsWithEverything();
@@ -160,7 +160,7 @@ final class BadDirectoryIT {
         java.util.Arrays.fill(zeroed, 0, META_BYTES, (byte) 0);
         Files.write(file, zeroed);
 
-        assertComplains(run(), 1, file.toString(), "meta page at offset 0", "restore this node's directory");
+        assertComplains(run(), 1, file.toString(), "meta page at offset 0", "start the node with an empty one");
 
         Files.write(file, whole);
         assertStartsWithEverything();

@@ -1,6 +1,7 @@
 package dev.quorate.server.lmdb;
 
 import dev.quorate.server.log.CorruptStorageException;
+import dev.quorate.server.system.DamageAdvice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -70,7 +71,6 @@ final class LmdbFile {
     }
 
     private static String advice() {
-        return ". Next: restore this node's directory from a copy, or start the node with an empty one: it gets its data from the"
-                + " other replicas";
+        return ". Next: " + DamageAdvice.START_EMPTY;
     }
 }

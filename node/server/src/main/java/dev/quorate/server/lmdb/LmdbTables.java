@@ -11,6 +11,7 @@ import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.storage.WriteBatch.Mutation;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.log.DiskLogFiles;
+import dev.quorate.server.system.DamageAdvice;
 import dev.quorate.server.system.NativeLibraries;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -330,8 +331,8 @@ final class LmdbTables {
             // The same as another file in its place.
         }
         throw new CorruptStorageException(file
-                + " was moved, deleted or replaced while the node ran. Next: restore the directory and start the node,"
-                + " or start it with an empty one: it gets its data from the other replicas");
+                + " was moved, deleted or replaced while the node ran. Next: if it was moved, put it back and start the"
+                + " node. Otherwise " + DamageAdvice.START_EMPTY);
     }
 
     /** Even an empty stretch of the file was too much for the file system. */

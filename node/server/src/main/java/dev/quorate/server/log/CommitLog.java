@@ -8,6 +8,7 @@ import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.server.log.LogAppender.Pending;
 import dev.quorate.server.log.LogFiles.LogFile;
 import dev.quorate.server.system.Daemons;
+import dev.quorate.server.system.DamageAdvice;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -131,8 +132,8 @@ public final class CommitLog {
         if (!closedCleanly && ranBefore && recovery.isMissing()) {
             throw new CorruptStorageException("the commit log is missing: " + files.location()
                     + " is empty, and the node had no orderly stop after LSN " + checkpoint
-                    + ". Next: restore the log, or restore this node's directory from a copy, or start the node with an"
-                    + " empty one: it gets its data from the other replicas");
+                    + ". Next: if the log was moved or is not mounted, put it back. Otherwise "
+                    + DamageAdvice.START_EMPTY);
         }
         LogRecovery.Recovered recovered = closedCleanly ? recovery.skip() : recovery.replay(sink);
         Segments segments = new Segments(files, limits.segmentBytes(), recovered, segmentTaken);

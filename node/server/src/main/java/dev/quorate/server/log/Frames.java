@@ -3,6 +3,7 @@ package dev.quorate.server.log;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.server.system.DamageAdvice;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -154,7 +155,8 @@ final class Frames {
                 batch = batch(payload, frame, lsn);
             } catch (BufferUnderflowException | IllegalArgumentException malformed) {
                 throw new CorruptStorageException(
-                        place(frame, lsn) + " has a valid checksum but cannot be decoded: treat the disk as lost",
+                        place(frame, lsn) + " has a valid checksum but cannot be decoded. Next: "
+                                + DamageAdvice.START_EMPTY,
                         malformed);
             }
             sink.accept(lsn, batch);

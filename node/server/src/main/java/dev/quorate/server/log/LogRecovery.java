@@ -4,6 +4,7 @@ import dev.quorate.server.log.Frames.Frame;
 import dev.quorate.server.log.LogFiles.LogFile;
 import dev.quorate.server.log.Segments.Sealed;
 import dev.quorate.server.log.Segments.Segment;
+import dev.quorate.server.system.DamageAdvice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -262,7 +263,6 @@ final class LogRecovery {
                 + ", which was synced (the frame of LSN " + witness.firstLsn() + " in "
                 + Segment.name(witness.segment())
                 + " at offset " + witness.offset() + " proves it). Acknowledged writes from LSN " + lsn
-                + " on cannot be read. Next: restore this node's directory from a copy, or start the node with an"
-                + " empty one: it gets its data from the other replicas");
+                + " on cannot be read. Next: " + DamageAdvice.START_EMPTY);
     }
 }

@@ -125,9 +125,8 @@ public final class IdentityFile implements BootSource {
         Matcher parts = FORM.matcher(text);
         if (!parts.matches()
                 || !parts.group(6).equals(checksum(text.substring(0, parts.start(6) - "crc32c ".length())))) {
-            throw new IdentityException(file
-                    + " is damaged. It has the id of the node that owns the data: restore the file, or start the node"
-                    + " with an empty storage.dir");
+            throw new IdentityException(file + " is damaged. It has the id of the node that owns the data. Next: "
+                    + DamageAdvice.START_EMPTY);
         }
         return new Identity(
                 parts.group(1),

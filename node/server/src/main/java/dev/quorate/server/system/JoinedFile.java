@@ -72,9 +72,7 @@ public enum JoinedFile {
 
     private IdentityException damaged(Path file, @Nullable Throwable cause) {
         return new IdentityException(
-                file + " is damaged. It has " + content
-                        + ": restore the file, or start the node with an empty storage.dir: it then joins again",
-                cause);
+                file + " is damaged. It has " + content + ". Next: " + DamageAdvice.START_EMPTY, cause);
     }
 
     /** On disk when it returns. */

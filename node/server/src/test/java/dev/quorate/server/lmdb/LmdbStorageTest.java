@@ -19,6 +19,7 @@ import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.server.lmdb.StorageConfig.ReadMode;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.metrics.LoopMetrics;
+import dev.quorate.server.system.DamageAdvice;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -135,7 +136,9 @@ class LmdbStorageTest {
         Files.move(config().directory(), elsewhere);
 
         await().until(fatal::isDone);
-        assertThat(fatal.join()).hasMessageContainingAll(config().directory().toString(), "moved", "Next: restore");
+        assertThat(fatal.join())
+                .hasMessageContainingAll(
+                        config().directory().toString(), "moved", "put it back", DamageAdvice.START_EMPTY);
 
         storage.halt();
         Files.move(elsewhere, config().directory());
@@ -204,7 +207,8 @@ class LmdbStorageTest {
                 data.write(new byte[512]);
                 assertThatThrownBy(() -> open(config()))
                         .isInstanceOf(CorruptStorageException.class)
-                        .hasMessageContaining("the meta page at offset " + position + " of " + file + " is damaged");
+                        .hasMessageContaining("the meta page at offset " + position + " of " + file + " is damaged")
+                        .hasMessageEndingWith(DamageAdvice.START_EMPTY);
                 data.seek(position);
                 data.write(before);
             }

@@ -39,7 +39,7 @@ class JoinedFileTest {
             Files.write(file, bad);
             assertThatThrownBy(() -> JoinedFile.SETTINGS.read(folder, bytes -> bytes))
                     .isInstanceOf(IdentityException.class)
-                    .hasMessageContaining("is damaged");
+                    .hasMessageContainingAll("is damaged", DamageAdvice.START_EMPTY);
         }
         Files.write(file, new byte[0]);
         assertThatThrownBy(() -> JoinedFile.SETTINGS.read(folder, bytes -> bytes))

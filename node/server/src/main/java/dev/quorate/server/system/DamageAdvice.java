@@ -1,0 +1,16 @@
+package dev.quorate.server.system;
+
+/**
+ * What an operator does about a data directory that the node cannot repair. It never advises a copy of the directory, because a node that starts from
+ * an older copy serves old values and deleted ones.
+ */
+public final class DamageAdvice {
+    /** Follows "Next: " in a message. A node that cannot read its files does not know the size of its cluster, so this covers every size. */
+    public static final String START_EMPTY =
+            "move the data directory (storage.dir) aside and start the node with an empty one, not with an older copy."
+                    + " The node then fetches its data from the other replicas. Data without another replica must come"
+                    + " from a backup: if this is the only node, found a new cluster and restore the backup into it."
+                    + " See \"Damaged files\" in docs/disk.md";
+
+    private DamageAdvice() {}
+}
