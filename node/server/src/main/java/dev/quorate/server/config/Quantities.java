@@ -11,8 +11,17 @@ public final class Quantities {
     private static final Pattern FORM = Pattern.compile("([0-9]{1,18})\\s*([A-Za-z]+)");
     private static final Map<String, Long> SIZES =
             units("B", 1L, "KiB", 1L << 10, "MiB", 1L << 20, "GiB", 1L << 30, "TiB", 1L << 40);
-    private static final Map<String, Long> NANOS =
-            units("ms", 1_000_000L, "s", 1_000_000_000L, "m", 60_000_000_000L, "h", 3_600_000_000_000L);
+    private static final Map<String, Long> NANOS = units(
+            "ms",
+            1_000_000L,
+            "s",
+            1_000_000_000L,
+            "m",
+            60_000_000_000L,
+            "h",
+            3_600_000_000_000L,
+            "d",
+            86_400_000_000_000L);
 
     private Quantities() {}
 
@@ -21,7 +30,7 @@ public final class Quantities {
     }
 
     static Duration duration(String text) {
-        return Duration.ofNanos(parse(text, NANOS, "a duration such as 2s (units: ms, s, m, h)"));
+        return Duration.ofNanos(parse(text, NANOS, "a duration such as 2s (units: ms, s, m, h, d)"));
     }
 
     /** In the largest unit that writes it exactly. */
@@ -29,8 +38,10 @@ public final class Quantities {
         return write(bytes, SIZES, "B");
     }
 
+    /** In hours at most, so that a release without the unit for days can read the file after a rollback. */
     static String write(Duration duration) {
-        return write(duration.toNanos(), NANOS, "ms");
+        String text = write(duration.toNanos(), NANOS, "ms");
+        return text.endsWith("d") ? duration.toHours() + "h" : text;
     }
 
     private static long parse(String text, Map<String, Long> units, String expected) {

@@ -1,0 +1,29 @@
+package dev.quorate.server.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class QuantitiesTest {
+    @Test
+    void daysAreReadAndWrittenBackAsHours() {
+        assertThat(Quantities.duration("7d")).isEqualTo(Duration.ofDays(7));
+        assertThat(Quantities.write(Duration.ofDays(7))).isEqualTo("168h");
+    }
+
+    @Test
+    void anUnknownUnitIsRefusedWithTheKnownOnes() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Quantities.duration("1w"))
+                .withMessageContaining("units: ms, s, m, h, d");
+    }
+
+    @Test
+    void tooManyDaysDoNotOverflow() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Quantities.duration("200000d"))
+                .withMessage("'200000d' is too large");
+    }
+}
