@@ -1,0 +1,139 @@
+package dev.quorate.core.coordination;
+
+import dev.quorate.core.model.NodeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The nodes that one read may ask, best first: this node, the reachable owners in its datacenter, those in others, then fallbacks. Among near owners
+ * and among far ones, those that have been up for long come first, and then the order of preference decides. This class only chooses; it sends nothing.
+ */
+final class ReadTargets {
+    /** What the coordinator knows about the nodes. It is itself reachable and near. */
+    interface NodeView {
+        NodeId self();
+
+        boolean isReachable(NodeId other);
+
+        /** False for a node that has just come back. Such a node is slow, and lacks the writes that it missed. */
+        boolean isSettled(NodeId other);
+
+        /** Whether the node is in the coordinator's datacenter. */
+        boolean isNear(NodeId other);
+    }
+
+    private final NodeView view;
+    private final List<NodeId> owners;
+    private final boolean localQuorum;
+    private final List<NodeId> nodes;
+    private final int reachableOwners;
+    /** For each fallback, the position of its owner. Null without fallbacks, as in most reads. */
+    private @Nullable List<Integer> fallbackPositions;
+
+    private int taken;
+
+    /** @param owners those that count for the quorum, in the order of preference; a position is an index in this list */
+    ReadTargets(NodeView view, List<NodeId> owners, boolean localQuorum) {
+        this.view = view;
+        this.owners = owners;
+        this.localQuorum = localQuorum;
+        this.nodes = reachableInOrder(view, owners);
+        this.reachableOwners = nodes.size();
+    }
+
+    private static List<NodeId> reachableInOrder(NodeView view, List<NodeId> owners) {
+        NodeId self = view.self();
+        List<NodeId> ordered = new ArrayList<>(owners.size());
+        if (owners.contains(self)) {
+            ordered.add(self);
+        }
+        int settled = ordered.size();
+        boolean allNear = true;
+        for (NodeId owner : owners) {
+            if (!owner.equals(self) && view.isReachable(owner)) {
+                ordered.add(view.isSettled(owner) ? settled++ : ordered.size(), owner);
+                allNear &= view.isNear(owner);
+            }
+        }
+        if (!allNear) {
+            ordered.sort(Comparator.comparing(owner -> !view.isNear(owner)));
+        }
+        return ordered;
+    }
+
+    /**
+     * Adds a fallback for the owner at a position, and returns false if none is left.
+     *
+     * @param candidates the fallbacks of that owner, best first
+     */
+    boolean addFallback(int position, List<NodeId> candidates) {
+        NodeId fallback = choose(candidates);
+        if (fallback == null) {
+            return false;
+        }
+        if (fallbackPositions == null) {
+            fallbackPositions = new ArrayList<>(owners.size());
+        }
+        fallbackPositions.add(position);
+        nodes.add(fallback);
+        return true;
+    }
+
+    private @Nullable NodeId choose(List<NodeId> candidates) {
+        // A coordinator that does not own the key asks itself first.
+        if (!nodes.contains(view.self())) {
+            return view.self();
+        }
+        for (NodeId candidate : candidates) {
+            boolean counts = !localQuorum || view.isNear(candidate);
+            if (counts && !nodes.contains(candidate) && view.isReachable(candidate)) {
+                return candidate;
+            }
+        }
+        return null;
+    }
+
+    int size() {
+        return nodes.size();
+    }
+
+    int reachableOwners() {
+        return reachableOwners;
+    }
+
+    /** Marks the first targets as asked, all before any of them can fail and call for the next one. */
+    void takeFirst(int count) {
+        taken = count;
+    }
+
+    boolean hasNext() {
+        return taken < nodes.size();
+    }
+
+    /** Marks one more target as asked, and returns its index. */
+    int takeNext() {
+        return taken++;
+    }
+
+    List<NodeId> taken() {
+        return nodes.subList(0, taken);
+    }
+
+    NodeId node(int index) {
+        return nodes.get(index);
+    }
+
+    boolean isFallback(int index) {
+        return index >= reachableOwners;
+    }
+
+    /** The position of the owner that this target is, or stands in for. */
+    int position(int index) {
+        List<Integer> positions = fallbackPositions;
+        return isFallback(index) && positions != null
+                ? positions.get(index - reachableOwners)
+                : owners.indexOf(nodes.get(index));
+    }
+}
