@@ -259,6 +259,37 @@ class PlainWritesTest {
         assertThat(world.values()).containsExactlyInAnyOrder("theirs", "again");
     }
 
+    @Test
+    void theSecondCopyIsReportedIfThePolicyHasChangedSinceTheFirst() {
+        var done = stoppedAtItsRead(ManualCluster.put("k", "new", Bytes.EMPTY));
+        keepSiblingsFromNowOn();
+
+        releaseReads();
+
+        assertThat(overwrite(done)).isEqualTo(Overwrite.REWRITTEN);
+        assertThat(world.values()).containsExactly("new");
+    }
+
+    @Test
+    void noSecondDotIsMintedBeyondTheDeadlineIfThePolicyHasChanged() {
+        var done = stoppedAtItsRead(ManualCluster.put("k", "new", Bytes.EMPTY));
+        keepSiblingsFromNowOn();
+        cluster.node(world.b).pause();
+        releaseReads();
+        cluster.pass(Duration.ofMillis(2_100));
+
+        cluster.node(world.b).resume();
+        cluster.deliver();
+
+        assertThat(world.values()).containsExactlyInAnyOrder("old", "new");
+        assertThat(overwrite(done)).isEqualTo(Overwrite.UNKNOWN);
+    }
+
+    private void keepSiblingsFromNowOn() {
+        int id = world.replica(world.a).keyspace().bucket(world.bucket).id();
+        world.changeBuckets(catalog -> catalog.with(LifecycleWorld.bucket(world.bucket, id, 3, 0)));
+    }
+
     /** Owner b has missed the value "old", coordinates the write, and now waits for the other owners' records. */
     private CompletableFuture<Result<ClientAnswer>> stoppedAtItsRead(ClientWrite write) {
         world.without(world.b, () -> world.put("old", null));

@@ -61,6 +61,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
     private long asOf;
     // Null unless the owners judge the write.
     private @Nullable ContestTally tally;
+    // REWRITTEN for a second copy, even if that is not plain because the bucket's policy has changed since the first.
     private Overwrite overwrite = Overwrite.UNKNOWN;
     // Null until this attempt has minted a dot, or has taken over that of an earlier one.
     private @Nullable Dot ownDot;
@@ -249,7 +250,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
             // The deadline passed while the write waited for its turn. No dot was minted, so nothing was written.
             return;
         }
-        if (plain && node.clock().nanos() >= deadlineNanos) {
+        if ((plain || overwrite == Overwrite.REWRITTEN) && node.clock().nanos() >= deadlineNanos) {
             // The timer is late, as after a pause. The client has given up, and may have written the key again.
             expire();
             return;
@@ -514,7 +515,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         Contest contest = tally == null ? Contest.UNKNOWN : tally.outcome();
         Report report = plain
                 ? fanOut.report(command.w(), Contest.UNKNOWN, contest == Contest.ALONE ? Overwrite.AT_ONCE : overwrite)
-                : fanOut.report(command.w(), contest, Overwrite.UNKNOWN);
+                : fanOut.report(command.w(), contest, overwrite);
         WriteAnswer answer =
                 new WriteAnswer(context, answerObject, times == null ? report : report.withTimes(timesIfSlow()));
         if (plain && tally != null && contest != Contest.ALONE) {
