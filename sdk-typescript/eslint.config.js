@@ -1,3 +1,7 @@
 import typescript from 'typescript-eslint';
 
-export default [...typescript.configs.recommendedTypeChecked, { languageOptions: { parserOptions: { projectService: true } } }];
+export default [
+  { ignores: ['src/generated'] },
+  ...typescript.configs.recommendedTypeChecked,
+  { languageOptions: { parserOptions: { projectService: true } } },
+];

@@ -9,7 +9,9 @@ import { DELETE as DELETION, GET, PUT, SCAN } from './node.js';
 import { checkedOptions, checkedSettings, LEVELS, type Options, type Settings, warnOfWriteOptions } from './options.js';
 import { Session } from './session.js';
 import { isThenable } from './values.js';
-import { EMPTY, type Fields, Writer } from './wire.js';
+import type { PutResponse, ReadOptions, WriteOptions } from './generated/quorate/kv/v1/kv_service.js';
+import { Mode, type Sibling } from './generated/quorate/kv/v1/types.js';
+import { EMPTY } from './protocol.js';
 
 const MAX_ROUNDS = 5, MANY_AT_ONCE = 256;
 
@@ -18,7 +20,7 @@ interface Basis {
   readonly context: Uint8Array;
   /** The client has remembered the context, and the caller gave none. */
   readonly carried?: boolean;
-  readonly expiries?: readonly Buffer[];
+  readonly expiries?: readonly Sibling['expireTime'][];
 }
 
 class Deletion {
@@ -164,13 +166,14 @@ export class Bucket<T> {
    * @example for await (const { key, value } of carts.scan('eu/')) console.log(key, value);
    */
   async *scan(prefix = '', options: Options = {}): AsyncGenerator<Versioned<T>> {
-    let token: Buffer = EMPTY;
+    let token: Uint8Array = EMPTY;
     do {
       const call = this.reading(SCAN, prefix, options);
-      const request = new Writer().data(1, this.name).data(3, prefix).data(9, token).data(10, this.quorum(options, 4));
-      const page = await call.run(request);
-      yield* page.messages(1).map((entry) => new Versioned(this.codec, entry.text(2), entry.messages(3), entry.data(4), entry.has(5)));
-      token = page.data(2);
+      const all = { allBuckets: false, keysOnly: false, latestOnly: false, firstHash: EMPTY, lastHash: EMPTY, pageSize: 0 };
+      const message = { ...all, bucket: this.name, prefix: Buffer.from(prefix), pageToken: token, options: this.quorum(options) };
+      const page = await call.run({ kind: 'scan', message });
+      yield* page.entries.map((entry) => new Versioned(this.codec, Buffer.from(entry.key).toString(), entry.siblings, entry.context, entry.partial));
+      token = page.nextPageToken;
     } while (token.length);
   }
 
@@ -191,14 +194,14 @@ export class Bucket<T> {
   }
 
   /** Begins ReadOptions or WriteOptions. The writer of a counter must see its own last write, so it needs strict quorums. */
-  private quorum(options: Options, modeField: number): Writer {
+  private quorum(options: Options): ReadOptions {
     const level = LEVELS.indexOf(options.consistency);
-    return this.codec === (counter as unknown) ? new Writer().number(1, Math.max(level, 2)).number(modeField, 1) : new Writer().number(1, level);
+    return this.codec === (counter as unknown) ? { consistency: Math.max(level, 2), mode: Mode.STRICT } : { consistency: level, mode: Mode.UNSPECIFIED };
   }
 
   private async fetch(call: Call): Promise<Versioned<T>> {
-    const answer = await call.run(new Writer().data(1, this.name).data(2, call.key).data(3, this.quorum(call.options, 4)));
-    return new Versioned(this.codec, call.key, answer.messages(1), answer.data(2), answer.has(5));
+    const answer = await call.run({ kind: 'get', message: { bucket: this.name, key: Buffer.from(call.key), options: this.quorum(call.options) } });
+    return new Versioned(this.codec, call.key, answer.siblings, answer.context, answer.partial);
   }
 
   private putOrDelete(call: Call, stored: Buffer): Promise<void> {
@@ -221,14 +224,14 @@ export class Bucket<T> {
     });
   }
 
-  private async write(call: Call, stored: Buffer, { context, carried = false, expiries = [] }: Basis): Promise<Fields> {
+  private async write(call: Call, stored: Buffer, { context, carried = false, expiries = [] }: Basis): Promise<PutResponse> {
     const { ifAbsent, ifCurrent } = call.options;
-    const options = this.quorum(call.options, 8).number(5, Number(!!ifAbsent)).data(6, randomUUID()).number(10, Number(!!ifCurrent));
-    options.number(11, Number(carried));
+    const flags = { ifAbsent: !!ifAbsent, ifCurrent: !!ifCurrent, carried, returnSiblings: false };
+    const options: WriteOptions = { ...this.quorum(call.options), ...flags, requestId: Buffer.from(randomUUID()), attempt: 1 };
     if (call.kind === PUT) addExpiry(options, call, expiries);
-    const request = new Writer().data(1, this.name).data(2, call.key);
-    const answer = await call.run(call.kind === PUT ? request.data(3, stored).data(4, context) : request.data(3, context), options);
-    this.session.remember(call.lane, answer.data(1));
+    const message = { bucket: this.name, key: Buffer.from(call.key), value: stored, context, options };
+    const answer = await call.run({ kind: call.kind === PUT ? 'put' : 'delete', message });
+    this.session.remember(call.lane, answer.context);
     return answer;
   }
 }

@@ -3,7 +3,7 @@ import { NOTHING_WRITTEN, QuorateError } from './errors.js';
 import { type Attempt, type Node, PUT, TOPOLOGY } from './node.js';
 import type { Options } from './options.js';
 import type { Session } from './session.js';
-import { type Fields, Writer } from './wire.js';
+import { numbered, payloadBytes, type Request, type Response, type ResponseTo } from './protocol.js';
 
 const MAX_ANSWERS = 5; // failed ones, of a call that is not part of an update
 const RESERVE = 100; // retries; each call earns a tenth of one
@@ -42,10 +42,10 @@ export class Call {
     return `${this.bucket}\0${this.key}`;
   }
 
-  async run(request: Writer, writeOptions?: Writer, first?: Node): Promise<Fields> {
+  async run<R extends Request>(request: R, first?: Node): Promise<ResponseTo<R>> {
     const { session, options } = this;
-    if (request.size > MAX_REQUEST_BYTES) { // it would end the stream, with all its calls
-      this.fail(new QuorateError('VALUE_TOO_LARGE', `key and value have ${request.size} bytes; nodes take at most 1 MiB`));
+    if (payloadBytes(request) > MAX_REQUEST_BYTES) { // it would end the stream, with all its calls
+      this.fail(new QuorateError('VALUE_TOO_LARGE', `key and value have ${payloadBytes(request)} bytes; nodes take at most 1 MiB`));
     }
     if (!session.ring.epoch && this.kind !== TOPOLOGY) {
       await session.fetch(session.ring, undefined, this.deadline, options.signal).catch((error: QuorateError) => this.fail(error));
@@ -56,10 +56,8 @@ export class Call {
     session.spent = Math.max(0, session.spent - 0.1);
     let error: QuorateError | undefined;
     for (let node = first ?? this.choose(); node && !session.closed && !options.signal?.aborted; ) {
-      const numbered = writeOptions && new Writer().append(writeOptions.bytes()).number(7, this.number + 1);
-      const whole = numbered ? new Writer().append(request.bytes()).data(this.kind === PUT ? 5 : 4, numbered) : request;
-      const [result, boot] = await this.attempt(node, whole.bytes());
-      if (!(result instanceof QuorateError)) return result;
+      const [result, boot] = await this.attempt(node, numbered(request, this.number + 1));
+      if (!(result instanceof QuorateError)) return result as ResponseTo<R>;
       error = result;
       node = await this.next(node, error, boot);
     }
@@ -91,13 +89,13 @@ export class Call {
   }
 
   /** Gives the result, and the node's boot if anything was sent. */
-  private attempt(node: Node, request: Buffer): Promise<[Fields | QuorateError, string | undefined]> {
+  private attempt(node: Node, request: Request): Promise<[Response | QuorateError, string | undefined]> {
     this.tried.set(node, (this.tried.get(node) ?? 0) + 1);
     return new Promise((resolve) => {
-      const { kind, deadline, onlyBoot, options: { signal } } = this;
+      const { deadline, onlyBoot, options: { signal } } = this;
       const period = Math.min(PATIENCE, (deadline - performance.now()) / 2);
       let timer: NodeJS.Timeout;
-      const end = (result: Fields | QuorateError) => {
+      const end = (result: Response | QuorateError) => {
         clearTimeout(timer);
         signal?.removeEventListener('abort', abort);
         attempt.ended = true;
@@ -112,7 +110,7 @@ export class Call {
           else watch();
         }, Math.max(1, Math.ceil(Math.min(period, deadline - performance.now()))));
       };
-      const attempt: Attempt = { kind, request, deadline, onlyBoot, boot: undefined, ended: false, end };
+      const attempt: Attempt = { request, deadline, onlyBoot, boot: undefined, ended: false, end };
       signal?.addEventListener('abort', abort);
       watch();
       node.send(attempt);

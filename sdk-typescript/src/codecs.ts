@@ -2,7 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { QuorateError } from './errors.js';
 import { encode, join, live } from './merged.js';
 import { entriesOf, integerOf, itemsOf, toJson } from './values.js';
-import type { Fields } from './wire.js';
+import type { Sibling } from './generated/quorate/kv/v1/types.js';
+import { EMPTY } from './protocol.js';
 
 /**
  * Turns values into stored bytes and back.
@@ -62,8 +63,8 @@ export const counter: Merged<number> = {
 
 const sum = (sums: Map<string, string>) => [...sums.values()].reduce((total, digits) => total + BigInt(digits), 0n);
 
-const byAge = (a: Fields, b: Fields) =>
-  a.message(3).number(1) - b.message(3).number(1) || a.message(3).number(2) - b.message(3).number(2) || a.data(2).compare(b.data(2));
+const nanos = ({ updateTime }: Sibling) => (updateTime ? updateTime.seconds * 1_000_000_000n + BigInt(updateTime.nanos) : 0n);
+const byAge = (a: Sibling, b: Sibling) => Number(nanos(a) - nanos(b)) || (a.versionId < b.versionId ? -1 : 1);
 
 /**
  * What a key holds: usually one value or none, and several siblings after concurrent writes.
@@ -72,17 +73,17 @@ const byAge = (a: Fields, b: Fields) =>
 export class Versioned<T> {
   /** @internal Oldest first. */
   readonly stored: Buffer[];
-  /** @internal Timestamps; an empty one for a value that does not expire. */
-  readonly expiries: Buffer[];
+  /** @internal Timestamps; undefined for a value that does not expire. */
+  readonly expiries: Sibling['expireTime'][];
 
   /**
    * @param partial there are more siblings than an answer can carry; an update merges all
    * @param siblings as they came from the node
    */
-  constructor(private readonly codec: Codec<T> | Merged<T>, readonly key: string, siblings: Fields[],
+  constructor(private readonly codec: Codec<T> | Merged<T>, readonly key: string, siblings: Sibling[],
     readonly context: Uint8Array, readonly partial: boolean) {
-    this.stored = siblings.sort(byAge).map((sibling) => sibling.data(1));
-    this.expiries = siblings.map((sibling) => sibling.data(4));
+    this.stored = siblings.sort(byAge).map((sibling) => (sibling.value ?? EMPTY) as Buffer);
+    this.expiries = siblings.map((sibling) => sibling.expireTime);
   }
 
   /** The concurrent values, oldest first. */

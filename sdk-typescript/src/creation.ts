@@ -4,11 +4,12 @@ import { QuorateError, refused } from './errors.js';
 import { DELETE, GET, PUT } from './node.js';
 import { LEVELS, type Options } from './options.js';
 import type { Session } from './session.js';
-import { EMPTY, type Fields, Writer } from './wire.js';
+import type { GetResponse, PutResponse } from './generated/quorate/kv/v1/kv_service.js';
+import { Mode, type Report } from './generated/quorate/kv/v1/types.js';
+import { EMPTY } from './protocol.js';
 
 const MAX_TRIES = 5;
 const FIRST_PAUSE = 40; // milliseconds at most; doubles with each try
-const PRIMARIES = 3, REQUIRED = 4, ALONE = 9, CONTESTED = 10; // fields of Report
 
 /**
  * @internal A put with ifAbsent. Nodes may accept two concurrent ones, so the client makes sure that at most one caller sees success.
@@ -16,7 +17,7 @@ const PRIMARIES = 3, REQUIRED = 4, ALONE = 9, CONTESTED = 10; // fields of Repor
  */
 export class Creation {
   constructor(private readonly session: Session, private readonly whole: Call, private readonly stored: Buffer,
-    private readonly write: (call: Call, context: Uint8Array) => Promise<Fields>) {}
+    private readonly write: (call: Call, context: Uint8Array) => Promise<PutResponse>) {}
 
   async run(): Promise<void> {
     const { options, deadline } = this.whole;
@@ -25,8 +26,8 @@ export class Creation {
       const answer = await this.write(this.call(PUT, options), options.context ?? EMPTY).catch((error: unknown) => {
         throw tries > 1 && refused(error, 'PRECONDITION_FAILED') ? this.contested() : error;
       });
-      if (await this.isAlone(answer.message(3))) return;
-      await this.withdraw(answer.data(1));
+      if (await this.isAlone(answer.report!)) return;
+      await this.withdraw(answer.context);
       // The rival may have withdrawn too, and the key would stay free although both were refused.
       // A try that runs into the deadline would turn a clear refusal into an unknown outcome.
       const pause = Math.random() * FIRST_PAUSE * 2 ** (tries - 1), now = performance.now();
@@ -35,29 +36,28 @@ export class Creation {
     }
   }
 
-  private async isAlone(report: Fields): Promise<boolean> {
-    if (report.has(CONTESTED)) return false;
-    if (report.has(ALONE) || this.session.ring.level < 3) return true;
+  private async isAlone(report: Report): Promise<boolean> {
+    if (report.contested) return false;
+    if (report.alone || this.session.ring.level < 3) return true;
     // If two writers each reach a majority of the owners and then read one, at least one of them sees the other's value.
-    const seen = await this.readMajority(), values = seen.messages(1), partial = seen.has(5);
-    if (partial || values.length > 1 || values.some((value) => !value.data(1).equals(this.stored))) return false;
-    const owners = report.number(PRIMARIES), majority = seen.message(3).number(REQUIRED);
+    const seen = await this.readMajority(), values = seen.siblings, partial = seen.partial;
+    if (partial || values.length > 1 || values.some((value) => !this.stored.equals(value.value ?? EMPTY))) return false;
+    const owners = report.primaries, majority = seen.report!.required;
     if (owners < majority) throw this.undecided(`${owners} of the ${majority} owners that make a majority have acknowledged it`);
     if (!values.length) throw this.undecided('it was deleted or has expired before the check');
     return true;
   }
 
-  private readMajority(): Promise<Fields> {
+  private readMajority(): Promise<GetResponse> {
     const { bucket, key, options } = this.whole, consistency = options.consistency === 'local_quorum' ? 'local_quorum' : 'quorum';
-    const strictly = new Writer().number(1, LEVELS.indexOf(consistency)).number(4, 1);
-    const request = new Writer().data(1, bucket).data(2, key).data(3, strictly);
-    return this.call(GET, { consistency, signal: options.signal }).run(request).catch((error: Error) => {
+    const message = { bucket, key: Buffer.from(key), options: { consistency: LEVELS.indexOf(consistency), mode: Mode.STRICT } };
+    return this.call(GET, { consistency, signal: options.signal }).run({ kind: 'get', message }).catch((error: Error) => {
       throw this.undecided(`the read to check that has failed: ${error.message}`, error);
     });
   }
 
   /** The delete has its own deadline and no signal, since the put may have used up the time. It may go to any node: twice does no harm. */
-  private async withdraw(written: Buffer): Promise<void> {
+  private async withdraw(written: Uint8Array): Promise<void> {
     const { consistency, timeout = this.session.timeout } = this.whole.options;
     const deletion = this.call(DELETE, { consistency }, performance.now() + timeout);
     [deletion.anywhere, deletion.redo] = [true, () => false];

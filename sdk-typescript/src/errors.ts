@@ -1,5 +1,7 @@
 import type { ServiceError } from '@grpc/grpc-js';
-import { Fields } from './wire.js';
+import { ErrorInfo, RetryInfo } from './generated/google/rpc/error_details.js';
+import { Status } from './generated/google/rpc/status.js';
+import { EMPTY, toMillis } from './protocol.js';
 
 // The table of docs/errors.md. A reason that is in neither list may have written, and is not retried.
 const RETRYABLE = `CONNECT_FAILED CONNECTION_LOST DEADLINE NODE_DRAINING NODE_STARTING NOT_ENOUGH_REPLICAS_ALIVE OVERLOADED QUORUM_NOT_MET
@@ -46,17 +48,17 @@ export function refused(error: unknown, ...reasons: string[]): boolean {
 }
 
 /** @internal Of a google.rpc.Status. */
-export function statusError(address: string, status: Fields): QuorateError {
-  const detail = (type: string) => status.messages(3).find((packed) => packed.text(1).endsWith(type))?.message(2);
-  const info = detail('.ErrorInfo'), delay = detail('.RetryInfo')?.message(1);
-  const error = new QuorateError(info?.text(1) ?? 'UNKNOWN', `${address}: ${status.text(2)}`);
-  error.details = Object.fromEntries(info?.messages(3).map((pair) => [pair.text(1), pair.text(2)]) ?? []);
-  error.retryAfter = delay ? delay.number(1) * 1000 + delay.number(2) / 1e6 : 0;
+export function statusError(address: string, status: Status): QuorateError {
+  const detail = (type: string) => status.details.find((packed) => packed.typeUrl.endsWith(type))?.value ?? EMPTY;
+  const info = ErrorInfo.decode(detail('.ErrorInfo')), delay = RetryInfo.decode(detail('.RetryInfo')).retryDelay;
+  const error = new QuorateError(info.reason || 'UNKNOWN', `${address}: ${status.message}`);
+  error.details = info.metadata;
+  error.retryAfter = delay ? toMillis(delay) : 0;
   return error;
 }
 
 /** @internal */
 export function grpcError(address: string, cause: Error & Partial<ServiceError>, fallback: string): QuorateError {
   const status = cause.metadata?.get('grpc-status-details-bin')[0];
-  return status instanceof Buffer ? statusError(address, new Fields(status)) : new QuorateError(fallback, `${address}: ${cause.message}`);
+  return status instanceof Buffer ? statusError(address, Status.decode(status)) : new QuorateError(fallback, `${address}: ${cause.message}`);
 }

@@ -1,5 +1,6 @@
 // The stored form of sets, maps and counters, by the rules in merged_value.proto.
-import { Fields, Writer } from './wire.js';
+import { MergedValue } from './generated/quorate/kv/v1/merged_value.js';
+import { serialize } from './protocol.js';
 
 const REMOVAL_BYTES = 4096;
 /** For each name its latest change; a removal has no value. */
@@ -11,12 +12,12 @@ const sorted = (entries: Entries) => [...entries].sort(([a], [b]) => compare(a, 
 
 export function join(kind: number, siblings: readonly Buffer[]): Entries {
   const entries: Entries = new Map();
-  for (const fields of siblings.map((sibling) => new Fields(sibling))) {
-    if (fields.number(1) !== kind) throw new TypeError('the value is of another type');
-    for (const entry of fields.messages(2)) {
-      const old = entries.get(entry.text(1)), stamp = entry.number(2), value = entry.has(3) ? entry.text(3) : undefined;
+  for (const fields of siblings.map((sibling) => MergedValue.decode(sibling))) {
+    if (Number(fields.kind) !== kind) throw new TypeError('the value is of another type');
+    for (const entry of fields.entries) {
+      const old = entries.get(entry.name ?? ''), stamp = Number(entry.stamp), value = entry.value;
       const higher = old?.value === undefined || (value !== undefined && compare(value, old.value) > 0);
-      if (!old || stamp > old.stamp || (stamp === old.stamp && higher)) entries.set(entry.text(1), { stamp, value });
+      if (!old || stamp > old.stamp || (stamp === old.stamp && higher)) entries.set(entry.name ?? '', { stamp, value });
     }
   }
   return entries;
@@ -29,7 +30,7 @@ export function live(entries: Entries): Map<string, string> {
 /** Stamps what differs from the wanted entries, and drops the oldest removals. */
 export function encode(kind: number, entries: Entries, wanted: ReadonlyMap<string, string>): Buffer {
   if (![...wanted].flat().every((text) => typeof text === 'string' && !/\p{Surrogate}/u.test(text))) throw new TypeError('not all are valid strings');
-  const now = Date.now() * 1000, before = live(entries), encoded = new Writer().number(1, kind);
+  const now = Date.now() * 1000, before = live(entries);
   for (const name of new Set([...entries.keys(), ...wanted.keys()])) {
     const old = entries.get(name), value = wanted.get(name);
     if (old?.value !== value) entries.set(name, { stamp: Math.max(now, (old?.stamp ?? 0) + 1), value });
@@ -40,9 +41,5 @@ export function encode(kind: number, entries: Entries, wanted: ReadonlyMap<strin
     room -= 16 + Buffer.byteLength(name);
     if (room < 0 && !before.has(name)) entries.delete(name);
   }
-  for (const [name, { stamp, value }] of sorted(entries)) {
-    const entry = new Writer().data(1, name).number(2, stamp);
-    encoded.data(2, value === undefined ? entry : entry.data(3, value));
-  }
-  return encoded.bytes();
+  return serialize(MergedValue, { kind, entries: sorted(entries).map(([name, { stamp, value }]) => ({ name, stamp: BigInt(stamp), value })) });
 }

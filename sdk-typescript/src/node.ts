@@ -1,24 +1,25 @@
 import type * as grpc from '@grpc/grpc-js';
 import { grpcError, QuorateError, statusError } from './errors.js';
 import type { Session } from './session.js';
-import { Fields, Writer } from './wire.js';
+import { PipelineRequest, PipelineResponse, ScanRequest, ScanResponse } from './generated/quorate/kv/v1/kv_service.js';
+import { GetTopologyRequest, GetTopologyResponse } from './generated/quorate/kv/v1/topology_service.js';
+import { payloadBytes, type Request, type Response, serialize, toDuration } from './protocol.js';
 
-// The kinds of calls. The last three are the fields of an operation in a Pipeline; the others have methods of their own.
+// The kinds of calls. The last three travel in a Pipeline; the others have methods of their own.
 export const TOPOLOGY = 1, SCAN = 2, GET = 3, PUT = 4, DELETE = 5;
 const MAX_QUEUED = 4096, BATCH_OPERATIONS = 1024, BATCH_BYTES = 1 << 20;
 const same = (bytes: Buffer) => bytes;
 
 /** One operation at one node. */
 export interface Attempt {
-  readonly kind: number;
-  readonly request: Buffer;
+  readonly request: Request;
   readonly deadline: number;
   /** If set, the node must not have restarted since. */
   readonly onlyBoot: string | undefined;
   /** Of the node, once the attempt is sent. */
   boot: string | undefined;
   ended: boolean;
-  end(result: Fields | QuorateError): void;
+  end(result: Response | QuorateError): void;
 }
 
 interface Connection {
@@ -55,8 +56,8 @@ export class Node {
   probe(): void {
     if (performance.now() < this.probeAt || this.session.closed) return;
     this.avoid();
-    const request = new Writer().number(1, this.session.ring.epoch).bytes();
-    this.send({ kind: TOPOLOGY, request, deadline: this.probeAt, onlyBoot: undefined, boot: undefined, ended: false, end() {} });
+    const request: Request = { kind: 'topology', message: { knownEpoch: BigInt(this.session.ring.epoch) } };
+    this.send({ request, deadline: this.probeAt, onlyBoot: undefined, boot: undefined, ended: false, end() {} });
   }
 
   /** Starts the stream if there is none. */
@@ -78,7 +79,7 @@ export class Node {
       const connection: Connection = (this.connection = { channel, stream, sent: new Map(), writing: false });
       const ended = (cause: Error) => this.connection === connection && this.disconnect(cause);
       this.session.connected.add(this);
-      stream.on('data', (message: Buffer) => this.receive(connection, new Fields(message)));
+      stream.on('data', (message: Buffer) => this.receive(connection, PipelineResponse.decode(message)));
       stream.on('error', ended).on('end', () => setImmediate(ended, new Error('the node has ended the stream')));
     } catch (cause) {
       this.disconnect(cause as Error);
@@ -100,18 +101,18 @@ export class Node {
     this.session.refresh();
   }
 
-  private receive(connection: Connection, response: Fields): void {
+  private receive(connection: Connection, response: PipelineResponse): void {
     this.answered();
-    const greeting = response.message(1);
-    if (response.has(1)) {
-      connection.greeting = { boot: greeting.data(2).toString('hex'), clusterId: greeting.text(3) };
+    const greeting = response.greeting;
+    if (greeting) {
+      connection.greeting = { boot: greeting.boot.toString(), clusterId: greeting.clusterId };
       this.transmitSoon(connection);
     }
-    if (Math.max(response.number(4), greeting.number(4)) > this.session.ring.epoch) this.session.refresh(this);
-    for (const outcome of response.messages(2)) {
-      const attempt = connection.sent.get(outcome.number(1));
-      connection.sent.delete(outcome.number(1));
-      attempt?.end(outcome.has(5) ? statusError(this.address, outcome.message(5)) : outcome.message(attempt.kind - 1));
+    if (Math.max(Number(response.epoch), Number(greeting?.epoch ?? 0)) > this.session.ring.epoch) this.session.refresh(this);
+    for (const outcome of response.outcomes) {
+      const attempt = connection.sent.get(Number(outcome.id));
+      connection.sent.delete(Number(outcome.id));
+      attempt?.end(outcome.error ? statusError(this.address, outcome.error) : (outcome.get ?? outcome.put ?? outcome.delete)!);
     }
   }
 
@@ -122,9 +123,9 @@ export class Node {
     connection.writing = true;
     setImmediate(() => {
       if (this.connection !== connection) return;
-      const batch = new Writer(), own = this.session.ring.clusterId, now = performance.now();
-      let taken = 0;
-      while (taken < Math.min(this.queue.length, BATCH_OPERATIONS) && batch.size < BATCH_BYTES) {
+      const batch: PipelineRequest = { operations: [] }, own = this.session.ring.clusterId, now = performance.now();
+      let taken = 0, bytes = 0;
+      while (taken < Math.min(this.queue.length, BATCH_OPERATIONS) && bytes < BATCH_BYTES) {
         const attempt = this.queue[taken++]!;
         if (own && own !== greeting.clusterId) {
           attempt.end(new QuorateError('CLUSTER_MISMATCH', `${this.address} belongs to cluster ${greeting.clusterId}, not to ${own}`));
@@ -132,6 +133,7 @@ export class Node {
           attempt.end(new QuorateError('CONNECT_FAILED', `${this.address} has restarted`));
         } else if (!attempt.ended) {
           attempt.boot = greeting.boot;
+          bytes += payloadBytes(attempt.request);
           this.add(connection, attempt, batch, Math.max(attempt.deadline - now, 0.001));
         }
       }
@@ -140,22 +142,24 @@ export class Node {
         connection.writing = false;
         this.transmitSoon(connection);
       };
-      if (batch.size) connection.stream.write(batch.bytes(), written);
+      if (batch.operations.length) connection.stream.write(serialize(PipelineRequest, batch), written);
       else written();
     });
   }
 
-  private add(connection: Connection, attempt: Attempt, batch: Writer, timeout: number): void {
-    if (attempt.kind >= GET) {
+  private add(connection: Connection, attempt: Attempt, batch: PipelineRequest, timeout: number): void {
+    const { kind, message } = attempt.request;
+    if (kind !== 'scan' && kind !== 'topology') {
       connection.sent.set(++this.lastId, attempt);
-      batch.data(1, new Writer().number(1, this.lastId).duration(2, timeout).data(attempt.kind, attempt.request));
+      batch.operations.push({ id: BigInt(this.lastId), timeout: toDuration(timeout), [kind]: message });
       return;
     }
-    const method = `/quorate.kv.v1.${attempt.kind === SCAN ? 'KvService/Scan' : 'TopologyService/GetTopology'}`;
+    const method = `/quorate.kv.v1.${kind === 'scan' ? 'KvService/Scan' : 'TopologyService/GetTopology'}`;
+    const request = kind === 'scan' ? serialize(ScanRequest, message) : serialize(GetTopologyRequest, message);
     const limits = { deadline: Date.now() + timeout };
-    connection.channel.makeUnaryRequest(method, same, same, attempt.request, this.session.metadata, limits, (error, answer) => {
+    connection.channel.makeUnaryRequest(method, same, same, request, this.session.metadata, limits, (error, answer) => {
       if (answer) this.answered();
-      attempt.end(answer ? new Fields(answer) : grpcError(this.address, error!, 'CONNECTION_LOST'));
+      attempt.end(answer ? (kind === 'scan' ? ScanResponse : GetTopologyResponse).decode(answer) : grpcError(this.address, error!, 'CONNECTION_LOST'));
     });
   }
 }

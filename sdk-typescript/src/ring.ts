@@ -1,5 +1,5 @@
 import type { Node } from './node.js';
-import type { Fields } from './wire.js';
+import type { Topology, Topology_Bucket } from './generated/quorate/kv/v1/topology_service.js';
 
 /** A Topology; before the first one it has only the seeds, and epoch 0. */
 export class Ring {
@@ -9,26 +9,26 @@ export class Ring {
   /** All nodes, with 1 for other datacenters and for seeds that are no members. */
   readonly far = new Map<Node, number>();
   private readonly table: Node[];
-  private readonly buckets: Map<string, Fields>;
+  private readonly buckets: Map<string, Topology_Bucket>;
   private readonly seed: Buffer;
 
-  constructor(private readonly topology: Fields, seeds: readonly string[], datacenter: string | undefined, nodeAt: (address: string) => Node) {
-    [this.clusterId, this.epoch, this.seed, this.level] = [topology.text(1), topology.number(2), topology.data(4), topology.number(9)];
-    const members = topology.messages(5).map((member) => {
-      this.far.set(nodeAt(member.text(2)), Number((datacenter ?? member.text(4)) !== member.text(4)));
-      return nodeAt(member.text(2));
+  constructor(private readonly topology: Topology, seeds: readonly string[], datacenter: string | undefined, nodeAt: (address: string) => Node) {
+    [this.clusterId, this.epoch, this.seed, this.level] = [topology.clusterId, Number(topology.epoch), Buffer.from(topology.hashSeed), topology.level];
+    const members = topology.nodes.map((member) => {
+      this.far.set(nodeAt(member.clientAddress), Number((datacenter ?? member.datacenter) !== member.datacenter));
+      return nodeAt(member.clientAddress);
     });
     for (const node of seeds.map(nodeAt)) this.far.set(node, this.far.get(node) ?? 1);
-    this.table = topology.packed(6).map((position) => members[position]!);
-    this.buckets = new Map(topology.messages(8).map((bucket) => [bucket.text(1), bucket]));
+    this.table = topology.owners.map((position) => members[position]!);
+    this.buckets = new Map(topology.buckets.map((bucket) => [bucket.name, bucket]));
   }
 
   /** Empty for a bucket that this ring does not know yet. */
   owners(bucket: string, key: string): Node[] {
     const known = this.buckets.get(bucket);
     if (!known) return [];
-    const first = slot(this.seed, known.number(2), Buffer.from(key), this.topology.number(3)) * this.topology.number(7);
-    return this.table.slice(first, first + known.number(3));
+    const first = slot(this.seed, known.id, Buffer.from(key), this.topology.log2Slots) * this.topology.rowWidth;
+    return this.table.slice(first, first + known.n);
   }
 }
 

@@ -8,7 +8,8 @@ import { QuorateError } from './errors.js';
 import { Node, TOPOLOGY } from './node.js';
 import type { Settings } from './options.js';
 import { Ring } from './ring.js';
-import { EMPTY, Fields, Writer } from './wire.js';
+import { Topology } from './generated/quorate/kv/v1/topology_service.js';
+import { EMPTY } from './protocol.js';
 
 const MAX_CONTEXTS = 65536;
 const CHANNEL_OPTIONS = {
@@ -37,11 +38,11 @@ export class Session {
     [this.timeout, this.writer] = [settings.timeout ?? 5000, settings.writer ?? randomBytes(8).toString('base64url')];
     if (settings.token) this.metadata.set('authorization', `Bearer ${settings.token.trim()}`);
     this.authority = settings.ca === undefined ? undefined : readAuthority(settings.ca);
-    this.ring = this.ringOf(new Fields(EMPTY), []);
+    this.ring = this.ringOf(Topology.decode(EMPTY), []);
   }
 
   /** Keeps the streams to nodes that stay. A node that has left ends its stream when it stops. */
-  private ringOf(topology: Fields, before: Node[]): Ring {
+  private ringOf(topology: Topology, before: Node[]): Ring {
     const nodes = new Map(before.map((node) => [node.address, node]));
     return new Ring(topology, this.seeds, this.settings.datacenter, (address) => {
       if (!nodes.has(address)) nodes.set(address, new Node(this, address));
@@ -79,8 +80,8 @@ export class Session {
     const call = new Call(this, TOPOLOGY, '', '', deadline, { signal });
     return this.inLane(call, async () => {
       if (this.ring !== known) return;
-      const topology = (await call.run(new Writer(), undefined, announcing)).message(1);
-      if (topology.number(2) >= known.epoch) this.ring = this.ringOf(topology, [...known.far.keys()]);
+      const { topology } = await call.run({ kind: 'topology', message: { knownEpoch: 0n } }, announcing);
+      if (topology && topology.epoch >= known.epoch) this.ring = this.ringOf(topology, [...known.far.keys()]);
     });
   }
 
@@ -100,7 +101,7 @@ export class Session {
     return this.contexts.recent.get(lane) ?? this.contexts.older.get(lane) ?? EMPTY;
   }
 
-  remember(lane: string, context: Buffer): void {
+  remember(lane: string, context: Uint8Array): void {
     // A copy, or it would keep the whole message in memory.
     this.contexts.recent.set(lane, Buffer.from(new Uint8Array(context).buffer));
     if (this.contexts.recent.size < MAX_CONTEXTS / 2) return;

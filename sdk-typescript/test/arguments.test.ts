@@ -1,26 +1,20 @@
 // Options and values take effect or fail loudly. These tests replace the cluster with fixed answers, and cast as JavaScript would allow.
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { Call } from '../src/call.js';
 import { Client, counter, DELETE, json, latest, map, set } from '../src/index.js';
 import { checkedSettings } from '../src/options.js';
-import { Fields, Writer } from '../src/wire.js';
+import { connected, type Sibling } from './fake-node.js';
 
-function answering(context: TestContext, ...siblings: Writer[]) {
-  const writes: { value: string; options: Fields; deadline: number }[] = [];
-  context.mock.method(Call.prototype, 'run', function (this: Call, request: Writer, options?: Writer) {
-    if (options) writes.push({ value: new Fields(request.bytes()).text(3), options: new Fields(options.bytes()), deadline: this.deadline });
-    const answer = options ? new Writer().data(1, 'written') : siblings.reduce((all, each) => all.data(1, each), new Writer().data(2, 'read'));
-    return Promise.resolve(new Fields(answer.bytes()));
-  });
-  const client = new Client([]);
-  return { writes, client, bucket: client.bucket('default', json<unknown>(latest)) };
+async function answering(context: TestContext, ...siblings: Sibling[]) {
+  const fixture = await connected(context);
+  fixture.node.siblings = siblings;
+  return fixture;
 }
 
-const sibling = (value: string) => new Writer().data(1, value);
+const sibling = (value: string) => ({ value: Buffer.from(value) });
 
 void test('misspelt and misplaced options are refused by every call', async (context) => {
-  const { bucket, writes } = answering(context);
+  const { bucket, writes } = await answering(context);
   const wrong = [{ if_absent: true }, 3600, new Map([['ttl', 1]]), new AbortController().signal, { ifAbsent: 'false' }, { context: new ArrayBuffer(4) }];
   for (const options of wrong as never[]) {
     const calls = [bucket.put('key', 1, options), bucket.delete('key', options), bucket.update('key', () => 1, options), bucket.get('key', options),
@@ -32,7 +26,7 @@ void test('misspelt and misplaced options are refused by every call', async (con
 });
 
 void test('a larger object works with a warning, unless one of its names may mean an option', async (context) => {
-  const { bucket, writes } = answering(context), warn = context.mock.method(process, 'emitWarning', () => {});
+  const { bucket, writes } = await answering(context), warn = context.mock.method(process, 'emitWarning', () => {});
   for (const name of ['ifAbsnet', 'ifNotExists', 'NX', 'TTL', 'tll', 'tlt', 'ttlMs', 'expiresIn', 'keep_ttl', 'timeoutMs', 'consistancy', 'contxt']) {
     await assert.rejects(bucket.put('key', 1, { [name]: 1 }), TypeError, name);
   }
@@ -42,7 +36,7 @@ void test('a larger object works with a warning, unless one of its names may mea
 });
 
 void test('options that would be dropped are refused', async (context) => {
-  const { bucket, writes } = answering(context), invalid = { reason: 'REQUEST_INVALID', outcomeUnknown: false };
+  const { bucket, writes } = await answering(context), invalid = { reason: 'REQUEST_INVALID', outcomeUnknown: false };
   for (const options of [{ ttl: 0 }, { ttl: -1 }, { context: new Uint8Array() }]) await assert.rejects(bucket.put('key', 1, options), invalid);
   await assert.rejects(bucket.delete('key', { context: new Uint8Array() }), invalid);
   await assert.rejects(bucket.update('key', () => 1, { context: Buffer.from('read') }), invalid);
@@ -50,24 +44,24 @@ void test('options that would be dropped are refused', async (context) => {
 });
 
 void test('a ttl on a read, and one that looks like seconds, warn once', async (context) => {
-  const { bucket } = answering(context), warn = context.mock.method(process, 'emitWarning', () => {});
+  const { bucket } = await answering(context), warn = context.mock.method(process, 'emitWarning', () => {});
   for (const key of ['a', 'b']) await Promise.all([bucket.get(key, { ttl: 60_000 }), bucket.put(key, 1, { ttl: 60 })]);
   assert.deepEqual(warn.mock.calls.map((call) => String(call.arguments[0]).split(':')[0]), ['a read ignores ttl', 'ttl is in milliseconds']);
 });
 
 void test('a call keeps the options that it began with', async (context) => {
-  const { bucket, writes } = answering(context), options = { ttl: 5000 };
+  const { bucket, writes } = await answering(context), options = { ttl: 5000 };
   const calls = [bucket.put('key', 1, options), bucket.put('key', 2, options), bucket.update('key', () => 3, options)];
   options.ttl = 9000;
   await Promise.all(calls);
-  assert.deepEqual(writes.map((write) => write.options.message(9).number(1)), [5, 5, 5]);
+  assert.deepEqual(writes.map((write) => write.options.expireAfter?.seconds), [5, 5, 5]);
 });
 
 void test('times may be strings of digits', async (context) => {
-  const { bucket, writes } = answering(context), began = performance.now();
-  await bucket.put('key', 1, { timeout: '60000', ttl: '5000' } as never);
-  assert.ok(writes[0]!.deadline >= began + 60_000);
-  assert.equal(writes[0]!.options.message(9).number(1), 5);
+  const { bucket, writes } = await answering(context);
+  await bucket.put('key', 1, { timeout: '600000', ttl: '5000' } as never);
+  assert.ok(writes[0]!.timeout.seconds > 500);
+  assert.equal(writes[0]!.options.expireAfter?.seconds, 5);
 });
 
 void test('settings and the name of a bucket are checked', () => {
@@ -79,23 +73,23 @@ void test('settings and the name of a bucket are checked', () => {
 });
 
 void test('JSON refuses only what it would lose', async (context) => {
-  const { bucket, writes } = answering(context);
+  const { bucket, writes } = await answering(context);
   for (const value of [NaN, Infinity, new Map([[1, 2]]), new Set([1]), [undefined], new Date(NaN), new Uint8Array(1), /a/, new Error(), Promise.resolve()]) {
     for (const whole of [value, { nested: value }]) await assert.rejects(bucket.put('key', whole), { reason: 'CODEC_FAILED' });
   }
   await assert.rejects(bucket.put('key', DELETE), TypeError);
   await bucket.put('key', new (class { none = null; optional = undefined; at = new Date(0); method = () => 1; list = [{}]; })());
-  assert.deepEqual(writes.map(({ value }) => value), ['{"none":null,"at":"1970-01-01T00:00:00.000Z","list":[{}]}']);
+  assert.deepEqual(writes.map(({ value }) => String(value)), ['{"none":null,"at":"1970-01-01T00:00:00.000Z","list":[{}]}']);
 });
 
 void test('a map may be a Map, and a set a Set', async (context) => {
-  const { client } = answering(context);
+  const { client } = await answering(context);
   assert.deepEqual(await client.bucket('default', map).update('key', () => new Map([['a', 'b']]) as never), { a: 'b' });
   assert.deepEqual(await client.bucket('default', set).update('key', () => new Set(['b', 'a']) as never), ['a', 'b']);
 });
 
 void test('sets, maps and counters refuse values of other types', async (context) => {
-  const { client, writes } = answering(context);
+  const { client, writes } = await answering(context);
   const cases = [[set, ['book', 1, [1]]], [map, ['Oslo', true, 1, ['a'], new Set(['a']), new Date(), { a: 1 }]], [counter, ['51', true, [], 1.5]]] as const;
   for (const [codec, values] of cases) {
     for (const value of values) await assert.rejects(client.bucket<unknown>('default', codec).update('key', () => value), { reason: 'CODEC_FAILED' });
@@ -104,7 +98,7 @@ void test('sets, maps and counters refuse values of other types', async (context
 });
 
 void test('an update needs values from its function and its resolver', async (context) => {
-  const { client, bucket, writes } = answering(context, sibling('1'), sibling('2'));
+  const { client, bucket, writes } = await answering(context, sibling('1'), sibling('2'));
   for (const value of [undefined, Promise.resolve(1), { then() {} }]) {
     await assert.rejects(bucket.update('key', () => value), TypeError);
     await assert.rejects(client.bucket('default', json<unknown>(() => value)).update('key', () => 1), { reason: 'CODEC_FAILED' });
@@ -114,8 +108,8 @@ void test('an update needs values from its function and its resolver', async (co
 
 for (const [expiry, secondsLeft] of [[1, 1], [9e9, 3650 * 86400]] as const) {
   void test(`the time left for older nodes is bounded at ${secondsLeft} s`, async (context) => {
-    const { bucket, writes } = answering(context, sibling('1').data(4, new Writer().number(1, expiry)));
+    const { bucket, writes } = await answering(context, { ...sibling('1'), expireTime: { seconds: expiry } });
     await bucket.put('key', 2, { keepTtl: true });
-    assert.deepEqual([writes[0]!.options.message(9).number(1), writes[0]!.options.message(12).message(1).number(1)], [secondsLeft, expiry]);
+    assert.deepEqual([writes[0]!.options.expireAfter?.seconds, writes[0]!.options.keptExpiry?.expireTime?.seconds], [secondsLeft, expiry]);
   });
 }

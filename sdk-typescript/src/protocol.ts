@@ -1,0 +1,69 @@
+// The requests that the client sends, and the conversions that their generated messages need.
+import type { Duration } from './generated/google/protobuf/duration.js';
+import type * as kv from './generated/quorate/kv/v1/kv_service.js';
+import type { GetTopologyRequest, GetTopologyResponse } from './generated/quorate/kv/v1/topology_service.js';
+
+export const EMPTY: Buffer = Buffer.alloc(0);
+
+export type WriteRequest =
+  | { readonly kind: 'put'; readonly message: Required<kv.PutRequest> }
+  | { readonly kind: 'delete'; readonly message: Required<kv.DeleteRequest> };
+
+/** These requests travel in batches on a node's Pipeline stream. */
+export type KeyRequest = { readonly kind: 'get'; readonly message: kv.GetRequest } | WriteRequest;
+
+export type Request =
+  | KeyRequest
+  | { readonly kind: 'scan'; readonly message: kv.ScanRequest }
+  | { readonly kind: 'topology'; readonly message: GetTopologyRequest };
+
+export type ResponseTo<R extends Request> = {
+  get: kv.GetResponse;
+  put: kv.PutResponse;
+  delete: kv.DeleteResponse;
+  scan: kv.ScanResponse;
+  topology: GetTopologyResponse;
+}[R['kind']];
+
+export type Response = ResponseTo<Request>;
+
+export function isWrite(request: Request): request is WriteRequest {
+  return request.kind === 'put' || request.kind === 'delete';
+}
+
+/** Returns a copy of a write that has this attempt number. Other requests have no such number. */
+export function numbered<R extends Request>(request: R, attempt: number): R {
+  if (!isWrite(request) || request.message.options.attempt === attempt) return request;
+  return { ...request, message: { ...request.message, options: { ...request.message.options, attempt } } };
+}
+
+/** Returns the size of the fields that a program can make arbitrarily large. */
+export function payloadBytes({ kind, message }: Request): number {
+  switch (kind) {
+    case 'get':
+      return message.bucket.length + message.key.length;
+    case 'put':
+      return message.bucket.length + message.key.length + message.context.length + message.value.length;
+    case 'delete':
+      return message.bucket.length + message.key.length + message.context.length;
+    case 'scan':
+      return message.bucket.length + message.prefix.length + message.pageToken.length;
+    case 'topology':
+      return 0;
+  }
+}
+
+export function toDuration(millis: number): Duration {
+  return { seconds: BigInt(Math.floor(millis / 1000)), nanos: Math.floor((millis % 1000) * 1e6) };
+}
+
+/** Converts a duration or a timestamp. */
+export function toMillis({ seconds, nanos }: { seconds: bigint | number; nanos: number }): number {
+  return Number(seconds) * 1000 + nanos / 1e6;
+}
+
+/** Encodes a message of a generated type into a Buffer, which gRPC requires. */
+export function serialize<M>(type: { encode(message: M): { finish(): Uint8Array } }, message: M): Buffer {
+  const bytes = type.encode(message).finish();
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+}

@@ -1,0 +1,105 @@
+// A node for unit tests. It is built from stubs that proto-loader reads from proto/, so every test also shows that the
+// SDK loads beside a program's own stubs, and that an independent protobuf library understands its messages.
+import { EventEmitter } from 'node:events';
+import type { TestContext } from 'node:test';
+import { promisify } from 'node:util';
+import * as grpc from '@grpc/grpc-js';
+import { loadSync } from '@grpc/proto-loader';
+import { Client, json, latest, type Settings } from '../src/index.js';
+
+const stubs = loadSync(['quorate/kv/v1/kv_service.proto', 'quorate/kv/v1/topology_service.proto'], {
+  includeDirs: ['../proto/src/main/proto'],
+  longs: Number,
+});
+
+interface Time {
+  seconds: number;
+  nanos?: number;
+}
+
+export interface Sibling {
+  value: Buffer;
+  expireTime?: Time;
+}
+
+interface Write {
+  key: Buffer;
+  value?: Buffer;
+  context?: Buffer;
+  options: { expireAfter?: Time; keptExpiry?: { expireTime?: Time } };
+}
+
+interface Operation {
+  id: number;
+  timeout: Time;
+  put?: Write;
+  delete?: Write;
+}
+
+type Stream = grpc.ServerDuplexStream<{ operations: Operation[] }, object>;
+
+/** Emits "batch" when operations arrive, and "closed" when a stream ends. */
+export class FakeNode extends EventEmitter {
+  /** Every read returns these values. */
+  siblings: Sibling[] = [];
+  /** Every scan returns these keys, on one page. */
+  keys: Buffer[] = [];
+  /** A stream with this authorization header fails before its greeting. */
+  refused: string | undefined;
+  /** The answers to a batch wait for the promise that is here when it arrives. */
+  gate: Promise<unknown> = Promise.resolve();
+  readonly writes: (Write & { timeout: Time; authorization: string })[] = [];
+
+  /** Serves on a free port until the test ends, and returns the address. */
+  async listen(context: TestContext): Promise<string> {
+    const server = new grpc.Server();
+    context.after(() => server.forceShutdown());
+    const topology = {
+      clusterId: 'fake',
+      epoch: 1,
+      level: 3,
+      hashSeed: Buffer.alloc(16),
+      buckets: [{ name: 'default', id: 0 }, { name: 'other', id: 1 }],
+    };
+    server.addService(stubs['quorate.kv.v1.TopologyService'] as grpc.ServiceDefinition, {
+      getTopology: (_: unknown, answer: grpc.sendUnaryData<object>) => answer(null, { topology }),
+    });
+    server.addService(stubs['quorate.kv.v1.KvService'] as grpc.ServiceDefinition, {
+      pipeline: (stream: Stream) => this.serve(stream),
+      scan: (_: unknown, answer: grpc.sendUnaryData<object>) => answer(null, { entries: this.keys.map((key) => ({ key })) }),
+    });
+    const port = await promisify(server.bindAsync.bind(server))('127.0.0.1:0', grpc.ServerCredentials.createInsecure());
+    return `127.0.0.1:${port}`;
+  }
+
+  private serve(stream: Stream): void {
+    const authorization = stream.metadata.get('authorization').join();
+    if (authorization === this.refused) {
+      stream.emit('error', { code: grpc.status.UNAUTHENTICATED, details: 'unknown token' });
+      return;
+    }
+    stream.write({ greeting: { clusterId: 'fake', epoch: 1, boot: '18446744073709551615' } });
+    stream.on('cancelled', () => this.emit('closed'));
+    stream.on('data', ({ operations }: { operations: Operation[] }) => {
+      const outcomes = operations.map((operation) => this.perform(operation, authorization));
+      void this.gate.then(() => stream.write({ outcomes }));
+      this.emit('batch');
+    });
+  }
+
+  private perform(operation: Operation, authorization: string): object {
+    const { id, timeout } = operation;
+    const write = operation.put ?? operation.delete;
+    if (!write) return { id, get: { siblings: this.siblings, context: Buffer.from('read'), report: {} } };
+    this.writes.push({ ...write, timeout, authorization });
+    return { id, [operation.put ? 'put' : 'delete']: { context: Buffer.from('written'), report: { alone: true } } };
+  }
+}
+
+/** Starts a fake node, and returns it with a client and a bucket of JSON values. */
+export async function connected(context: TestContext, settings: Settings = {}) {
+  const node = new FakeNode();
+  const client = new Client(await node.listen(context), { timeout: 60_000, ...settings });
+  context.after(() => client.close());
+  return { node, client, writes: node.writes, bucket: client.bucket('default', json<unknown>(latest)) };
+}
