@@ -4,4 +4,5 @@ export default [
   { ignores: ['src/generated'] },
   ...typescript.configs.recommendedTypeChecked,
   { languageOptions: { parserOptions: { projectService: true } } },
+  { rules: { 'one-var': ['error', 'never'] } },
 ];

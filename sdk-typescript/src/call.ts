@@ -1,153 +1,222 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { NOTHING_WRITTEN, QuorateError } from './errors.js';
-import { type Attempt, type Node, PUT, TOPOLOGY } from './node.js';
-import type { Options } from './options.js';
-import type { Session } from './session.js';
-import { numbered, payloadBytes, type Request, type Response, type ResponseTo } from './protocol.js';
+import type { RetryBudget } from './budget.js';
+import type { Counters } from './counters.js';
+import { interrupted, QuorateError } from './errors.js';
+import { isWrite, numbered, payloadBytes, type Request, type Response, type ResponseTo } from './protocol.js';
+import { decide, type Failure, isUnreachable, mayHaveApplied, shouldLeave } from './retry.js';
+import type { Ring } from './ring.js';
+import { Route } from './route.js';
+import type { Scope } from './scope.js';
+import type { Attempt } from './transport/attempt.js';
+import type { Node } from './transport/node.js';
 
-const MAX_ANSWERS = 5; // failed ones, of a call that is not part of an update
-const RESERVE = 100; // retries; each call earns a tenth of one
-const PATIENCE = 500; // milliseconds with one node, if another may be asked
+/** After this time without an answer, a call considers another node. */
+const PATIENCE_MILLIS = 500;
+/** An oversized message would end the stream, and with it all other calls to that node. */
 const MAX_REQUEST_BYTES = 2 << 20;
-const UNREACHABLE = -1;
 
-/** @internal */
-export const interrupted = (signal?: AbortSignal, key?: string) => new QuorateError('INTERRUPTED', 'the call was aborted', key, signal?.reason);
+/** What a call needs from its client. */
+export interface CallHost {
+  readonly ring: Ring;
+  readonly closed: boolean;
+  readonly budget: RetryBudget;
+  readonly counters: Counters;
+  /** Waits for the first topology. */
+  discover(scope: Scope): Promise<void>;
+}
 
-/**
- * @internal One operation with its retries. A read goes to any node. Once a write may have been applied, it goes only to the same start
- * of the same owner, which knows its request id: elsewhere it could bring back a value that others have replaced since.
- */
-export class Call {
-  /** Whether its update may begin again instead. */
-  redo: (() => boolean) | undefined;
-  /** It has ended for that. */
-  handedBack = false;
-  /** Applying the write twice does no harm. */
-  anywhere = false;
-  /** Of attempts that may have been applied. */
-  number = 0;
-  /** The first failure after which it may have been applied. */
-  private unsettled: QuorateError | undefined;
-  /** Of the one node that may get it from then on. */
-  private onlyBoot: string | undefined;
-  /** Failed ones. */
-  private answers = 0;
-  private readonly tried = new Map<Node, number>();
+/** Allows a call more retries than a plain read or write gets. */
+export interface RetryRules {
+  /** The call goes on until its deadline, however often it fails. */
+  readonly persistent?: boolean;
+  /** Applying the write twice does no harm, so it is never pinned to one node. */
+  readonly idempotent?: boolean;
+  /** Returns whether the update that makes this write can safely begin again. */
+  readonly restartable?: () => boolean;
+  /** Is called before the call fails in order that its update begins again. */
+  readonly onRestart?: () => void;
+}
 
-  constructor(private readonly session: Session, public kind: number, readonly bucket: string, readonly key: string,
-    readonly deadline: number, readonly options: Options) {}
+interface Outcome {
+  readonly result: Response | QuorateError;
+  /** The boot of the node, if the request was sent. */
+  readonly boot: bigint | undefined;
+}
 
-  get lane(): string {
-    return `${this.bucket}\0${this.key}`;
+/** Sends one request until it succeeds or fails for good. It carries out the decisions of retry.ts. */
+export class Call<R extends Request> {
+  private readonly route: Route;
+  private failures = 0;
+  /** The number of attempts that may have been applied, and the failure of the first one. */
+  private uncertainAttempts = 0;
+  private uncertainFailure: QuorateError | undefined;
+  private pinnedBoot: bigint | undefined;
+
+  constructor(
+    private readonly host: CallHost,
+    private readonly scope: Scope,
+    private readonly request: R,
+    private readonly rules: RetryRules = {},
+  ) {
+    this.route = new Route(scope);
   }
 
-  async run<R extends Request>(request: R, first?: Node): Promise<ResponseTo<R>> {
-    const { session, options } = this;
-    if (payloadBytes(request) > MAX_REQUEST_BYTES) { // it would end the stream, with all its calls
-      this.fail(new QuorateError('VALUE_TOO_LARGE', `key and value have ${payloadBytes(request)} bytes; nodes take at most 1 MiB`));
+  async run(first?: Node): Promise<ResponseTo<R>> {
+    const { host, scope } = this;
+    this.checkSize();
+    if (!host.ring.epoch && this.request.kind !== 'topology') {
+      await host.discover(scope).catch((error: QuorateError) => this.fail(error));
     }
-    if (!session.ring.epoch && this.kind !== TOPOLOGY) {
-      await session.fetch(session.ring, undefined, this.deadline, options.signal).catch((error: QuorateError) => this.fail(error));
-    }
-    if (session.ring.level < 3 && (options.ttl || options.ifCurrent)) { // older nodes ignore them
-      this.fail(new QuorateError('NOT_BUILT', "ttl and ifCurrent need cluster level 3; run 'kvctl cluster upgrade'"));
-    }
-    session.spent = Math.max(0, session.spent - 0.1);
+    this.checkLevel();
+    host.budget.earn();
+
     let error: QuorateError | undefined;
-    for (let node = first ?? this.choose(); node && !session.closed && !options.signal?.aborted; ) {
-      const [result, boot] = await this.attempt(node, numbered(request, this.number + 1));
-      if (!(result instanceof QuorateError)) return result as ResponseTo<R>;
+    let node = first ?? this.route.choose(host.ring);
+    while (node && !host.closed && !scope.options.signal?.aborted) {
+      const { result, boot } = await this.attempt(node);
+      if (!(result instanceof QuorateError)) {
+        return result as ResponseTo<R>;
+      }
       error = result;
-      node = await this.next(node, error, boot);
+      node = await this.nextNode(node, this.recordFailure(node, error, boot));
     }
     this.fail(error ?? new QuorateError('CONNECT_FAILED', 'the client has no seeds, or no node in its datacenter'));
   }
 
-  /** The node for another attempt, when that is due. There is no boot if nothing was sent. */
-  private async next(node: Node, error: QuorateError, boot: string | undefined): Promise<Node | undefined> {
-    if (boot !== undefined && this.kind >= PUT && !NOTHING_WRITTEN.includes(error.reason)) {
-      this.unsettled ??= error;
-      this.number++;
-      this.onlyBoot = this.anywhere ? undefined : boot;
+  private checkSize(): void {
+    const size = payloadBytes(this.request);
+    if (size > MAX_REQUEST_BYTES) {
+      this.fail(new QuorateError('VALUE_TOO_LARGE', `key and value have ${size} bytes; nodes take at most 1 MiB`));
     }
-    if (['NODE_STARTING', 'NODE_DRAINING'].includes(error.reason)) node.avoid();
-    const unreached = boot === undefined && ['CONNECT_FAILED', 'CLUSTER_MISMATCH'].includes(error.reason);
-    if (unreached) this.tried.set(node, UNREACHABLE);
-    else if (!(await this.backOff(error))) return undefined;
-    if (this.onlyBoot === undefined) return this.choose();
-    this.handedBack = this.redo?.() === true;
-    return this.handedBack || unreached || !this.session.ring.owners(this.bucket, this.key).includes(node) ? undefined : node;
   }
 
-  private fail(last: QuorateError): never {
-    const error = this.session.closed ? new QuorateError('CLIENT_CLOSED', 'the client is closed')
-      : this.options.signal?.aborted ? interrupted(this.options.signal) : (this.unsettled ?? last);
-    [error.key, error.outcomeUnknown] = [this.key, this.unsettled !== undefined];
-    if (error.outcomeUnknown) error.message += '; the write may have been applied';
-    throw error;
+  /** Refuses the options that older nodes would ignore. */
+  private checkLevel(): void {
+    const { options } = this.scope;
+    if (this.host.ring.level < 3 && (options.ttl || options.ifCurrent)) {
+      const message = "ttl and ifCurrent need cluster level 3; run 'kvctl cluster upgrade'";
+      this.fail(new QuorateError('NOT_BUILT', message));
+    }
   }
 
-  /** Gives the result, and the node's boot if anything was sent. */
-  private attempt(node: Node, request: Request): Promise<[Response | QuorateError, string | undefined]> {
-    this.tried.set(node, (this.tried.get(node) ?? 0) + 1);
+  /** Waits until the node answers, the deadline passes, the signal aborts, or another node looks more promising. */
+  private attempt(node: Node): Promise<Outcome> {
+    const { deadline } = this.scope;
+    const { signal } = this.scope.options;
+    const patienceMillis = Math.min(PATIENCE_MILLIS, (deadline - performance.now()) / 2);
+    this.route.markTried(node);
+
     return new Promise((resolve) => {
-      const { deadline, onlyBoot, options: { signal } } = this;
-      const period = Math.min(PATIENCE, (deadline - performance.now()) / 2);
       let timer: NodeJS.Timeout;
-      const end = (result: Response | QuorateError) => {
-        clearTimeout(timer);
-        signal?.removeEventListener('abort', abort);
-        attempt.ended = true;
-        resolve([result, attempt.boot]);
+      const abort = () => attempt.end(interrupted(signal));
+      const attempt: Attempt = {
+        request: numbered(this.request, this.uncertainAttempts + 1),
+        deadline,
+        pinnedBoot: this.pinnedBoot,
+        boot: undefined,
+        ended: false,
+        end(result) {
+          clearTimeout(timer);
+          signal?.removeEventListener('abort', abort);
+          attempt.ended = true;
+          resolve({ result, boot: attempt.boot });
+        },
       };
-      const abort = () => end(interrupted(signal));
       const watch = () => {
-        const heard = node.heard;
+        const messagesBefore = node.messagesReceived;
+        const waitMillis = Math.max(1, Math.ceil(Math.min(patienceMillis, deadline - performance.now())));
         timer = setTimeout(() => {
-          const over = performance.now() >= deadline || this.leaves(node, attempt, node.heard === heard);
-          if (over) end(new QuorateError('DEADLINE', `${node.address} has not answered in time`));
-          else watch();
-        }, Math.max(1, Math.ceil(Math.min(period, deadline - performance.now()))));
+          if (performance.now() >= deadline || this.leaves(node, attempt, messagesBefore)) {
+            attempt.end(new QuorateError('DEADLINE', `${node.address} has not answered in time`));
+          } else {
+            watch();
+          }
+        }, waitMillis);
       };
-      const attempt: Attempt = { request, deadline, onlyBoot, boot: undefined, ended: false, end };
       signal?.addEventListener('abort', abort);
       watch();
       node.send(attempt);
     });
   }
 
-  /** A silent node is left if another is worth asking, and that is safe. */
-  private leaves(node: Node, attempt: Attempt, silent: boolean): boolean {
-    if (silent) node.avoid();
-    const other = this.choose();
-    const better = other && !other.troubled && (node.troubled || !this.tried.has(other));
-    if (!better || this.onlyBoot !== undefined || this.session.spent + 1 > RESERVE) return false;
-    return attempt.boot === undefined || this.kind < PUT || this.anywhere || this.redo?.() === true;
+  private leaves(node: Node, attempt: Attempt, messagesBefore: number): boolean {
+    if (node.messagesReceived === messagesBefore) node.avoid();
+    const other = this.route.choose(this.host.ring);
+    const mayBeApplied = attempt.boot !== undefined && isWrite(this.request);
+    const wait = {
+      pinned: this.pinnedBoot !== undefined,
+      hasBudget: this.host.budget.available,
+      repeatable: !mayBeApplied || this.rules.idempotent === true,
+      troubled: node.troubled,
+      alternative: other && { troubled: other.troubled, tried: this.route.hasTried(other) },
+    };
+    // The test for a restart runs the program's function, so it is made only if the decision depends on it.
+    return shouldLeave(wait) || (shouldLeave({ ...wait, repeatable: true }) && this.isRestartable());
   }
 
-  /** Prefers nodes that are well, then those tried least, near ones, and owners. */
-  private choose(): Node | undefined {
-    const ring = this.session.ring;
-    let best: Node | undefined, bestRank = Infinity;
-    for (const nodes of [ring.owners(this.bucket, this.key), ring.far.keys()]) {
-      for (const node of nodes) {
-        const tried = this.tried.get(node) ?? 0, far = ring.far.get(node)!, rank = (node.troubled ? 1e6 : 0) + 2 * tried + far;
-        if (rank === 0) return node;
-        if (node.troubled) node.probe();
-        if (rank < bestRank && tried !== UNREACHABLE && !(far && this.options.consistency === 'local_quorum')) [best, bestRank] = [node, rank];
-      }
+  private isRestartable(): boolean {
+    return this.rules.restartable?.() ?? false;
+  }
+
+  private recordFailure(node: Node, error: QuorateError, boot: bigint | undefined): Failure {
+    const failure = { reason: error.reason, sent: boot !== undefined, retryAfterMillis: error.retryAfter };
+    if (isWrite(this.request) && mayHaveApplied(failure)) {
+      this.uncertainAttempts++;
+      this.uncertainFailure ??= error;
+      if (!this.rules.idempotent) this.pinnedBoot = boot;
     }
-    return best;
+    if (error.reason === 'NODE_STARTING' || error.reason === 'NODE_DRAINING') node.avoid();
+    if (isUnreachable(failure)) this.route.exclude(node);
+    return failure;
   }
 
-  /** Retries are a tenth of the calls at most, or clients would multiply the load of a cluster that has too much. */
-  private async backOff(error: QuorateError): Promise<boolean> {
-    const delay = Math.max(error.retryAfter, Math.min(5 * 2 ** ++this.answers, PATIENCE));
-    if (!error.retryable || performance.now() + delay >= this.deadline || (this.answers >= MAX_ANSWERS && !this.redo)) return false;
-    const allowed = this.session.spent + 1 <= RESERVE;
-    this.session.counters[allowed ? 'retries' : 'retriesRefused']++;
-    this.session.spent += Number(allowed);
-    return allowed && sleep(delay, true, { signal: this.options.signal }).catch(() => false);
+  /** Waits until the next attempt is due and returns its node, or returns undefined if the call ends. */
+  private async nextNode(failed: Node, failure: Failure): Promise<Node | undefined> {
+    const { host, scope } = this;
+    const pinned = this.pinnedBoot !== undefined;
+    const situation = {
+      pinned,
+      restartable: pinned && this.isRestartable(),
+      persistent: this.rules.persistent ?? false,
+      earlierFailures: this.failures,
+      millisLeft: scope.deadline - performance.now(),
+      hasBudget: host.budget.available,
+    };
+    const decision = decide(situation, failure);
+    if (decision.next === 'fail') {
+      if (decision.budgetExhausted) host.counters.retriesRefused++;
+      return undefined;
+    }
+    if (decision.costsBudget) {
+      this.failures++;
+      host.counters.retries++;
+      host.budget.spend();
+    }
+    if (decision.delayMillis > 0) {
+      const aborted = await sleep(decision.delayMillis, false, { signal: scope.options.signal }).catch(() => true);
+      if (aborted) return undefined;
+    }
+    switch (decision.next) {
+      case 'any-node':
+        return this.route.choose(host.ring);
+      case 'same-boot':
+        // A node that does not own the key forwards the write, and may choose another coordinator this time.
+        return host.ring.owners(scope.bucket, scope.keyBytes).includes(failed) ? failed : undefined;
+      case 'restart-update':
+        this.rules.onRestart?.();
+        return undefined;
+    }
+  }
+
+  private fail(last: QuorateError): never {
+    const { signal } = this.scope.options;
+    let error = this.uncertainFailure ?? last;
+    if (this.host.closed) error = new QuorateError('CLIENT_CLOSED', 'the client is closed');
+    else if (signal?.aborted) error = interrupted(signal);
+
+    error.key = this.scope.key;
+    error.outcomeUnknown = this.uncertainFailure !== undefined;
+    if (error.outcomeUnknown) error.message += '; the write may have been applied';
+    throw error;
   }
 }

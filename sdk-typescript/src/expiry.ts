@@ -1,32 +1,43 @@
-// The fields of WriteOptions that say when the value of a put expires.
-import type { Call } from './call.js';
-import { QuorateError } from './errors.js';
-import { warnOnce } from './options.js';
-import type { Timestamp } from './generated/google/protobuf/timestamp.js';
+// Translates the options for expiry into the fields of requests.
+import { invalidRequest } from './errors.js';
+import type { Duration } from './generated/google/protobuf/duration.js';
 import type { WriteOptions } from './generated/quorate/kv/v1/kv_service.js';
+import type { Sibling } from './generated/quorate/kv/v1/types.js';
 import { toDuration, toMillis } from './protocol.js';
+import type { Scope } from './scope.js';
+import { warnOnce } from './warnings.js';
 
-const MAX_LIFE_SECONDS = 3650 * 86400;
+const MAX_LIFE_SECONDS = 3650 * 86_400;
 
-/** @internal `expiries` has the Timestamp of each value that a read has shown; it is undefined for a value that does not expire. */
-export function addExpiry(fields: WriteOptions, { key, options: { ttl, keepTtl } }: Call, expiries: readonly (Timestamp | undefined)[]): void {
-  if (ttl !== undefined && ttl < 1000) {
-    if (ttl <= 0) throw new QuorateError('REQUEST_INVALID', `ttl must be above 0, not ${ttl}; nothing was written; omit it for the default`, key);
-    warnOnce('ttl is in milliseconds: a value with a ttl below 1000 expires after one second');
+/** Returns when the last of the values expires, or undefined if there is no value or one that never expires. */
+export function latestExpiry(siblings: readonly Sibling[]): Sibling['expireTime'] {
+  let latest: Sibling['expireTime'];
+  for (const { expireTime } of siblings) {
+    if (!expireTime) return undefined;
+    if (!latest || toMillis(expireTime) > toMillis(latest)) latest = expireTime;
   }
-  if (!keepTtl || !expiries.length) {
-    if (ttl !== undefined) fields.expireAfter = toDuration(ttl);
-  } else if (expiries.some((expiry) => !expiry)) {
-    fields.keptExpiry = {};
-  } else {
-    const latest = (expiries as Timestamp[]).reduce((a, b) => (seconds(a) > seconds(b) ? a : b));
-    // Only nodes that do not know kept_expiry use the time that is left.
-    const secondsLeft = Math.min(Math.max(Math.ceil(seconds(latest) - Date.now() / 1000), 1), MAX_LIFE_SECONDS);
-    fields.expireAfter = toDuration(1000 * secondsLeft);
-    fields.keptExpiry = { expireTime: latest };
-  }
+  return latest;
 }
 
-function seconds(timestamp: Timestamp): number {
-  return toMillis(timestamp) / 1000;
+/** Returns the expiry fields of a put that replaces these values. */
+export function expiryOfPut({ key, options }: Scope, replaced: readonly Sibling[]): Partial<WriteOptions> {
+  const expireAfter = lifetime('ttl', options.ttl, key);
+  if (!options.keepTtl || replaced.length === 0) return { expireAfter };
+
+  const expireTime = latestExpiry(replaced);
+  if (!expireTime) return { keptExpiry: {} };
+  // Nodes of releases without kept_expiry use the time that is left instead.
+  const secondsLeft = Math.ceil((toMillis(expireTime) - Date.now()) / 1000);
+  const boundedSeconds = Math.min(Math.max(secondsLeft, 1), MAX_LIFE_SECONDS);
+  return { keptExpiry: { expireTime }, expireAfter: toDuration(1000 * boundedSeconds) };
+}
+
+/** Converts an option that sets a value's life, and warns if it looks like a number of seconds. */
+export function lifetime(option: string, millis: number | undefined, key: string): Duration | undefined {
+  if (millis === undefined) return undefined;
+  if (millis <= 0) {
+    throw invalidRequest(`${option} must be above 0, not ${millis}; nothing was written; omit it for the default`, key);
+  }
+  if (millis < 1000) warnOnce(`${option} is in milliseconds: a ${option} below 1000 lasts one second`);
+  return toDuration(millis);
 }

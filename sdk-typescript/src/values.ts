@@ -1,15 +1,24 @@
 // Converts a program's values for the codecs, and refuses those whose content JavaScript would drop without an error.
 import { types } from 'node:util';
 
-/** For example "Object", "Map" or "String". Instances of a program's own classes are "Object". */
-const kindOf = (value: unknown) => Object.prototype.toString.call(value).slice('[object '.length, -1);
+/** Returns a name such as "Object", "Map" or "String". Unlike `instanceof`, it works for values of other realms. */
+export const kindOf = (value: unknown) => Object.prototype.toString.call(value).slice('[object '.length, -1);
 
-export const isThenable = (value: unknown): boolean => typeof (value as { then?: unknown } | null | undefined)?.then === 'function';
+/** Returns whether UTF-8 can hold a string. It would turn a lone surrogate into U+FFFD, and different keys into one. */
+export function isWellFormed(value: unknown): value is string {
+  return typeof value === 'string' && !/\p{Surrogate}/u.test(value);
+}
 
-/** Whether the properties of an object are its content, unlike those of a Map, an Error or a Promise. */
+export const isThenable = (value: unknown): boolean =>
+  typeof (value as { then?: unknown } | null | undefined)?.then === 'function';
+
+/** Returns whether the properties of an object are its content, unlike those of a Map, an Error or a Promise. */
 function isRecord(value: unknown): value is object {
   if (typeof value !== 'object' || value === null || isThenable(value)) return false;
-  return kindOf(value) === 'Object' || (!(Symbol.iterator in value) && !types.isNativeError(value) && Object.keys(value).length > 0);
+  return (
+    kindOf(value) === 'Object' ||
+    (!(Symbol.iterator in value) && !types.isNativeError(value) && Object.keys(value).length > 0)
+  );
 }
 
 export function toJson(value: unknown): string {
@@ -18,16 +27,30 @@ export function toJson(value: unknown): string {
   return text;
 }
 
-/** Gets each value after its toJSON. Properties that are undefined or methods are left out, as usual. */
+/** This replacer for JSON.stringify gets each value after its toJSON, and the value's container as `this`. */
 function refuseLoss(this: Record<string, unknown>, name: string, value: unknown): unknown {
-  let kept = true;
-  if (typeof value === 'number') kept = Number.isFinite(value);
-  else if (value === null) kept = !types.isDate(this[name]); // an invalid Date
-  else if (typeof value === 'object') kept = Array.isArray(value) || isRecord(value) || types.isBoxedPrimitive(value);
-  else if (value === undefined || typeof value === 'function' || typeof value === 'symbol') kept = !Array.isArray(this);
-  if (kept) return value;
+  if (survivesJson(value, this, name)) return value;
   const what = typeof value === 'number' ? String(value) : `the ${kindOf(this[name])} value`;
-  throw new TypeError(`JSON would lose ${what}${name && ` at "${name}"`}; use plain objects, arrays, strings, finite numbers, booleans and null`);
+  const advice = 'use plain objects, arrays, strings, finite numbers, booleans and null';
+  throw new TypeError(`JSON would lose ${what}${name && ` at "${name}"`}; ${advice}`);
+}
+
+function survivesJson(value: unknown, container: Record<string, unknown>, name: string): boolean {
+  switch (typeof value) {
+    case 'number':
+      return Number.isFinite(value);
+    case 'object':
+      // The toJSON of an invalid Date returns null.
+      if (value === null) return !types.isDate(container[name]);
+      return Array.isArray(value) || isRecord(value) || types.isBoxedPrimitive(value);
+    case 'undefined':
+    case 'function':
+    case 'symbol':
+      // An object leaves these out, as programs expect, but an array turns them into null.
+      return !Array.isArray(container);
+    default:
+      return true;
+  }
 }
 
 export function itemsOf(value: unknown): string[] {

@@ -1,8 +1,8 @@
-// Options and values take effect or fail loudly. These tests replace the cluster with fixed answers, and cast as JavaScript would allow.
+// Options and values take effect or fail loudly. The casts stand for what a JavaScript program can pass.
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { Client, counter, DELETE, json, latest, map, set } from '../src/index.js';
-import { checkedSettings } from '../src/options.js';
+import { Client, counter, DELETE, json, map, set } from '../src/index.js';
+import { checkedSettings } from '../src/settings.js';
 import { connected, type Sibling } from './fake-node.js';
 
 async function answering(context: TestContext, ...siblings: Sibling[]) {
@@ -15,10 +15,25 @@ const sibling = (value: string) => ({ value: Buffer.from(value) });
 
 void test('misspelt and misplaced options are refused by every call', async (context) => {
   const { bucket, writes } = await answering(context);
-  const wrong = [{ if_absent: true }, 3600, new Map([['ttl', 1]]), new AbortController().signal, { ifAbsent: 'false' }, { context: new ArrayBuffer(4) }];
+  const wrong = [
+    { if_absent: true },
+    3600,
+    new Map([['ttl', 1]]),
+    new AbortController().signal,
+    { ifAbsent: 'false' },
+    { context: new ArrayBuffer(4) },
+  ];
   for (const options of wrong as never[]) {
-    const calls = [bucket.put('key', 1, options), bucket.delete('key', options), bucket.update('key', () => 1, options), bucket.get('key', options),
-      bucket.read('key', options), bucket.getMany(['key'], options), bucket.putMany([['key', 1]], options), bucket.scan('', options).next()];
+    const calls = [
+      bucket.put('key', 1, options),
+      bucket.delete('key', options),
+      bucket.update('key', () => 1, options),
+      bucket.get('key', options),
+      bucket.read('key', options),
+      bucket.getMany(['key'], options),
+      bucket.putMany([['key', 1]], options),
+      bucket.scan('', options).next(),
+    ];
     await Promise.all(calls.map((call) => assert.rejects(call, TypeError)));
   }
   await assert.rejects(bucket.put('key', 1, { ttl: true as never }), RangeError);
@@ -26,8 +41,22 @@ void test('misspelt and misplaced options are refused by every call', async (con
 });
 
 void test('a larger object works with a warning, unless one of its names may mean an option', async (context) => {
-  const { bucket, writes } = await answering(context), warn = context.mock.method(process, 'emitWarning', () => {});
-  for (const name of ['ifAbsnet', 'ifNotExists', 'NX', 'TTL', 'tll', 'tlt', 'ttlMs', 'expiresIn', 'keep_ttl', 'timeoutMs', 'consistancy', 'contxt']) {
+  const { bucket, writes } = await answering(context);
+  const warn = context.mock.method(process, 'emitWarning', () => {});
+  for (const name of [
+    'ifAbsnet',
+    'ifNotExists',
+    'NX',
+    'TTL',
+    'tll',
+    'tlt',
+    'ttlMs',
+    'expiresIn',
+    'keep_ttl',
+    'timeoutMs',
+    'consistancy',
+    'contxt',
+  ]) {
     await assert.rejects(bucket.put('key', 1, { [name]: 1 }), TypeError, name);
   }
   const job = { user: 'alice', times: 2, to: 'bob', timeout: 5000 };
@@ -36,25 +65,38 @@ void test('a larger object works with a warning, unless one of its names may mea
 });
 
 void test('options that would be dropped are refused', async (context) => {
-  const { bucket, writes } = await answering(context), invalid = { reason: 'REQUEST_INVALID', outcomeUnknown: false };
-  for (const options of [{ ttl: 0 }, { ttl: -1 }, { context: new Uint8Array() }]) await assert.rejects(bucket.put('key', 1, options), invalid);
+  const { bucket, writes } = await answering(context);
+  const invalid = { reason: 'REQUEST_INVALID', outcomeUnknown: false };
+  for (const options of [{ ttl: 0 }, { ttl: -1 }, { context: new Uint8Array() }])
+    await assert.rejects(bucket.put('key', 1, options), invalid);
   await assert.rejects(bucket.delete('key', { context: new Uint8Array() }), invalid);
-  await assert.rejects(bucket.update('key', () => 1, { context: Buffer.from('read') }), invalid);
+  await assert.rejects(
+    bucket.update('key', () => 1, { context: Buffer.from('read') }),
+    invalid,
+  );
   assert.deepEqual(writes, []);
 });
 
 void test('a ttl on a read, and one that looks like seconds, warn once', async (context) => {
-  const { bucket } = await answering(context), warn = context.mock.method(process, 'emitWarning', () => {});
+  const { bucket } = await answering(context);
+  const warn = context.mock.method(process, 'emitWarning', () => {});
   for (const key of ['a', 'b']) await Promise.all([bucket.get(key, { ttl: 60_000 }), bucket.put(key, 1, { ttl: 60 })]);
-  assert.deepEqual(warn.mock.calls.map((call) => String(call.arguments[0]).split(':')[0]), ['a read ignores ttl', 'ttl is in milliseconds']);
+  assert.deepEqual(
+    warn.mock.calls.map((call) => String(call.arguments[0]).split(':')[0]),
+    ['a read ignores ttl', 'ttl is in milliseconds'],
+  );
 });
 
 void test('a call keeps the options that it began with', async (context) => {
-  const { bucket, writes } = await answering(context), options = { ttl: 5000 };
+  const { bucket, writes } = await answering(context);
+  const options = { ttl: 5000 };
   const calls = [bucket.put('key', 1, options), bucket.put('key', 2, options), bucket.update('key', () => 3, options)];
   options.ttl = 9000;
   await Promise.all(calls);
-  assert.deepEqual(writes.map((write) => write.options.expireAfter?.seconds), [5, 5, 5]);
+  assert.deepEqual(
+    writes.map((write) => write.options.expireAfter?.seconds),
+    [5, 5, 5],
+  );
 });
 
 void test('times may be strings of digits', async (context) => {
@@ -74,12 +116,36 @@ void test('settings and the name of a bucket are checked', () => {
 
 void test('JSON refuses only what it would lose', async (context) => {
   const { bucket, writes } = await answering(context);
-  for (const value of [NaN, Infinity, new Map([[1, 2]]), new Set([1]), [undefined], new Date(NaN), new Uint8Array(1), /a/, new Error(), Promise.resolve()]) {
-    for (const whole of [value, { nested: value }]) await assert.rejects(bucket.put('key', whole), { reason: 'CODEC_FAILED' });
+  for (const value of [
+    NaN,
+    Infinity,
+    new Map([[1, 2]]),
+    new Set([1]),
+    [undefined],
+    new Date(NaN),
+    new Uint8Array(1),
+    /a/,
+    new Error(),
+    Promise.resolve(),
+  ]) {
+    for (const whole of [value, { nested: value }])
+      await assert.rejects(bucket.put('key', whole), { reason: 'CODEC_FAILED' });
   }
   await assert.rejects(bucket.put('key', DELETE), TypeError);
-  await bucket.put('key', new (class { none = null; optional = undefined; at = new Date(0); method = () => 1; list = [{}]; })());
-  assert.deepEqual(writes.map(({ value }) => String(value)), ['{"none":null,"at":"1970-01-01T00:00:00.000Z","list":[{}]}']);
+  await bucket.put(
+    'key',
+    new (class {
+      none = null;
+      optional = undefined;
+      at = new Date(0);
+      method = () => 1;
+      list = [{}];
+    })(),
+  );
+  assert.deepEqual(
+    writes.map(({ value }) => String(value)),
+    ['{"none":null,"at":"1970-01-01T00:00:00.000Z","list":[{}]}'],
+  );
 });
 
 void test('a map may be a Map, and a set a Set', async (context) => {
@@ -90,9 +156,17 @@ void test('a map may be a Map, and a set a Set', async (context) => {
 
 void test('sets, maps and counters refuse values of other types', async (context) => {
   const { client, writes } = await answering(context);
-  const cases = [[set, ['book', 1, [1]]], [map, ['Oslo', true, 1, ['a'], new Set(['a']), new Date(), { a: 1 }]], [counter, ['51', true, [], 1.5]]] as const;
+  const cases = [
+    [set, ['book', 1, [1]]],
+    [map, ['Oslo', true, 1, ['a'], new Set(['a']), new Date(), { a: 1 }]],
+    [counter, ['51', true, [], 1.5]],
+  ] as const;
   for (const [codec, values] of cases) {
-    for (const value of values) await assert.rejects(client.bucket<unknown>('default', codec).update('key', () => value), { reason: 'CODEC_FAILED' });
+    for (const value of values)
+      await assert.rejects(
+        client.bucket<unknown>('default', codec).update('key', () => value),
+        { reason: 'CODEC_FAILED' },
+      );
   }
   assert.deepEqual(writes, []);
 });
@@ -100,16 +174,33 @@ void test('sets, maps and counters refuse values of other types', async (context
 void test('an update needs values from its function and its resolver', async (context) => {
   const { client, bucket, writes } = await answering(context, sibling('1'), sibling('2'));
   for (const value of [undefined, Promise.resolve(1), { then() {} }]) {
-    await assert.rejects(bucket.update('key', () => value), TypeError);
-    await assert.rejects(client.bucket('default', json<unknown>(() => value)).update('key', () => 1), { reason: 'CODEC_FAILED' });
+    await assert.rejects(
+      bucket.update('key', () => value),
+      TypeError,
+    );
+    await assert.rejects(
+      client
+        .bucket(
+          'default',
+          json<unknown>(() => value),
+        )
+        .update('key', () => 1),
+      { reason: 'CODEC_FAILED' },
+    );
   }
   assert.deepEqual(writes, []);
 });
 
-for (const [expiry, secondsLeft] of [[1, 1], [9e9, 3650 * 86400]] as const) {
+for (const [expiry, secondsLeft] of [
+  [1, 1],
+  [9e9, 3650 * 86400],
+] as const) {
   void test(`the time left for older nodes is bounded at ${secondsLeft} s`, async (context) => {
     const { bucket, writes } = await answering(context, { ...sibling('1'), expireTime: { seconds: expiry } });
     await bucket.put('key', 2, { keepTtl: true });
-    assert.deepEqual([writes[0]!.options.expireAfter?.seconds, writes[0]!.options.keptExpiry?.expireTime?.seconds], [secondsLeft, expiry]);
+    assert.deepEqual(
+      [writes[0]!.options.expireAfter?.seconds, writes[0]!.options.keptExpiry?.expireTime?.seconds],
+      [secondsLeft, expiry],
+    );
   });
 }

@@ -59,14 +59,18 @@ export class FakeNode extends EventEmitter {
       epoch: 1,
       level: 3,
       hashSeed: Buffer.alloc(16),
-      buckets: [{ name: 'default', id: 0 }, { name: 'other', id: 1 }],
+      buckets: [
+        { name: 'default', id: 0 },
+        { name: 'other', id: 1 },
+      ],
     };
     server.addService(stubs['quorate.kv.v1.TopologyService'] as grpc.ServiceDefinition, {
       getTopology: (_: unknown, answer: grpc.sendUnaryData<object>) => answer(null, { topology }),
     });
     server.addService(stubs['quorate.kv.v1.KvService'] as grpc.ServiceDefinition, {
       pipeline: (stream: Stream) => this.serve(stream),
-      scan: (_: unknown, answer: grpc.sendUnaryData<object>) => answer(null, { entries: this.keys.map((key) => ({ key })) }),
+      scan: (_: unknown, answer: grpc.sendUnaryData<object>) =>
+        answer(null, { entries: this.keys.map((key) => ({ key })) }),
     });
     const port = await promisify(server.bindAsync.bind(server))('127.0.0.1:0', grpc.ServerCredentials.createInsecure());
     return `127.0.0.1:${port}`;

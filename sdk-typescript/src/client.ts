@@ -1,0 +1,46 @@
+import { Bucket } from './bucket.js';
+import type { Codec, Merged } from './codecs.js';
+import type { Counters } from './counters.js';
+import { Session } from './session.js';
+import { checkedSettings, type Settings } from './settings.js';
+
+/**
+ * The connection to a cluster. Make one for the whole program. It connects at its first call, learns all nodes from
+ * the seeds, and keeps one stream to each node that it uses.
+ *
+ * @example
+ * const client = new Client(['n1:7400', 'n2:7400'], { ca: 'ca.crt', token });
+ */
+export class Client {
+  /** How often the client has retried, and how often it has reached each of its bounds. */
+  readonly counters: Readonly<Counters>;
+  private readonly session: Session;
+
+  /** @param seeds The addresses of some nodes, as a list or separated by commas. */
+  constructor(seeds: string | readonly string[], settings: Settings = {}) {
+    const addresses = [seeds]
+      .flat()
+      .join()
+      .match(/[^\s,]+/g);
+    this.session = new Session(addresses ?? [], checkedSettings(settings));
+    this.counters = this.session.counters;
+  }
+
+  /**
+   * Returns the bucket "default", or one that `kvctl bucket create` has made. This sends no request.
+   *
+   * @example
+   * const carts = client.bucket('carts', set);
+   */
+  bucket<T>(name: string, codec: Codec<T> | Merged<T>): Bucket<T> {
+    if (typeof name !== 'string') {
+      throw new TypeError(`the name of a bucket must be a string, such as "default", not ${String(name)}`);
+    }
+    return new Bucket(this.session, name || 'default', codec);
+  }
+
+  /** Ends all calls with the reason CLIENT_CLOSED, and closes the connections, which keep the process alive. */
+  close(): void {
+    this.session.close();
+  }
+}

@@ -1,0 +1,10 @@
+/** Counts how often a client has retried, and how often it has reached each of its bounds. */
+export interface Counters {
+  retries: number;
+  /** The retries that were not made because the retry budget was used up. */
+  retriesRefused: number;
+  /** The attempts that failed because too many were already waiting for their node. */
+  queueFull: number;
+  /** The contexts of earlier writes that were dropped to make room. */
+  contextsForgotten: number;
+}

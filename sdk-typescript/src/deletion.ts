@@ -1,0 +1,13 @@
+/** The type of {@link DELETE}. Its private member keeps other objects from having this type. */
+export class Deletion {
+  declare private readonly nominal: never;
+}
+
+/**
+ * The function of an update returns this to delete the key. Returning undefined is an error, because it usually means
+ * a forgotten `return`.
+ *
+ * @example
+ * await notes.update('todo', (text) => text || DELETE);
+ */
+export const DELETE = new Deletion();

@@ -1,0 +1,120 @@
+import { isDeepStrictEqual } from 'node:util';
+import { type AnyCodec, isMerged } from '../codecs.js';
+import { decodeValue, encodeReplacement, oldestFirst, resolveValue } from '../coding.js';
+import { Deletion } from '../deletion.js';
+import { invalidRequest, QuorateError, refused } from '../errors.js';
+import type { GetResponse } from '../generated/quorate/kv/v1/kv_service.js';
+import type { WriteResult } from '../results.js';
+import type { Scope } from '../scope.js';
+import { resultOf, type Store } from '../store.js';
+import { isThenable } from '../values.js';
+
+const MAX_ROUNDS = 5;
+const CURED_BY_READING_AGAIN = ['TOO_MANY_SIBLINGS', 'CONTEXT_INVALID', 'PRECONDITION_FAILED'];
+
+type Change<T> = (value: T | undefined) => T | Deletion;
+
+interface Updated<T> {
+  readonly value: T | undefined;
+  /** The result of the write, or that of the read if there was nothing to delete. */
+  readonly result: WriteResult;
+}
+
+/** Reads a key, changes its value, and writes it with the context of the read. */
+export class Update<T> {
+  /** Whether the last write failed in a way that lets the update begin again at another node. */
+  private restarting = false;
+
+  constructor(
+    private readonly store: Store,
+    private readonly scope: Scope,
+    private readonly codec: AnyCodec<T>,
+  ) {}
+
+  run(change: Change<T>): Promise<Updated<T>> {
+    const { store, scope } = this;
+    if (scope.options.context?.length) {
+      const message = 'an update uses the context of its own read; nothing was written; give yours to put';
+      throw invalidRequest(message, scope.key);
+    }
+    return store.session.lanes.run(scope, () => this.runRounds(change));
+  }
+
+  private async runRounds(change: Change<T>): Promise<Updated<T>> {
+    // Once a write may have been applied, the caller must learn that, whatever fails afterwards.
+    let uncertainFailure: QuorateError | undefined;
+    let round = 1;
+    while (true) {
+      this.restarting = false;
+      try {
+        const seen = await this.store.read(this.scope, { persistent: true });
+        if (!seen.partial || round === MAX_ROUNDS) return await this.replace(seen, change);
+        // The change should see all siblings, so this round only merges those that fitted into the answer.
+        await this.replace(seen, (merged) => merged as T);
+      } catch (error) {
+        if (!(error instanceof QuorateError)) throw error;
+        if (this.restarting) uncertainFailure ??= error;
+        else if (round === MAX_ROUNDS || !refused(error, ...CURED_BY_READING_AGAIN)) throw uncertainFailure ?? error;
+      }
+      // The deadline and the retry budget bound the restarts.
+      if (!this.restarting) round++;
+    }
+  }
+
+  private async replace(seen: GetResponse, change: Change<T>): Promise<Updated<T>> {
+    const { store, scope, codec } = this;
+    const { context, siblings } = seen;
+    const stored = oldestFirst(siblings);
+    const value = this.apply(change, stored);
+
+    if (value instanceof Deletion) {
+      const rules = { persistent: true, idempotent: true };
+      const result = stored.length > 0 ? await store.write(scope, { context }, rules) : resultOf(seen);
+      return { value: undefined, result };
+    }
+
+    const encoded = encodeReplacement(codec, scope.key, value, { stored, writer: store.session.writer });
+    const merges = isMerged(codec);
+    let stable: boolean | undefined;
+    const rules = {
+      persistent: true,
+      idempotent: merges,
+      restartable: () => (stable ??= this.isStable(change, encoded)),
+      onRestart: () => (this.restarting = true),
+    };
+    const result = await store.write(scope, { value: encoded, context, replaced: siblings }, rules);
+    return { value: merges ? decodeValue(codec, scope.key, encoded) : value, result };
+  }
+
+  private apply(change: Change<T>, stored: readonly Uint8Array[]): T | Deletion {
+    const { key } = this.scope;
+    const old = resolveValue(this.codec, key, stored);
+    if (isThenable(old)) {
+      throw new QuorateError(
+        'CODEC_FAILED',
+        'an update cannot use an async codec or resolver; nothing was written',
+        key,
+      );
+    }
+    const value = change(old);
+    if (value === undefined || isThenable(value)) {
+      throw new TypeError('the function of an update must return the new value or DELETE, and must not be async');
+    }
+    return value;
+  }
+
+  /** Returns whether the new value stays the same if the change is made again, or if the key holds it twice. */
+  private isStable(change: Change<T>, encoded: Uint8Array): boolean {
+    const { codec } = this;
+    if (isMerged(codec) || !codec.resolve) return false;
+    // Each use gets its own copy, because the program's functions may modify their arguments.
+    const value = () => codec.decode(encoded);
+    try {
+      return (
+        isDeepStrictEqual(codec.resolve([value(), value()]), value()) && isDeepStrictEqual(change(value()), value())
+      );
+    } catch {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,40 @@
+// The columns "Retry" and "Written" of the table in docs/errors.md. A reason that this release does not know is in
+// neither set, so the client does not retry it and assumes that the write may have been applied.
+
+/** After a failure with one of these reasons, the same request may succeed later. */
+export const RETRYABLE: ReadonlySet<string> = new Set([
+  'CONNECT_FAILED',
+  'CONNECTION_LOST',
+  'DEADLINE',
+  'NODE_DRAINING',
+  'NODE_STARTING',
+  'NOT_ENOUGH_REPLICAS_ALIVE',
+  'OVERLOADED',
+  'QUORUM_NOT_MET',
+  'RECORD_CORRUPT',
+]);
+
+/** A node gives these reasons only if the attempt has changed nothing. */
+export const NOTHING_WRITTEN: ReadonlySet<string> = new Set([
+  'BUCKET_NOT_FOUND',
+  'CLUSTER_MISMATCH',
+  'CONTEXT_INVALID',
+  'CONTEXT_REQUIRED',
+  'KEY_EMPTY',
+  'KEY_TOO_LARGE',
+  'NODE_DRAINING',
+  'NODE_NOT_FOUND',
+  'NODE_STARTING',
+  'NOT_BUILT',
+  'NOT_ENOUGH_REPLICAS_ALIVE',
+  'OVERLOADED',
+  'PRECONDITION_FAILED',
+  'QUORUM_INVALID',
+  'RECORD_CORRUPT',
+  'REQUEST_INVALID',
+  'RIGHT_MISSING',
+  'STORAGE_FULL',
+  'TOKEN_UNKNOWN',
+  'TOO_MANY_SIBLINGS',
+  'VALUE_TOO_LARGE',
+]);

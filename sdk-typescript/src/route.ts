@@ -1,0 +1,52 @@
+import type { Ring } from './ring.js';
+import type { Scope } from './scope.js';
+import type { Node } from './transport/node.js';
+
+// The node with the lowest sum of penalties gets the next attempt. Owners of the key win ties.
+const TROUBLED_PENALTY = 1e6;
+const PENALTY_PER_TRY = 2;
+const REMOTE_PENALTY = 1;
+
+/** Chooses the nodes for the attempts of one call. */
+export class Route {
+  private readonly penalties = new Map<Node, number>();
+
+  constructor(private readonly scope: Scope) {}
+
+  markTried(node: Node): void {
+    this.penalties.set(node, (this.penalties.get(node) ?? 0) + PENALTY_PER_TRY);
+  }
+
+  hasTried(node: Node): boolean {
+    return this.penalties.has(node);
+  }
+
+  exclude(node: Node): void {
+    this.penalties.set(node, Infinity);
+  }
+
+  /** Returns the best node that is not excluded. Troubled nodes are probed on the way, so that they can recover. */
+  choose(ring: Ring): Node | undefined {
+    let best: Node | undefined;
+    let lowest = Infinity;
+    for (const candidates of [ring.owners(this.scope.bucket, this.scope.keyBytes), ring.nodes]) {
+      for (const node of candidates) {
+        const penalty = this.penalty(node, ring);
+        if (penalty === 0) return node;
+        if (node.troubled) node.probe();
+        if (penalty < lowest) {
+          best = node;
+          lowest = penalty;
+        }
+      }
+    }
+    return best;
+  }
+
+  private penalty(node: Node, ring: Ring): number {
+    const penalty = (this.penalties.get(node) ?? 0) + (node.troubled ? TROUBLED_PENALTY : 0);
+    if (ring.isLocal(node)) return penalty;
+    // A local quorum is counted in the coordinator's datacenter, so a remote node cannot provide it.
+    return this.scope.options.consistency === 'local_quorum' ? Infinity : penalty + REMOTE_PENALTY;
+  }
+}

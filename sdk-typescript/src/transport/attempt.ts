@@ -1,0 +1,17 @@
+import type { QuorateError } from '../errors.js';
+import type { Request, Response } from '../protocol.js';
+
+/** One request on its way to one node. */
+export interface Attempt {
+  readonly request: Request;
+  /** A time on the clock of `performance.now()`. */
+  readonly deadline: number;
+  /** If this is set, the request is not sent to a node that has restarted since that boot. */
+  readonly pinnedBoot: bigint | undefined;
+  /** The node's boot is recorded here when the request is sent. Until then, nothing can have been written. */
+  boot: bigint | undefined;
+  /** An attempt that ends while it waits in the queue is never sent. */
+  ended: boolean;
+  /** Delivers the result. Only the first one counts. */
+  end(result: Response | QuorateError): void;
+}

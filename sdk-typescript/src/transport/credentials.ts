@@ -1,0 +1,78 @@
+import { readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
+import * as tls from 'node:tls';
+import * as grpc from '@grpc/grpc-js';
+import type { Settings } from '../settings.js';
+
+const CHANNEL_OPTIONS: grpc.ChannelOptions = {
+  'grpc.keepalive_time_ms': 20_000,
+  'grpc.keepalive_timeout_ms': 5000,
+  'grpc.enable_http_proxy': 0,
+  // Only the SDK knows whether a write may be repeated.
+  'grpc.enable_retries': 0,
+  'grpc.use_local_subchannel_pool': 1,
+  'grpc.service_config_disable_resolution': 1,
+};
+const LOOPBACK = /^(localhost|::1|127(\.\d+){3})$/;
+
+/** Opens channels with the client's TLS settings, and supplies the header with its token. */
+export class Credentials {
+  private readonly authority: Buffer | undefined;
+  private readonly token: string | undefined;
+
+  constructor(settings: Settings) {
+    this.token = settings.token ? checkedToken(settings.token) : undefined;
+    this.authority = settings.ca === undefined ? undefined : readPem(settings.ca, 'CERTIFICATE', 'kvctl cert show');
+  }
+
+  /** Returns the headers for calls to a node. It throws if they would expose the token. */
+  metadataFor(address: string): grpc.Metadata {
+    const metadata = new grpc.Metadata();
+    if (this.token !== undefined) {
+      this.requireProtection(address);
+      metadata.set('authorization', `Bearer ${this.token}`);
+    }
+    return metadata;
+  }
+
+  openChannel(address: string): grpc.Client {
+    const target = `dns:${address}`;
+    if (!this.authority) return new grpc.Client(target, grpc.credentials.createInsecure(), CHANNEL_OPTIONS);
+
+    // Node.js sends no IP address as the server's name, but the certificate must still name the real host.
+    const host = hostOf(address);
+    const serverName = isIP(host) ? 'localhost' : host;
+    const credentials = grpc.credentials.createSsl(this.authority, null, null, {
+      checkServerIdentity: (_, certificate) => tls.checkServerIdentity(host, certificate),
+    });
+    return new grpc.Client(target, credentials, { ...CHANNEL_OPTIONS, 'grpc.ssl_target_name_override': serverName });
+  }
+
+  private requireProtection(address: string): void {
+    if (!this.authority && !LOOPBACK.test(hostOf(address))) {
+      throw new Error('the token would travel in plaintext; set ca');
+    }
+  }
+}
+
+function hostOf(address: string): string {
+  return address.replace(/:\d+$/, '').replace(/[[\]]/g, '');
+}
+
+function checkedToken(given: string): string {
+  const token = given.trim();
+  if (/[^ -~]/.test(token)) throw new TypeError("a token is one line of ASCII; use the output of 'kvctl user token'");
+  return token;
+}
+
+/** Reads a PEM file, and drops what editors and shells add: a byte order mark, the zeros of UTF-16, and blanks. */
+function readPem(file: string, label: string, command: string): Buffer {
+  const text = readFileSync(file, 'latin1')
+    .replace(/[^\r\n -~]/g, '')
+    .replace(/ *[\r\n]\s*/g, '\n')
+    .trim();
+  if (!text.includes(` ${label}-----`)) {
+    throw new Error(`${file} has no ${label.toLowerCase()} in PEM; save the output of '${command}' there`);
+  }
+  return Buffer.from(`${text}\n`);
+}

@@ -1,0 +1,148 @@
+import type * as grpc from '@grpc/grpc-js';
+import { QuorateError } from '../errors.js';
+import {
+  PipelineRequest,
+  type PipelineRequest_Operation,
+  PipelineResponse,
+  type PipelineResponse_Greeting,
+  type PipelineResponse_Outcome,
+  ScanRequest,
+  ScanResponse,
+} from '../generated/quorate/kv/v1/kv_service.js';
+import { GetTopologyRequest, GetTopologyResponse } from '../generated/quorate/kv/v1/topology_service.js';
+import { type KeyRequest, type Response, serialize, toDuration } from '../protocol.js';
+import type { Attempt } from './attempt.js';
+import { grpcError, statusError } from './status.js';
+
+const PIPELINE = '/quorate.kv.v1.KvService/Pipeline';
+const SCAN = '/quorate.kv.v1.KvService/Scan';
+const GET_TOPOLOGY = '/quorate.kv.v1.TopologyService/GetTopology';
+
+export interface PipelineOwner {
+  readonly address: string;
+  /** Is called after each message from the node, with the epoch that it announces, or 0. */
+  onMessage(pipeline: Pipeline, epoch: bigint): void;
+  /** Is called when the stream ends, unless the owner has closed it. */
+  onEnd(pipeline: Pipeline, cause: Error): void;
+}
+
+/**
+ * One Pipeline stream, with the attempts that wait for an answer on it. Scans and topology requests are unary calls
+ * that share its channel and its token.
+ */
+export class Pipeline {
+  /** The node's first message, which names its cluster and its boot. */
+  greeting: PipelineResponse_Greeting | undefined;
+  /** The owner sets this while it prepares a batch or gRPC writes one. */
+  writing = false;
+  private readonly stream: grpc.ClientDuplexStream<PipelineRequest, PipelineResponse>;
+  /** The attempts by their operation ids. The node's flow control bounds their number. */
+  private readonly inFlight = new Map<number, Attempt>();
+  private readonly unaryCalls = new Set<grpc.ClientUnaryCall>();
+  private lastId = 0;
+  private closed = false;
+
+  constructor(
+    private readonly owner: PipelineOwner,
+    readonly channel: grpc.Client,
+    private readonly metadata: grpc.Metadata,
+  ) {
+    this.stream = channel.makeBidiStreamRequest(
+      PIPELINE,
+      (batch: PipelineRequest) => serialize(PipelineRequest, batch),
+      (bytes) => PipelineResponse.decode(bytes),
+      metadata,
+    );
+    const ended = (cause: Error) => {
+      if (!this.closed) owner.onEnd(this, cause);
+    };
+    this.stream.on('data', (response: PipelineResponse) => this.receive(response));
+    this.stream.on('error', ended);
+    // A failed stream emits "end" too. The delay lets its error, which has the reason, arrive first.
+    this.stream.on('end', () => setImmediate(ended, new Error('the node has ended the stream')));
+  }
+
+  /** Sends the attempts, and calls `written` when gRPC is ready for more. */
+  send(attempts: readonly Attempt[], written: () => void): void {
+    const operations: PipelineRequest_Operation[] = [];
+    const now = performance.now();
+    for (const attempt of attempts) {
+      const { request } = attempt;
+      if (request.kind === 'scan') {
+        this.callUnary(attempt, SCAN, serialize(ScanRequest, request.message), ScanResponse);
+      } else if (request.kind === 'topology') {
+        this.callUnary(attempt, GET_TOPOLOGY, serialize(GetTopologyRequest, request.message), GetTopologyResponse);
+      } else {
+        this.inFlight.set(++this.lastId, attempt);
+        operations.push(operation(this.lastId, request, attempt.deadline - now));
+      }
+    }
+    if (operations.length > 0) this.stream.write({ operations }, written);
+    else written();
+  }
+
+  /** Cancels the stream, and fails the attempts that have no answer yet. */
+  close(cause: Error): void {
+    const { address } = this.owner;
+    this.closed = true;
+    this.stream.cancel();
+    for (const call of this.unaryCalls) call.cancel();
+
+    // A node that shuts down answers every operation that it has begun, so the others have written nothing.
+    const draining = grpcError(address, cause, 'CONNECTION_LOST').reason === 'NODE_DRAINING';
+    const message = `${address}: the connection ended before the answer: ${cause.message}`;
+    for (const attempt of this.inFlight.values()) {
+      attempt.end(new QuorateError(draining ? 'NODE_DRAINING' : 'CONNECTION_LOST', message));
+    }
+    this.inFlight.clear();
+  }
+
+  private receive({ greeting, outcomes, epoch }: PipelineResponse): void {
+    if (this.closed) return;
+    this.greeting ??= greeting;
+    for (const outcome of outcomes) {
+      const id = Number(outcome.id);
+      this.inFlight.get(id)?.end(resultOf(outcome, this.owner.address));
+      this.inFlight.delete(id);
+    }
+    this.owner.onMessage(this, greeting && greeting.epoch > epoch ? greeting.epoch : epoch);
+  }
+
+  private callUnary(
+    attempt: Attempt,
+    method: string,
+    request: Buffer,
+    type: { decode(bytes: Buffer): Response },
+  ): void {
+    const deadline = Date.now() + attempt.deadline - performance.now();
+    const call = this.channel.makeUnaryRequest(
+      method,
+      (bytes: Buffer) => bytes,
+      (bytes) => type.decode(bytes),
+      request,
+      this.metadata,
+      { deadline },
+      (error, response) => {
+        this.unaryCalls.delete(call);
+        attempt.end(response ?? grpcError(this.owner.address, error!, 'CONNECTION_LOST'));
+        if (response && !this.closed) this.owner.onMessage(this, 0n);
+      },
+    );
+    this.unaryCalls.add(call);
+  }
+}
+
+function operation(id: number, { kind, message }: KeyRequest, millisLeft: number): PipelineRequest_Operation {
+  return {
+    id: BigInt(id),
+    timeout: toDuration(Math.max(millisLeft, 0.001)),
+    get: kind === 'get' ? message : undefined,
+    put: kind === 'put' ? message : undefined,
+    delete: kind === 'delete' ? message : undefined,
+  };
+}
+
+function resultOf(outcome: PipelineResponse_Outcome, address: string): Response | QuorateError {
+  if (outcome.error) return statusError(address, outcome.error);
+  return outcome.get ?? outcome.put ?? outcome.delete ?? new QuorateError('UNKNOWN', `${address} sent an empty answer`);
+}
