@@ -53,6 +53,13 @@ export function millis(name: string, value: unknown, limit: number): number | un
   throw new RangeError(`${name} must be a number below ${limit} ms`);
 }
 
+export function count(name: string, value: unknown): number | undefined {
+  if (value === undefined || value === null) return undefined;
+  const number = typeof value === 'boolean' ? NaN : Number(value);
+  if (Number.isInteger(number) && number >= 1 && number < 2 ** 31) return number;
+  throw new RangeError(`${name} must be an integer from 1 to ${2 ** 31 - 1}, not ${number}`);
+}
+
 export function flag(name: string, value: unknown): boolean {
   if (!value || value === true || value === 1) return Boolean(value);
   throw new TypeError(`${name} must be true or false, not of type ${typeof value}`);

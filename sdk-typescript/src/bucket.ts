@@ -3,19 +3,28 @@ import { type AnyCodec, counter, isMerged } from './codecs.js';
 import { encodeValue, oldestFirst, resolveValue } from './coding.js';
 import { DELETE, Deletion } from './deletion.js';
 import { invalidRequest } from './errors.js';
-import { encodeKey } from './key.js';
+import { encodeKey, type Key } from './key.js';
 import { forEachKey } from './operations/many.js';
+import { Scan } from './operations/scan.js';
 import { Update } from './operations/update.js';
 import { write } from './operations/write.js';
-import { checkedOptions, type Options, warnOfWriteOptions } from './options.js';
-import { EMPTY } from './protocol.js';
+import { checkedOptions, checkedScanOptions, type Options, type ScanOptions, warnOfWriteOptions } from './options.js';
+import type { WriteResult } from './results.js';
 import type { Scope } from './scope.js';
 import type { Session } from './session.js';
 import { Store } from './store.js';
 import { Versioned } from './versioned.js';
 
+/** A scan that keeps its place. After a `break` or an error, another loop over it continues with the next key. */
+export interface Cursor<T> extends AsyncIterable<Versioned<T>> {
+  /** The place after the last entry that a loop has received. Any client of the cluster takes it as `resumeAfter`. */
+  readonly position: string;
+  /** Whether the cursor has reached the end. */
+  readonly done: boolean;
+}
+
 /** The keys of one bucket, with values of type `T`. A call that fails rejects with a `QuorateError`. */
-export class Bucket<T> {
+export class Bucket<T, K extends Key = string> {
   readonly name: string;
   private readonly codec: AnyCodec<T>;
   private readonly store: Store;
@@ -30,12 +39,22 @@ export class Bucket<T> {
   }
 
   /**
+   * Returns this bucket with a type that accepts bytes as well as strings, for every key and prefix.
+   *
+   * @example
+   * await client.bucket('blobs', bytes).withBinaryKeys().put(digest, blob);
+   */
+  withBinaryKeys(): Bucket<T, Key> {
+    return this;
+  }
+
+  /**
    * Returns the value of a key, or undefined if it is absent. The codec resolves siblings.
    *
    * @example
    * const cart = await carts.get('alice');
    */
-  async get(key: string, options: Options = {}): Promise<T | undefined> {
+  async get(key: K, options: Options = {}): Promise<T | undefined> {
     const scope = this.readScope(key, options);
     const { siblings } = await this.store.read(scope);
     return resolveValue(this.codec, scope.key, oldestFirst(siblings));
@@ -47,10 +66,10 @@ export class Bucket<T> {
    * @example
    * const { siblings, context } = await notes.read('todo');
    */
-  async read(key: string, options: Options = {}): Promise<Versioned<T>> {
+  async read(key: K, options: Options = {}): Promise<Versioned<T>> {
     const scope = this.readScope(key, options);
-    const { siblings, context, partial } = await this.store.read(scope);
-    return new Versioned(this.codec, scope.key, siblings, context, partial);
+    const { siblings, context, partial, report } = await this.store.read(scope);
+    return new Versioned(this.codec, scope.key, siblings, context, partial, { keyBytes: scope.keyBytes, report });
   }
 
   /**
@@ -60,7 +79,12 @@ export class Bucket<T> {
    * @example
    * await notes.put('todo', 'shop', { ttl: 3_600_000 });
    */
-  async put(key: string, value: T, options: Options = {}): Promise<void> {
+  async put(key: K, value: T, options: Options = {}): Promise<void> {
+    await this.putWithResult(key, value, options);
+  }
+
+  /** Does what {@link put} does, and returns the write's context and report. */
+  async putWithResult(key: K, value: T, options: Options = {}): Promise<WriteResult> {
     const scope = this.scope(key, checkedOptions(options));
     if (isMerged(this.codec)) {
       throw invalidRequest('a put would drop concurrent changes of a set, map or counter; use update', scope.key);
@@ -68,14 +92,23 @@ export class Bucket<T> {
     if (value instanceof Deletion) {
       throw new TypeError('only the function of an update can use DELETE; nothing was written; call delete');
     }
-    await write(this.store, scope, encodeValue(this.codec, scope.key, value));
+    return write(this.store, scope, encodeValue(this.codec, scope.key, value));
   }
 
   /** Removes what a put would replace. A set, map or counter is read first, and all that the read saw is removed. */
-  async delete(key: string, options: Options = {}): Promise<void> {
+  async delete(key: K, options: Options = {}): Promise<void> {
+    await this.deleteWithResult(key, options);
+  }
+
+  /**
+   * Does what {@link delete} does, and returns the write's context and report. An absent set, map or counter needs no
+   * write, so the result is then that of the read.
+   */
+  async deleteWithResult(key: K, options: Options = {}): Promise<WriteResult> {
     const scope = this.scope(key, checkedOptions(options));
-    if (!isMerged(this.codec) || scope.options.context) await write(this.store, scope);
-    else await new Update(this.store, scope, this.codec).run(() => DELETE);
+    if (!isMerged(this.codec) || scope.options.context) return write(this.store, scope);
+    const { result } = await new Update(this.store, scope, this.codec).run(() => DELETE);
+    return result;
   }
 
   /**
@@ -93,13 +126,9 @@ export class Bucket<T> {
    * @example
    * const cart = await carts.update('alice', (cart = []) => [...cart, 'book']);
    */
-  update(key: string, change: (value: T | undefined) => T, options?: Options): Promise<T>;
-  update(key: string, change: (value: T | undefined) => T | Deletion, options?: Options): Promise<T | undefined>;
-  async update(
-    key: string,
-    change: (value: T | undefined) => T | Deletion,
-    options: Options = {},
-  ): Promise<T | undefined> {
+  update(key: K, change: (value: T | undefined) => T, options?: Options): Promise<T>;
+  update(key: K, change: (value: T | undefined) => T | Deletion, options?: Options): Promise<T | undefined>;
+  async update(key: K, change: (value: T | undefined) => T | Deletion, options: Options = {}): Promise<T | undefined> {
     const scope = this.scope(key, checkedOptions(options));
     const { value } = await new Update(this.store, scope, this.codec).run(change);
     return value;
@@ -111,7 +140,7 @@ export class Bucket<T> {
    * @example
    * const cartsByUser = await carts.getMany(['alice', 'bob']);
    */
-  async getMany(keys: Iterable<string>, options: Options = {}): Promise<Map<string, T>> {
+  async getMany(keys: Iterable<K>, options: Options = {}): Promise<Map<K, T>> {
     const checked = checkedOptions(options);
     return forEachKey(keys, (key) => this.get(key, checked));
   }
@@ -122,10 +151,16 @@ export class Bucket<T> {
    * @example
    * await notes.putMany(Object.entries({ monday: 'shop', tuesday: 'cook' }));
    */
-  async putMany(values: Iterable<readonly [string, T]>, options: Options = {}): Promise<void> {
+  async putMany(values: Iterable<readonly [K, T]>, options: Options = {}): Promise<void> {
     const byKey = new Map(values);
     const checked = checkedOptions(options);
     await forEachKey(byKey.keys(), (key) => this.put(key, byKey.get(key) as T, checked));
+  }
+
+  /** Deletes keys concurrently. If it rejects with a `ManyKeysError`, the other keys are deleted. */
+  async deleteMany(keys: Iterable<K>, options: Options = {}): Promise<void> {
+    const checked = checkedOptions(options);
+    await forEachKey(keys, (key) => this.delete(key, checked));
   }
 
   /**
@@ -134,30 +169,38 @@ export class Bucket<T> {
    * @example
    * for await (const { key, value } of carts.scan('eu/')) console.log(key, value);
    */
-  async *scan(prefix = '', options: Options = {}): AsyncGenerator<Versioned<T>> {
-    let pageToken: Uint8Array = EMPTY;
-    do {
-      const page = await this.store.scanPage(this.readScope(prefix, options), pageToken);
-      for (const { key, siblings, context, partial } of page.entries) {
-        yield new Versioned(this.codec, Buffer.from(key).toString(), siblings, context, partial);
-      }
-      pageToken = page.nextPageToken;
-    } while (pageToken.length > 0);
+  async *scan(prefix: K | string = '', options: ScanOptions = {}): AsyncGenerator<Versioned<T>> {
+    const checked = checkedScanOptions(options);
+    yield* new Scan(this.store, this.scope(prefix, checked), this.codec, checked.resumeAfter !== undefined);
   }
 
-  private readScope(key: string, options: Options): Scope {
+  /**
+   * Returns a {@link scan} that tells its position, so that this or another program can resume it.
+   *
+   * @example
+   * const cursor = carts.cursor('eu/', { resumeAfter: saved });
+   * for await (const entry of cursor) {
+   *   await archive(entry);
+   *   saved = cursor.position;
+   * }
+   */
+  cursor(prefix: K | string = '', options: ScanOptions = {}): Cursor<T> {
+    return new Scan(this.store, this.scope(prefix, checkedScanOptions(options)), this.codec, true);
+  }
+
+  private readScope(key: K, options: Options): Scope {
     const checked = checkedOptions(options);
     warnOfWriteOptions(checked);
     return this.scope(key, checked);
   }
 
-  private scope(key: string, options: Options): Scope {
+  private scope(key: Key, options: Options): Scope {
     const keyBytes = encodeKey(key);
     // Every call under way listens to its signal, and Node.js would warn about more than ten listeners.
     if (options.signal) setMaxListeners(0, options.signal);
     return {
       bucket: this.name,
-      key,
+      key: typeof key === 'string' ? key : keyBytes.toString(),
       keyBytes,
       deadline: this.store.session.deadlineAfter(options.timeout),
       options,

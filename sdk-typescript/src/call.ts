@@ -45,6 +45,8 @@ interface Outcome {
 
 /** Sends one request until it succeeds or fails for good. It carries out the decisions of retry.ts. */
 export class Call<R extends Request> {
+  attempts = 0;
+  answeredBy: Node | undefined;
   private readonly route: Route;
   private failures = 0;
   /** The number of attempts that may have been applied, and the failure of the first one. */
@@ -75,6 +77,7 @@ export class Call<R extends Request> {
     while (node && !host.closed && !scope.options.signal?.aborted) {
       const { result, boot } = await this.attempt(node);
       if (!(result instanceof QuorateError)) {
+        this.answeredBy = node;
         return result as ResponseTo<R>;
       }
       error = result;
@@ -93,8 +96,8 @@ export class Call<R extends Request> {
   /** Refuses the options that older nodes would ignore. */
   private checkLevel(): void {
     const { options } = this.scope;
-    if (this.host.ring.level < 3 && (options.ttl || options.ifCurrent)) {
-      const message = "ttl and ifCurrent need cluster level 3; run 'kvctl cluster upgrade'";
+    if (this.host.ring.level < 3 && (options.ttl || options.touch || options.ifCurrent)) {
+      const message = "ttl, touch and ifCurrent need cluster level 3; run 'kvctl cluster upgrade'";
       this.fail(new QuorateError('NOT_BUILT', message));
     }
   }
@@ -105,6 +108,7 @@ export class Call<R extends Request> {
     const { signal } = this.scope.options;
     const patienceMillis = Math.min(PATIENCE_MILLIS, (deadline - performance.now()) / 2);
     this.route.markTried(node);
+    this.attempts++;
 
     return new Promise((resolve) => {
       let timer: NodeJS.Timeout;

@@ -39,6 +39,14 @@ export class Client {
     return new Bucket(this.session, name || 'default', codec);
   }
 
+  /**
+   * Uses this token for later calls, without disturbing those under way. If a connected node does not know the token
+   * yet, the client warns, keeps the earlier token for that connection, and offers the new one again later.
+   */
+  rotateToken(token: string): void {
+    this.session.rotateToken(token);
+  }
+
   /** Ends all calls with the reason CLIENT_CLOSED, and closes the connections, which keep the process alive. */
   close(): void {
     this.session.close();

@@ -1,5 +1,5 @@
 import { MergedValue_Kind as Kind } from './generated/quorate/kv/v1/merged_value.js';
-import { entriesOf, integerOf, itemsOf, toJson } from './values.js';
+import { entriesOf, integerOf, isWellFormed, itemsOf, toJson } from './values.js';
 
 /**
  * Turns values into stored bytes and back.
@@ -36,6 +36,22 @@ export function isMerged<T>(codec: AnyCodec<T>): codec is Merged<T> {
 export const bytes: Codec<Uint8Array> = {
   encode: (value) => value,
   decode: (stored) => new Uint8Array(stored),
+};
+
+const utf8KeepingBom = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+
+/**
+ * Stores strings as UTF-8. Stored bytes that are not UTF-8 fail with CODEC_FAILED, and so does a lone surrogate.
+ *
+ * @example
+ * const notes = client.bucket<string>('notes', { ...text, resolve: latest });
+ */
+export const text: Codec<string> = {
+  encode(value) {
+    if (!isWellFormed(value)) throw new TypeError('a text must be a string of whole characters');
+    return Buffer.from(value);
+  },
+  decode: (stored) => utf8KeepingBom.decode(stored),
 };
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });

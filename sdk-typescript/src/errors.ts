@@ -16,6 +16,8 @@ export class QuorateError extends Error {
   retryAfter = 0;
   /** Whether the write may have been applied, or may still be applied. */
   outcomeUnknown = false;
+  /** The exact key. The errors in a {@link ManyKeysError} have it, because `key` cannot tell binary keys apart. */
+  declare keyBytes?: Uint8Array;
 
   /** @param reason A name from docs/errors.md, such as "OVERLOADED". */
   constructor(

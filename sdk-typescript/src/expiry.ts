@@ -41,3 +41,9 @@ export function lifetime(option: string, millis: number | undefined, key: string
   if (millis < 1000) warnOnce(`${option} is in milliseconds: a ${option} below 1000 lasts one second`);
   return toDuration(millis);
 }
+
+export function refuseTouch({ key, options }: Scope): void {
+  if (options.touch !== undefined) {
+    throw invalidRequest('only get, read and getMany can touch a key; nothing was sent; give a write a ttl', key);
+  }
+}

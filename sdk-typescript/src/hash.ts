@@ -15,6 +15,14 @@ export function slot(seed: Buffer, bucketId: number, key: Uint8Array, log2Slots:
   return Math.floor(digest.readUInt32BE() / 2 ** (32 - log2Slots));
 }
 
+/** Returns all 16 bytes of the hash, by which scans are ordered. */
+export function keyHash(seed: Buffer, bucketId: number, key: Uint8Array): Buffer {
+  hashFirstHalf(seed, bucketId, key);
+  state[V1]! ^= 0xdd;
+  finalize(8);
+  return Buffer.from(digest);
+}
+
 function hashFirstHalf(seed: Buffer, bucketId: number, key: Uint8Array): void {
   for (let i = 0; i < state.length; i++) state[i] = INITIAL_STATE[i]! ^ seed.readUInt32LE((4 * i) % 16);
   state[V1]! ^= 0xee;

@@ -1,4 +1,8 @@
+import { types } from 'node:util';
 import { isWellFormed } from './values.js';
+
+/** Nodes store keys as bytes. A string stands for its UTF-8 bytes. */
+export type Key = string | Uint8Array;
 
 /**
  * Returns the bytes of a key in a buffer of their own.
@@ -7,5 +11,6 @@ import { isWellFormed } from './values.js';
  */
 export function encodeKey(key: unknown): Buffer {
   if (isWellFormed(key)) return Buffer.from(key);
-  throw new TypeError('a key must be a string of whole characters');
+  if (types.isUint8Array(key)) return Buffer.from(key);
+  throw new TypeError('a key must be a string of whole characters, or a Uint8Array');
 }

@@ -1,11 +1,19 @@
 import { types } from 'node:util';
-import { checkNames, flag, MAX_TIMEOUT_MILLIS, millis, oneOf, resembles, type Vocabulary } from './arguments.js';
+import { checkNames, count, flag, MAX_TIMEOUT_MILLIS, millis, oneOf, resembles, type Vocabulary } from './arguments.js';
 import { warnOnce } from './warnings.js';
 
 /** The options of a call. A misspelt name is a TypeError, and any other unknown name causes a warning. */
 export interface Options {
   /** How many replicas must answer. With several datacenters, "local_quorum" needs the setting `datacenter`. */
   consistency?: 'one' | 'quorum' | 'all' | 'local_quorum';
+  /** The number of replicas that must answer a read. It overrides `consistency`. */
+  r?: number;
+  /** The number of replicas that must store a write. It overrides `consistency`. */
+  w?: number;
+  /** With "strict", only the key's owners count towards a quorum. With "sloppy", fallback nodes count too. */
+  mode?: 'strict' | 'sloppy';
+  /** Makes a read extend the key's expiry to this many milliseconds from now. Writes and scans refuse it. */
+  touch?: number;
   /** The milliseconds that the call may take, including its retries. Each of many keys or pages gets that time. */
   timeout?: number;
   /** Ends the call with the reason INTERRUPTED. */
@@ -22,6 +30,17 @@ export interface Options {
   ifCurrent?: boolean;
 }
 
+/** The options of a scan. */
+export interface ScanOptions extends Options {
+  /** Leaves out the values. Asking an entry for its value then throws. */
+  keysOnly?: boolean;
+  /** The most keys that one request fetches. The default and the maximum are 1000. */
+  pageSize?: number;
+  /** The `position` of an earlier cursor with the same bucket, prefix and `keysOnly`. */
+  resumeAfter?: string;
+}
+
+const MODES = ['strict', 'sloppy'] as const;
 const CONSISTENCIES = ['one', 'quorum', 'all', 'local_quorum'] as const;
 const MAX_TTL_MILLIS = 1e12;
 const WRITE_OPTIONS = ['ttl', 'keepTtl', 'context', 'ifAbsent', 'ifCurrent'] as const;
@@ -31,9 +50,11 @@ const OF_OTHER_STORES = /^(if|only|ttl|expir|condition|absent|overwrite|max_?age
 
 const OPTIONS: Vocabulary = {
   noun: 'option',
-  names: SPELL_CHECKED,
+  // Too many ordinary names, such as "code" or "n", are one letter away from these to count as misspellings.
+  names: [...SPELL_CHECKED, 'r', 'w', 'mode', 'touch'],
   isMistake: (name) => OF_OTHER_STORES.test(name) || SPELL_CHECKED.some((known) => resembles(name, known)),
 };
+const SCAN_OPTIONS: Vocabulary = { ...OPTIONS, names: [...OPTIONS.names, 'keysOnly', 'pageSize', 'resumeAfter'] };
 
 /** Returns a checked copy, since the program may change its object while the call waits. */
 export function checkedOptions(given: Options, vocabulary = OPTIONS): Options {
@@ -44,6 +65,10 @@ export function checkedOptions(given: Options, vocabulary = OPTIONS): Options {
   }
   return {
     consistency: oneOf('consistency', given.consistency, CONSISTENCIES),
+    r: count('r', given.r),
+    w: count('w', given.w),
+    mode: oneOf('mode', given.mode, MODES),
+    touch: millis('touch', given.touch, MAX_TTL_MILLIS),
     timeout: millis('timeout', given.timeout, MAX_TIMEOUT_MILLIS),
     signal: given.signal,
     ttl: millis('ttl', given.ttl, MAX_TTL_MILLIS),
@@ -51,6 +76,15 @@ export function checkedOptions(given: Options, vocabulary = OPTIONS): Options {
     context: context && Buffer.from(context),
     ifAbsent: flag('ifAbsent', given.ifAbsent),
     ifCurrent: flag('ifCurrent', given.ifCurrent),
+  };
+}
+
+export function checkedScanOptions(given: ScanOptions): ScanOptions {
+  return {
+    ...checkedOptions(given, SCAN_OPTIONS),
+    keysOnly: flag('keysOnly', given.keysOnly),
+    pageSize: count('pageSize', given.pageSize),
+    resumeAfter: given.resumeAfter ?? undefined,
   };
 }
 

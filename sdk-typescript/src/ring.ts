@@ -40,6 +40,10 @@ export class Ring {
     return this.local.has(node);
   }
 
+  bucketId(name: string): number | undefined {
+    return this.buckets.get(name)?.id;
+  }
+
   /** Returns the key's preference list, which is empty if this ring does not know the bucket. */
   owners(bucketName: string, key: Uint8Array): Node[] {
     const bucket = this.buckets.get(bucketName);

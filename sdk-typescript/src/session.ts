@@ -41,6 +41,13 @@ export class Session implements CallHost, NodeHost {
     return performance.now() + timeoutMillis;
   }
 
+  rotateToken(token: string): void {
+    this.credentials.rotateToken(token, this.seeds);
+    for (const node of [...this.connected]) node.renew();
+    // A topology lists only the buckets in which its user has a right.
+    this.refresh();
+  }
+
   close(): void {
     this.closed = true;
     for (const node of this.connected) node.disconnect(new Error('the client is closed'));

@@ -1,8 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { Call, type RetryRules } from './call.js';
-import { expiryOfPut } from './expiry.js';
+import { invalidRequest, type QuorateError } from './errors.js';
+import { expiryOfPut, lifetime } from './expiry.js';
 import type { GetResponse, ReadOptions, ScanResponse, WriteOptions } from './generated/quorate/kv/v1/kv_service.js';
 import { Consistency, Mode, Report, type Sibling } from './generated/quorate/kv/v1/types.js';
+import { notify } from './listener.js';
+import type { ScanOptions } from './options.js';
 import { EMPTY, type KeyRequest, type ResponseTo, type WriteRequest } from './protocol.js';
 import type { WriteResult } from './results.js';
 import type { Scope } from './scope.js';
@@ -14,6 +17,7 @@ const CONSISTENCIES = {
   all: Consistency.ALL,
   local_quorum: Consistency.LOCAL_QUORUM,
 };
+const MODES = { strict: Mode.STRICT, sloppy: Mode.SLOPPY };
 
 /** A put, or a delete if it has no value. */
 export interface Write {
@@ -38,6 +42,7 @@ export class Store {
       bucket: scope.bucket,
       key: scope.keyBytes,
       options: this.quorum(scope),
+      touch: lifetime('touch', scope.options.touch, scope.key),
     };
     return this.send(scope, { kind: 'get', message }, rules);
   }
@@ -48,21 +53,40 @@ export class Store {
     return resultOf(response);
   }
 
-  scanPage(scope: Scope, pageToken: Uint8Array): Promise<ScanResponse> {
+  /** With `fetchRing`, the session's ring is afterwards at least as new as that of the node which sent the page. */
+  async scanPage(scope: Scope, pageToken: Uint8Array, { fetchRing }: { fetchRing: boolean }): Promise<ScanResponse> {
+    const { keysOnly = false, pageSize = 0, signal }: ScanOptions = scope.options;
     const message = {
       bucket: scope.bucket,
       prefix: scope.keyBytes,
       options: this.quorum(scope),
       pageToken,
-      pageSize: 0,
-      keysOnly: false,
+      pageSize,
+      keysOnly,
       latestOnly: false,
       allBuckets: false,
       firstHash: EMPTY,
       lastHash: EMPTY,
     };
     const call = new Call(this.session, scope, { kind: 'scan', message });
-    return call.run();
+    const page = await call.run();
+    if (fetchRing) await this.session.fetchRing(scope.deadline, signal, call.answeredBy);
+    return page;
+  }
+
+  /** Runs work in the key's lane. If its turn never comes, the listener hears of that as the given operation. */
+  async inLane<T>(scope: Scope, operation: KeyRequest['kind'], work: () => Promise<T>): Promise<T> {
+    const began = performance.now();
+    let started = false;
+    try {
+      return await this.session.lanes.run(scope, () => {
+        started = true;
+        return work();
+      });
+    } catch (error) {
+      if (!started) this.report(scope, operation, { began, attempts: 0, error: error as QuorateError });
+      throw error;
+    }
   }
 
   private writeRequest(scope: Scope, { value, context, carried = false, replaced = [] }: Write): WriteRequest {
@@ -71,6 +95,7 @@ export class Store {
     const options: WriteOptions = {
       consistency,
       mode,
+      w: scope.options.w,
       ifAbsent: scope.options.ifAbsent ?? false,
       ifCurrent: scope.options.ifCurrent ?? false,
       carried,
@@ -83,12 +108,16 @@ export class Store {
     return { kind: 'put', message: { bucket, key, value, context, options } };
   }
 
-  private quorum({ options: { consistency } }: Scope): ReadOptions {
+  private quorum({ key, options: { consistency, r, w, mode } }: Scope): ReadOptions {
     if (this.quorums === 'as-requested') {
       return {
         consistency: consistency ? CONSISTENCIES[consistency] : Consistency.UNSPECIFIED,
-        mode: Mode.UNSPECIFIED,
+        mode: mode ? MODES[mode] : Mode.UNSPECIFIED,
+        r,
       };
+    }
+    if (r !== undefined || w !== undefined || mode === 'sloppy') {
+      throw invalidRequest('a counter needs strict majorities; nothing was sent; omit r, w and mode', key);
     }
     const majority = !consistency || consistency === 'one' ? 'quorum' : consistency;
     return { consistency: CONSISTENCIES[majority], mode: Mode.STRICT };
@@ -96,7 +125,31 @@ export class Store {
 
   private send<R extends KeyRequest>(scope: Scope, request: R, rules?: RetryRules): Promise<ResponseTo<R>> {
     const call = new Call(this.session, scope, request, rules);
-    return call.run();
+    if (!this.session.settings.listener) return call.run();
+
+    const began = performance.now();
+    return call.run().then(
+      (response) => {
+        this.report(scope, request.kind, { began, attempts: call.attempts });
+        return response;
+      },
+      (error: QuorateError) => {
+        this.report(scope, request.kind, { began, attempts: call.attempts, error });
+        throw error;
+      },
+    );
+  }
+
+  private report(
+    { bucket, key, keyBytes }: Scope,
+    operation: KeyRequest['kind'],
+    { began, attempts, error }: { began: number; attempts: number; error?: QuorateError },
+  ): void {
+    const { listener } = this.session.settings;
+    if (!listener) return;
+    const duration = performance.now() - began;
+    const startTime = Date.now() - duration;
+    notify(listener, { operation, bucket, key, keyBytes: Buffer.from(keyBytes), startTime, duration, attempts, error });
   }
 }
 

@@ -1,5 +1,9 @@
 import type { AnyCodec } from './codecs.js';
 import { decodeValue, oldestFirst, resolveValue } from './coding.js';
+import { invalidRequest } from './errors.js';
+import { latestExpiry } from './expiry.js';
+import { toMillis } from './protocol.js';
+import type { Report } from './results.js';
 
 /** This repeats the generated type, so that a program's compiler never has to read the protobuf library's types. */
 interface Sibling {
@@ -18,6 +22,12 @@ interface Sibling {
  */
 export class Versioned<T> {
   private readonly stored: readonly Uint8Array[];
+  private readonly expiry: Date | undefined;
+  private readonly keysOnly: boolean;
+  /** The exact key. In `key`, bytes that are not UTF-8 appear as U+FFFD. */
+  readonly keyBytes: Uint8Array;
+  /** What the read achieved. The entries of a scan have no report. */
+  readonly report: Report | undefined;
 
   /**
    * @param context A write with this context replaces exactly these siblings.
@@ -29,17 +39,35 @@ export class Versioned<T> {
     siblings: readonly Sibling[],
     readonly context: Uint8Array,
     readonly partial: boolean,
+    origin: { keyBytes?: Uint8Array; report?: Report; keysOnly?: boolean } = {},
   ) {
     this.stored = oldestFirst(siblings);
+    const expireTime = latestExpiry(siblings);
+    this.expiry = expireTime && new Date(toMillis(expireTime));
+    this.keysOnly = origin.keysOnly ?? false;
+    this.keyBytes = origin.keyBytes ?? Buffer.from(key);
+    this.report = origin.report;
   }
 
   /** The concurrent values, oldest first. */
   get siblings(): T[] {
+    this.requireValues();
     return this.stored.map((stored) => decodeValue(this.codec, this.key, stored));
   }
 
   /** The only value, or what the codec makes of several. It is undefined if the key is absent. */
   get value(): T | undefined {
+    this.requireValues();
     return resolveValue(this.codec, this.key, this.stored);
+  }
+
+  /** When the last of the values expires. It is undefined if the key is absent, or has a value that never expires. */
+  get expiresAt(): Date | undefined {
+    this.requireValues();
+    return this.expiry;
+  }
+
+  private requireValues(): void {
+    if (this.keysOnly) throw invalidRequest('a scan with keysOnly has no values; omit it, or read the key', this.key);
   }
 }

@@ -1,31 +1,42 @@
-// Does what the conformance suite asks for; integration-tests/sdk-conformance/README.md has the protocol.
+// Performs the steps of the conformance suite. integration-tests/sdk-conformance/README.md describes the protocol.
 import { createInterface } from 'node:readline';
 import {
+  type Bucket,
   bytes,
+  type CallEvent,
   Client,
   type Codec,
   counter,
   DELETE,
   json,
+  type Key,
   latest,
   map,
   type Merged,
   type Options,
   QuorateError,
+  type ScanOptions,
   set,
   type Settings,
+  text,
+  type WriteResult,
 } from '../src/index.js';
 
-interface Step extends Settings, Omit<Options, 'context'> {
+interface Step extends Omit<Settings, 'listener'>, Omit<ScanOptions, 'context'> {
   op: string;
   client: string;
   clients: string[];
   seeds: string[];
+  listener?: string;
+  rotateTo?: string;
   bucket: string;
   codec: string;
+  binaryKeys?: boolean;
   key: string;
   keys: string[];
-  prefix: string;
+  prefix?: string;
+  resume?: string;
+  limit?: number;
   value: unknown;
   values: Record<string, unknown>;
   context?: string;
@@ -38,80 +49,124 @@ interface Step extends Settings, Omit<Options, 'context'> {
   to?: unknown;
 }
 
+const toHex = (data: Uint8Array) => Buffer.from(data).toString('hex');
 const hex: Codec<string> = {
-  encode: (text) => bytes.encode(Buffer.from(text, 'hex')),
-  decode: (stored) => Buffer.from(bytes.decode(stored)).toString('hex'),
+  encode: (digits) => bytes.encode(Buffer.from(digits, 'hex')),
+  decode: (stored) => toHex(bytes.decode(stored)),
 };
-const codecs: Record<string, unknown> = { json: json(), latest: json(latest), hex, set, map, counter };
-const clients = new Map<string, Client>();
+const codecs: Record<string, unknown> = { json: json(), latest: json(latest), text, hex, set, map, counter };
+const clients = new Map<string, { client: Client; heard: CallEvent[] }>();
+
+function connect(step: Step): void {
+  const { ca, token, certificate, writer, datacenter, timeout } = step;
+  const heard: CallEvent[] = [];
+  const listener = step.listener ? (event: CallEvent) => heard.push(event) : undefined;
+  const client = new Client(step.seeds, { ca, token, certificate, writer, datacenter, timeout, listener });
+  clients.set(step.client, { client, heard });
+}
+
+function bucketOf(step: Step, name = step.client): Bucket<unknown, Key> {
+  const codec = codecs[step.codec] as Codec<unknown> | Merged<unknown>;
+  return clients.get(name)!.client.bucket(step.bucket, codec).withBinaryKeys();
+}
+
+function keyOf(step: Step, key = step.key): Key {
+  return step.binaryKeys ? Buffer.from(key, 'hex') : key;
+}
+
+function optionsOf(step: Step): Options {
+  const { timeout, consistency, r, w, mode, touch, ttl, keepTtl, ifAbsent, ifCurrent } = step;
+  const context = step.context === undefined ? undefined : Buffer.from(step.context, 'hex');
+  return { timeout, consistency, r, w, mode, touch, ttl, keepTtl, ifAbsent, ifCurrent, context };
+}
 
 function change({ add, remove, assign, plus, append, to }: Step, old: unknown): unknown {
   if (add ?? remove) return [...((old ?? []) as string[]), ...(add ?? [])].filter((item) => !remove?.includes(item));
-  if (assign)
+  if (assign) {
     return Object.fromEntries(Object.entries({ ...(old as object), ...assign }).filter(([, value]) => value !== null));
+  }
   if (plus !== undefined) return ((old ?? 0) as number) + plus;
   return append === undefined ? (to ?? DELETE) : ((old ?? '') as string) + append;
 }
 
+async function update(step: Step, client: Client): Promise<object> {
+  const once = () => bucketOf(step).update(keyOf(step), (old) => change(step, old), optionsOf(step));
+  const updates = Array.from({ length: step.times ?? 1 }, once);
+  if (step.rotateTo) {
+    await Promise.race(updates);
+    client.rotateToken(step.rotateTo);
+  }
+  const [value = null] = await Promise.all(updates);
+  return { value };
+}
+
+async function scan(step: Step): Promise<object> {
+  const { prefix = '', keysOnly, pageSize, resume: resumeAfter } = step;
+  const cursor = bucketOf(step).cursor(keyOf(step, prefix), { ...optionsOf(step), keysOnly, pageSize, resumeAfter });
+  const keys: string[] = [];
+  const values: Record<string, unknown> | undefined = keysOnly ? undefined : {};
+  for await (const entry of cursor) {
+    const key = step.binaryKeys ? toHex(entry.keyBytes) : entry.key;
+    keys.push(key);
+    if (values) values[key] = entry.value;
+    if (keys.length === step.limit) break;
+  }
+  return { keys, values, count: keys.length, position: cursor.position };
+}
+
+const written = ({ context, report }: WriteResult) => ({ written: toHex(context), ...report });
+
 async function perform(step: Step): Promise<object | void> {
-  const { ca, token, writer, datacenter, timeout, consistency, ttl, keepTtl, ifAbsent, ifCurrent } = step;
-  if (step.op === 'connect')
-    return void clients.set(step.client, new Client(step.seeds, { ca, token, writer, datacenter, timeout }));
-  const client = clients.get(step.client)!;
-  const bucket = client.bucket(step.bucket, codecs[step.codec] as Codec<unknown> | Merged<unknown>);
-  const context = step.context === undefined ? undefined : Buffer.from(step.context, 'hex');
-  const options = { timeout, consistency, ttl, keepTtl, ifAbsent, ifCurrent, context };
+  if (step.op === 'connect') return connect(step);
+  const { client, heard } = clients.get(step.client)!;
+  const options = optionsOf(step);
   switch (step.op) {
     case 'close':
       return client.close();
+    case 'rotateToken':
+      return client.rotateToken(step.token!);
+    case 'heard': {
+      const calls = heard.map((call) => `${call.operation} ${call.bucket} ${call.key} ${call.error?.reason ?? 'OK'}`);
+      return { calls, attempts: heard.at(-1)?.attempts };
+    }
     case 'get':
-      return { value: (await bucket.get(step.key, options)) ?? null };
+      return { value: (await bucketOf(step).get(keyOf(step), options)) ?? null };
     case 'read': {
-      const seen = await bucket.read(step.key, options);
-      return { siblings: seen.siblings, context: Buffer.from(seen.context).toString('hex') };
+      const { siblings, context, expiresAt, report } = await bucketOf(step).read(keyOf(step), options);
+      const expiresIn = expiresAt ? expiresAt.getTime() - Date.now() : null;
+      return { siblings, context: toHex(context), expiresIn, ...report };
     }
     case 'put':
-      return bucket.put(step.key, step.value, options);
-    case 'race': {
-      const puts = step.clients.map((name) =>
-        clients.get(name)!.bucket(step.bucket, json()).put(step.key, name, options),
-      );
-      return {
-        outcomes: await Promise.all(
-          puts.map((put) =>
-            put.then(
-              () => 'OK',
-              (error: QuorateError) => error.reason,
-            ),
-          ),
-        ),
-      };
-    }
+      return written(await bucketOf(step).putWithResult(keyOf(step), step.value, options));
     case 'delete':
-      return bucket.delete(step.key, options);
-    case 'update': {
-      const values = await Promise.all(
-        Array.from({ length: step.times ?? 1 }, () => bucket.update(step.key, (old) => change(step, old), options)),
+      return written(await bucketOf(step).deleteWithResult(keyOf(step), options));
+    case 'race': {
+      const puts = await Promise.allSettled(
+        step.clients.map((name) => bucketOf(step, name).put(step.key, name, options)),
       );
-      return { value: values[0] ?? null };
+      return { outcomes: puts.map((put) => (put.status === 'fulfilled' ? 'OK' : (put.reason as QuorateError).reason)) };
     }
+    case 'update':
+      return update(step, client);
     case 'getMany':
-      return { values: Object.fromEntries(await bucket.getMany(step.keys, options)) };
+      return { values: Object.fromEntries((await bucketOf(step).getMany(step.keys, options)) as Map<string, unknown>) };
     case 'putMany':
-      return bucket.putMany(Object.entries(step.values), options);
-    case 'scan': {
-      const entries = [];
-      for await (const { key, value } of bucket.scan(step.prefix, options)) entries.push([key, value] as const);
-      return { values: Object.fromEntries(entries), count: entries.length };
-    }
+      return bucketOf(step).putMany(Object.entries(step.values), options);
+    case 'deleteMany':
+      return bucketOf(step).deleteMany(step.keys, options);
+    case 'scan':
+      return scan(step);
+    default:
+      throw new Error(`unknown step ${step.op}`);
   }
 }
 
 function describe(error: unknown): object {
-  if (error instanceof AggregateError)
+  if (error instanceof AggregateError) {
     return {
       errors: Object.fromEntries((error.errors as QuorateError[]).map(({ key = '', reason }) => [key, reason])),
     };
+  }
   if (!(error instanceof QuorateError)) throw error;
   return { error: error.reason, unknown: error.outcomeUnknown, retryable: error.retryable, details: error.details };
 }

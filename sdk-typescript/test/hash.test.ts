@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { slot } from '../src/hash.js';
+import { keyHash, slot } from '../src/hash.js';
 
 /** A vector gives its key in hex, or as the length of a run of ascending bytes. */
 function keyOf(description: string): Uint8Array {
@@ -13,9 +13,10 @@ void test('keys are placed as in the vectors that all SDKs share', () => {
   const rows = readFileSync('../docs/hash-vectors.csv', 'utf8').trim().split('\n').slice(1);
   assert.ok(rows.length > 10);
   for (const row of rows) {
-    const [seed = '', bucketId, key = '', , of1024, of65536, note] = row.split(',');
+    const [seed = '', bucketId, key = '', hash, of1024, of65536, note] = row.split(',');
     const input = [Buffer.from(seed, 'hex'), Number(bucketId), keyOf(key)] as const;
     assert.equal(slot(...input, 10), Number(of1024), note);
     assert.equal(slot(...input, 16), Number(of65536), note);
+    assert.equal(keyHash(...input).toString('hex'), hash, note);
   }
 });

@@ -62,8 +62,8 @@ function readMajority({ session }: Store, scope: Scope): Promise<GetResponse> {
 
 /** Deletes the value again. This has its own deadline and no signal, since the put may have used up the time. */
 async function withdraw(store: Store, scope: Scope, context: Uint8Array): Promise<void> {
-  const { consistency, timeout } = scope.options;
-  const own = { ...scope, deadline: store.session.deadlineAfter(timeout), options: { consistency } };
+  const { consistency, w, mode, timeout } = scope.options;
+  const own = { ...scope, deadline: store.session.deadlineAfter(timeout), options: { consistency, w, mode } };
   await store.write(own, { context }, { idempotent: true, persistent: true }).catch((error: Error) => {
     throw contested(scope, error);
   });

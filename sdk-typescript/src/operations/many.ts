@@ -1,4 +1,6 @@
-import { ManyKeysError } from '../errors.js';
+import { types } from 'node:util';
+import { ManyKeysError, QuorateError } from '../errors.js';
+import { encodeKey } from '../key.js';
 
 const MAX_CONCURRENT_KEYS = 256;
 
@@ -7,7 +9,7 @@ export async function forEachKey<K, T>(
   keys: Iterable<K>,
   work: (key: K) => Promise<T | undefined>,
 ): Promise<Map<K, T>> {
-  if (typeof keys === 'string') throw new TypeError('pass a list of keys, not one key');
+  if (typeof keys === 'string' || types.isUint8Array(keys)) throw new TypeError('pass a list of keys, not one key');
   const all = [...keys];
   const found = new Map<K, T>();
   const failures: unknown[] = [];
@@ -20,6 +22,7 @@ export async function forEachKey<K, T>(
         const value = await work(key);
         if (value !== undefined) found.set(key, value);
       } catch (error) {
+        if (error instanceof QuorateError) error.keyBytes = encodeKey(key);
         failures.push(error);
       }
     }

@@ -3,6 +3,7 @@ import { type AnyCodec, isMerged } from '../codecs.js';
 import { decodeValue, encodeReplacement, oldestFirst, resolveValue } from '../coding.js';
 import { Deletion } from '../deletion.js';
 import { invalidRequest, QuorateError, refused } from '../errors.js';
+import { refuseTouch } from '../expiry.js';
 import type { GetResponse } from '../generated/quorate/kv/v1/kv_service.js';
 import type { WriteResult } from '../results.js';
 import type { Scope } from '../scope.js';
@@ -33,11 +34,12 @@ export class Update<T> {
 
   run(change: Change<T>): Promise<Updated<T>> {
     const { store, scope } = this;
+    refuseTouch(scope);
     if (scope.options.context?.length) {
       const message = 'an update uses the context of its own read; nothing was written; give yours to put';
       throw invalidRequest(message, scope.key);
     }
-    return store.session.lanes.run(scope, () => this.runRounds(change));
+    return store.inLane(scope, 'get', () => this.runRounds(change));
   }
 
   private async runRounds(change: Change<T>): Promise<Updated<T>> {

@@ -1,4 +1,5 @@
 import { invalidRequest, refused } from '../errors.js';
+import { refuseTouch } from '../expiry.js';
 import { EMPTY } from '../protocol.js';
 import type { WriteResult } from '../results.js';
 import type { Scope } from '../scope.js';
@@ -8,12 +9,13 @@ import { create } from './create.js';
 /** Puts the value, or deletes the key if there is none. */
 export function write(store: Store, scope: Scope, value?: Uint8Array): Promise<WriteResult> {
   const { context, ifAbsent } = scope.options;
+  refuseTouch(scope);
   if (context?.length === 0 && !ifAbsent) {
     const problem = 'the context is empty, which that of a read never is';
     throw invalidRequest(`${problem}; nothing was written; omit it to replace whatever the key holds`, scope.key);
   }
   const work = () => (value && ifAbsent ? create(store, scope, value) : replace(store, scope, value));
-  return store.session.lanes.run(scope, work);
+  return store.inLane(scope, value ? 'put' : 'delete', work);
 }
 
 async function replace(store: Store, scope: Scope, value?: Uint8Array): Promise<WriteResult> {

@@ -18,11 +18,21 @@ const LOOPBACK = /^(localhost|::1|127(\.\d+){3})$/;
 /** Opens channels with the client's TLS settings, and supplies the header with its token. */
 export class Credentials {
   private readonly authority: Buffer | undefined;
-  private readonly token: string | undefined;
+  private token: string | undefined;
 
-  constructor(settings: Settings) {
+  constructor(private readonly settings: Settings) {
     this.token = settings.token ? checkedToken(settings.token) : undefined;
     this.authority = settings.ca === undefined ? undefined : readPem(settings.ca, 'CERTIFICATE', 'kvctl cert show');
+    // An unusable certificate is reported now rather than at the first call.
+    this.readIdentity();
+  }
+
+  rotateToken(token: string, seeds: readonly string[]): void {
+    if (typeof token !== 'string' || !token.trim()) {
+      throw new TypeError('the new token must be a string that is not empty; the client keeps its present token');
+    }
+    for (const seed of seeds) this.requireProtection(seed);
+    this.token = checkedToken(token);
   }
 
   /** Returns the headers for calls to a node. It throws if they would expose the token. */
@@ -42,7 +52,8 @@ export class Credentials {
     // Node.js sends no IP address as the server's name, but the certificate must still name the real host.
     const host = hostOf(address);
     const serverName = isIP(host) ? 'localhost' : host;
-    const credentials = grpc.credentials.createSsl(this.authority, null, null, {
+    const identity = this.readIdentity();
+    const credentials = grpc.credentials.createSsl(this.authority, identity?.key, identity?.cert, {
       checkServerIdentity: (_, certificate) => tls.checkServerIdentity(host, certificate),
     });
     return new grpc.Client(target, credentials, { ...CHANNEL_OPTIONS, 'grpc.ssl_target_name_override': serverName });
@@ -52,6 +63,24 @@ export class Credentials {
     if (!this.authority && !LOOPBACK.test(hostOf(address))) {
       throw new Error('the token would travel in plaintext; set ca');
     }
+  }
+
+  /** Reads the client certificate. Every new connection does so, and thereby picks up a renewed one. */
+  private readIdentity(): { cert: Buffer; key: Buffer } | undefined {
+    const { certificate, certificateKey } = this.settings;
+    if (certificate === undefined) return undefined;
+    const keyFile = certificateKey ?? certificate;
+    const identity = {
+      cert: readPem(certificate, 'CERTIFICATE', 'kvctl cert client'),
+      key: readPem(keyFile, 'PRIVATE KEY', 'kvctl cert client'),
+    };
+    try {
+      tls.createSecureContext(identity);
+    } catch (cause) {
+      const problem = `the certificate in ${certificate} cannot be used with the key in ${keyFile}`;
+      throw new Error(`${problem}: ${String(cause)}; issue a new one with 'kvctl cert client'`, { cause });
+    }
+    return identity;
   }
 }
 

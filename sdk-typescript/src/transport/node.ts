@@ -2,6 +2,7 @@ import type { Counters } from '../counters.js';
 import { QuorateError } from '../errors.js';
 import type { PipelineResponse_Greeting } from '../generated/quorate/kv/v1/kv_service.js';
 import { payloadBytes } from '../protocol.js';
+import { warnOnce } from '../warnings.js';
 import type { Attempt } from './attempt.js';
 import type { Credentials } from './credentials.js';
 import { Pipeline, type PipelineOwner } from './pipeline.js';
@@ -11,6 +12,7 @@ const MAX_QUEUED = 4096;
 const MAX_BATCH_OPERATIONS = 1024;
 const FULL_BATCH_BYTES = 1 << 20;
 const PROBE_INTERVAL_MILLIS = 1000;
+const RENEWAL_INTERVAL_MILLIS = 1000;
 
 /** What a node needs from its client. */
 export interface NodeHost {
@@ -35,6 +37,12 @@ export class Node implements PipelineOwner {
   private readonly queue: Attempt[] = [];
   private nextProbeAt = 0;
   private active: Pipeline | undefined;
+  /** A stream with a new token. It becomes the active one when the node greets on it. */
+  private successor: Pipeline | undefined;
+  /** Streams with earlier tokens. Each is closed once its attempts have their answers. */
+  private readonly retired = new Set<Pipeline>();
+  /** If the node has refused the new token, it is offered again from this time on. */
+  private nextRenewalAt: number | undefined;
 
   constructor(
     private readonly host: NodeHost,
@@ -68,13 +76,27 @@ export class Node implements PipelineOwner {
       attempt.end(new QuorateError('OVERLOADED', message));
       return;
     }
+    if (this.nextRenewalAt !== undefined && !this.successor && performance.now() >= this.nextRenewalAt) {
+      this.successor = this.open();
+    }
     this.queue.push(attempt);
     this.active ??= this.open();
     this.flushSoon();
   }
 
+  /** Replaces the stream of a connected node, because a stream keeps the token that it was opened with. */
+  renew(): void {
+    this.successor?.close(new Error('the token has changed again'));
+    this.nextRenewalAt = undefined;
+    this.successor = this.open();
+  }
+
   /** Closes the connection, and fails all attempts that were sent or queued. */
   disconnect(cause: Error): void {
+    for (const pipeline of [this.successor, ...this.retired]) pipeline?.close(new Error(cause.message));
+    this.retired.clear();
+    this.successor = undefined;
+    this.nextRenewalAt = undefined;
     this.active?.close(cause);
     this.active?.channel.close();
     this.active = undefined;
@@ -87,19 +109,47 @@ export class Node implements PipelineOwner {
   onMessage(pipeline: Pipeline, epoch: bigint): void {
     this.messagesReceived++;
     this.troubled = false;
+    if (pipeline === this.successor) this.promoteSuccessor();
+    for (const old of this.retired) {
+      if (old.idle) this.discard(old, new Error('the token has changed'));
+    }
     if (epoch > this.host.ring.epoch) this.host.refresh(this);
     this.flushSoon();
   }
 
   onEnd(pipeline: Pipeline, cause: Error): void {
-    if (pipeline === this.active) this.disconnect(cause);
+    if (pipeline === this.active && !this.successor) {
+      this.disconnect(cause);
+      return;
+    }
+    if (pipeline === this.active) {
+      this.promoteSuccessor();
+    } else if (pipeline === this.successor) {
+      this.successor = undefined;
+      this.nextRenewalAt = performance.now() + RENEWAL_INTERVAL_MILLIS;
+      warnOnce(`${this.address} has not accepted the new token yet, so its calls still use the earlier one`);
+    }
+    this.discard(pipeline, cause);
+    this.flushSoon();
+  }
+
+  private promoteSuccessor(): void {
+    if (this.active) this.retired.add(this.active);
+    this.active = this.successor;
+    this.successor = undefined;
+    this.nextRenewalAt = undefined;
+  }
+
+  private discard(pipeline: Pipeline, cause: Error): void {
+    pipeline.close(cause);
+    this.retired.delete(pipeline);
   }
 
   /** Opens a stream. Each connection gets a new channel, so that gRPC's backoff never delays a reconnection. */
   private open(): Pipeline | undefined {
     try {
       const metadata = this.host.credentials.metadataFor(this.address);
-      const channel = this.host.credentials.openChannel(this.address);
+      const channel = this.active?.channel ?? this.host.credentials.openChannel(this.address);
       this.host.connected.add(this);
       return new Pipeline(this, channel, metadata);
     } catch (cause) {
@@ -110,6 +160,8 @@ export class Node implements PipelineOwner {
 
   /** The stream that takes new attempts, if there is one. */
   private get writable(): Pipeline | undefined {
+    // Attempts wait for the node's first verdict on a new token, so that calls made after a rotation use that token.
+    if (this.successor && this.nextRenewalAt === undefined) return undefined;
     return this.active;
   }
 

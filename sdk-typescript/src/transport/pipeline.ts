@@ -62,6 +62,10 @@ export class Pipeline {
     this.stream.on('end', () => setImmediate(ended, new Error('the node has ended the stream')));
   }
 
+  get idle(): boolean {
+    return this.inFlight.size === 0 && this.unaryCalls.size === 0;
+  }
+
   /** Sends the attempts, and calls `written` when gRPC is ready for more. */
   send(attempts: readonly Attempt[], written: () => void): void {
     const operations: PipelineRequest_Operation[] = [];
