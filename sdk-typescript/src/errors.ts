@@ -1,3 +1,4 @@
+import { brand } from './brand.js';
 import { RETRYABLE } from './reasons.js';
 
 /**
@@ -30,6 +31,7 @@ export class QuorateError extends Error {
     this.retryable = RETRYABLE.has(reason);
   }
 }
+brand(QuorateError, 'QuorateError');
 
 /**
  * The failure of a call for many keys. `errors` has one error for each key that failed, and `values` has what `getMany`
@@ -43,6 +45,7 @@ export class ManyKeysError<T = unknown, K = string> extends AggregateError {
     super(errors, `${errors.length} keys have failed`);
   }
 }
+brand(ManyKeysError, 'ManyKeysError');
 
 /** Returns whether a write failed for one of these reasons and was certainly not applied. */
 export function refused(error: unknown, ...reasons: string[]): boolean {

@@ -1,0 +1,43 @@
+// Packs the SDK, installs it in a copy of test/consumer, and runs that project as its author would.
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { test } from 'node:test';
+import { FakeNode } from './fake-node.js';
+
+void test('the packed package', async (context) => {
+  const project = mkdtempSync(join(tmpdir(), 'quorate-'));
+  context.after(() => rmSync(project, { recursive: true }));
+  cpSync('test/consumer', project, { recursive: true });
+
+  const env = { ...process.env, SEED: await new FakeNode().listen(context), PROTO: resolve('../proto/src/main/proto') };
+  const run = (command: string, ...args: string[]) =>
+    new Promise<string>((resolve, reject) => {
+      execFile(command, args, { cwd: project, env }, (error, stdout) => {
+        if (error) reject(new Error(`${error.message}\n${stdout}`));
+        else resolve(stdout.trim());
+      });
+    });
+  const archive = await run('npm', 'pack', '--silent', '--ignore-scripts', resolve('.'));
+  await run('npm', 'install', '--ignore-scripts', '--no-audit', '--prefer-offline', `./${archive}`);
+
+  await context.test('has types for ES modules and CommonJS, which need no other package', async () => {
+    const tsc = [resolve('node_modules/typescript/bin/tsc'), '--project', '.'];
+    assert.equal(await run('node', ...tsc), '');
+    assert.equal(await run('node', ...tsc, '--noEmit', '--module', 'commonjs', '--moduleResolution', 'node10'), '');
+  });
+
+  await context.test('gives import and require the same classes, beside stubs of the same messages', async () => {
+    // Early releases of Node.js 20 cannot require an ES module.
+    const flags = ['--no-experimental-require-module'].filter((flag) => process.allowedNodeEnvironmentFlags.has(flag));
+    assert.equal(await run('node', ...flags, 'main.mjs'), 'book pen fake');
+  });
+
+  await context.test('works in Jest without configuration, and in its mode for ES modules', async () => {
+    const jest = ['node_modules/jest/bin/jest.js', '--json', '--runInBand', '--cacheDirectory=cache'];
+    assert.match(await run('node', ...jest, 'require.test.cjs'), /"numPassedTests":3,/);
+    assert.match(await run('node', '--experimental-vm-modules', ...jest, 'import.test.mjs'), /"numPassedTests":1,/);
+  });
+});
