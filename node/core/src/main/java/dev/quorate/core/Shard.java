@@ -30,8 +30,8 @@ import dev.quorate.core.replica.ReplicaSide;
 import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.replica.ScanPages;
 import dev.quorate.core.ring.ShardRange;
+import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Capacity;
-import dev.quorate.core.runtime.LoopLag;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Punctuality;
 import dev.quorate.core.scaling.WorkSample;
@@ -97,16 +97,25 @@ public final class Shard {
                 range,
                 rules);
         ReplicaSide side = new ReplicaSide(replica, capacity);
-        LoopLag lag = new LoopLag(node.clock(), node.timers(), node.metrics());
-        this.coordinator = new Coordinator(replica, side, mint, capacity, ports.compression(), config.clusterKey());
-        this.hints = new HintDelivery(replica, config.handoff(), lag);
-        this.antiEntropy =
-                new AntiEntropy(replica, side, config.antiEntropy(), lag, hints.begunAfter(), hints::isUnderWayWith);
-        this.transfers = new Transfers(replica, config.transfer(), antiEntropy);
-        this.links = new Links(replica, config.links(), ports.links(), lag);
+        BackgroundThrottle throttle = new BackgroundThrottle(
+                node.clock(),
+                node.loop(),
+                node.timers(),
+                capacity,
+                () -> new BackgroundThrottle.StorageLoad(
+                        node.storage().load(), node.storage().isFlushing()),
+                replica.work()::operations,
+                node.metrics());
+        this.coordinator =
+                new Coordinator(replica, side, mint, capacity, throttle, ports.compression(), config.clusterKey());
+        this.hints = new HintDelivery(replica, config.handoff(), throttle);
+        this.antiEntropy = new AntiEntropy(
+                replica, side, config.antiEntropy(), throttle, hints.begunAfter(), hints::isUnderWayWith);
+        this.transfers = new Transfers(replica, config.transfer(), antiEntropy, throttle);
+        this.links = new Links(replica, config.links(), ports.links(), throttle);
         this.linkReceiver = new LinkReceiver(replica, side);
-        this.collector = new Collector(replica, config.clusterNumber(), links, lag, this::onPeerRequest);
-        this.scanPages = new ScanPages(replica, capacity);
+        this.collector = new Collector(replica, config.clusterNumber(), links, throttle, this::onPeerRequest);
+        this.scanPages = new ScanPages(replica, throttle);
         this.refusedOverloaded =
                 node.metrics().counter("operations_refused_total", "Client operations refused: too many");
     }

@@ -3,6 +3,7 @@ package dev.quorate.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Move;
@@ -50,6 +51,34 @@ class ManyTransfersTest {
 
         assertThat(cluster.committedRing().moves()).isEmpty();
         assertThat(records(FOURTH)).isEqualTo(KEYS);
+    }
+
+    @Test
+    void aNodeWithManyClientsBeginsFourMovesInThreeSecondsAndTheRestOnceTheyAreGone() {
+        countReads(10_000);
+        moveAll(slot -> 0, FOURTH);
+
+        readOnTheFirstNode(Duration.ofSeconds(2));
+        assertThat(cluster.committedRing().moves()).hasSize(SLOTS - 4);
+        readOnTheFirstNode(Duration.ofSeconds(3));
+        assertThat(cluster.committedRing().moves()).hasSize(SLOTS - 8);
+
+        cluster.pass(ALL_SLOTS.plusSeconds(5));
+        assertThat(cluster.committedRing().moves()).isEmpty();
+    }
+
+    /** Counts 5,000 reads a second. */
+    private void readOnTheFirstNode(Duration time) {
+        for (long millis = 0; millis < time.toMillis(); millis += 10) {
+            countReads(50);
+            cluster.pass(Duration.ofMillis(10));
+        }
+    }
+
+    private void countReads(int reads) {
+        for (int read = 0; read < reads; read++) {
+            cluster.node(FIRST).core().shard().replica().work().read(KeyHash.LOWEST, 0);
+        }
     }
 
     @Test

@@ -119,28 +119,11 @@ class ScanTest {
     }
 
     @Test
-    void makesPausesOnlyWhileTheNodeServesOtherRequests() {
-        fill("", "k", 600);
-        ClientScan whole = scan("", "", Detail.KEY, 1000, Bytes.EMPTY);
-        CompletableFuture<?> beside =
-                cluster.node(world.a).core().router().scan(whole, null).toCompletableFuture();
-        cluster.pass(Duration.ofMillis(15));
-        assertThat(beside).isNotDone();
-        cluster.pass(Duration.ofSeconds(1));
-        assertThat(beside).isCompleted();
-
-        CompletableFuture<?> alone =
-                cluster.node(world.a).core().router().scan(whole, null).toCompletableFuture();
-        cluster.pass(Duration.ofMillis(15));
-        assertThat(alone).isCompleted();
-    }
-
-    @Test
-    void isSlowDuringAFlushUnlessItLastsOrTimeIsShort() {
+    void isSlowWhileQueuesAreHalfFullUnlessThatLastsOrTimeIsShort() {
         fill("", "k", 600);
         assertThat(millisOfAPage(null)).isLessThan(100);
 
-        cluster.nodes().forEach(node -> node.storage.flushing = true);
+        cluster.nodes().forEach(node -> node.storage.load = 50);
         assertThat(millisOfAPage(null)).isGreaterThanOrEqualTo(200);
         assertThat(millisOfAPage(Duration.ofMillis(40))).isLessThan(40);
         for (int millis = 0; millis < 10_000; ) {
@@ -153,9 +136,9 @@ class ScanTest {
     }
 
     @Test
-    void ofFewRecordsIsHardlySlowerDuringAFlush() {
+    void ofFewRecordsIsHardlySlowerWhileQueuesAreHalfFull() {
         fill("", "k", 20);
-        cluster.nodes().forEach(node -> node.storage.flushing = true);
+        cluster.nodes().forEach(node -> node.storage.load = 50);
 
         assertThat(millisOfAPage(null)).isLessThan(100);
     }
@@ -176,10 +159,10 @@ class ScanTest {
     }
 
     @Test
-    void manyScansAreAnsweredWhileTheOwnersFlush() {
+    void manyScansAreAnsweredWhileQueuesAreHalfFull() {
         fill("", "k", 600);
         millisOfAPage(null);
-        cluster.nodes().forEach(node -> node.storage.flushing = true);
+        cluster.nodes().forEach(node -> node.storage.load = 50);
 
         List<CompletableFuture<Result<ScanAnswer>>> pages = IntStream.range(0, 100)
                 .mapToObj(each -> cluster.node(world.a)
@@ -267,9 +250,30 @@ class ScanTest {
     }
 
     @Test
-    void waitsWhileTheQueuesOfTheOwnersAreHalfFull() {
+    void endsThoughTheQueuesOfTheOwnersStayFull() {
+        List<String> keys = fill("", "k", 600);
+        cluster.nodes().forEach(node -> node.storage.load = 100);
+
+        assertThat(names("", "", 1000, () -> {})).containsExactlyInAnyOrderElementsOf(keys);
+    }
+
+    @Test
+    void isRefusedIfItsTurnWouldComeAfterItsTimeout() {
+        fill("", "k", 600);
         cluster.nodes().forEach(node -> node.storage.load = 50);
 
-        assertThat(refusal(scan("", "", Detail.KEY, 10, Bytes.EMPTY)).kind()).isEqualTo(Failure.Kind.OVERLOADED);
+        List<CompletableFuture<Result<ScanAnswer>>> pages = IntStream.range(0, 100)
+                .mapToObj(each -> cluster.node(world.a)
+                        .core()
+                        .router()
+                        .scan(scan("", "", Detail.KEY, 1000, Bytes.EMPTY), Duration.ofMillis(20))
+                        .toCompletableFuture())
+                .toList();
+        cluster.pass(Duration.ofMillis(40));
+
+        assertThat(pages)
+                .allMatch(CompletableFuture::isDone)
+                .anyMatch(page ->
+                        page.join().match(answer -> false, failure -> failure.kind() == Failure.Kind.OVERLOADED));
     }
 }

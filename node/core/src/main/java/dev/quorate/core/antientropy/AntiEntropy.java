@@ -9,8 +9,10 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicaSide;
 import dev.quorate.core.ring.SlotTable;
-import dev.quorate.core.runtime.LoopLag;
+import dev.quorate.core.runtime.BackgroundActivity;
+import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.runtime.RateRange;
 import dev.quorate.core.storage.LeafSums;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,12 +41,12 @@ public final class AntiEntropy {
 
     private static final int MAX_DOUBLINGS = 20;
 
+    /** Without pressure, exchanges are so many times faster while reads wait for them. */
+    private static final int RECOVERY_SPEEDUP = 4;
+
     private final ExchangeSide side;
     private final LocalReplica local;
     private final NodeContext node;
-    private final Pace pace;
-    private final Pace recoveringPace;
-    private final Pace copyPace;
     private final ExchangeResponder responder;
     private final Scrub scrub;
     private final Duration hintsBeginAfter;
@@ -70,17 +72,21 @@ public final class AntiEntropy {
             LocalReplica local,
             ReplicaSide replicaSide,
             AntiEntropyConfig config,
-            LoopLag lag,
+            BackgroundThrottle throttle,
             Duration hintsBeginAfter,
             Predicate<NodeId> hintsUnderWay) {
-        this.side = new ExchangeSide(local, replicaSide, config, lag);
+        this.side = new ExchangeSide(local, replicaSide, config, throttle);
         this.local = local;
         this.node = local.node();
         this.hintsBeginAfter = hintsBeginAfter;
         this.hintsUnderWay = hintsUnderWay;
-        this.pace = new Pace(node.clock(), local.range(), config);
-        this.recoveringPace = Pace.inAHurry(node.clock(), local.range(), config);
-        this.copyPace = new Pace(node.clock(), local.range(), config);
+        double keys = local.range().share(config.keysPerSecond());
+        double bytes = (double) local.range().share(config.bytesPerSecond());
+        throttle.limit(BackgroundActivity.REPAIR, RateRange.fixed(keys), RateRange.fixed(bytes));
+        throttle.limit(
+                BackgroundActivity.RECOVERY,
+                new RateRange(keys, RECOVERY_SPEEDUP * keys),
+                new RateRange(bytes, RECOVERY_SPEEDUP * bytes));
         this.responder = new ExchangeResponder(local);
         this.scrub = new Scrub(side, this::repairSoon);
         Duration fine = side.config().interval().dividedBy(4);
@@ -181,15 +187,9 @@ public final class AntiEntropy {
      */
     public SlotCopy copySlot(
             NodeId peer, int slot, MoveAttempt moveAttempt, boolean everyKey, Consumer<SlotCopy> done) {
-        SlotCopy copy = new SlotCopy(side, copyPace, peer, slot, moveAttempt, everyKey, this::repairDamaged, done);
+        SlotCopy copy = new SlotCopy(side, peer, slot, moveAttempt, everyKey, this::repairDamaged, done);
         copy.begin();
         return copy;
-    }
-
-    /** Sets the limits of all copies together; exchanges have limits of their own. The node makes {@code atOnce} copies at most. */
-    public void paceCopies(int keysPerSecond, long bytesPerSecond, int atOnce) {
-        copyPace.set(
-                keysPerSecond, bytesPerSecond, Math.min(atOnce, local.range().loops()));
     }
 
     /**
@@ -322,8 +322,8 @@ public final class AntiEntropy {
         void begin() {
             List<Integer> pending = local.recovering().pendingWith(id);
             Exchange begun = pending.isEmpty()
-                    ? new Exchange(side, pace, id, shared, Exchange.Order.ONE_BY_ONE, this::ended)
-                    : new Exchange(side, recoveringPace, id, pending, orderOfRecovering(), this::ended);
+                    ? new Exchange(side, id, shared, Exchange.Order.ONE_BY_ONE, this::ended)
+                    : new Exchange(side, id, pending, orderOfRecovering(), this::ended);
             Check.state(exchange == null, "a second exchange with %s", id);
             exchange = begun;
             repairUnderWay |= repairAsked;

@@ -8,6 +8,7 @@ import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.MerkleTree;
 import java.time.Duration;
@@ -71,8 +72,7 @@ final class Exchange {
 
     private static final int RECORDS_AT_A_TIME = 4096;
 
-    static final Duration BUSY_PAUSE = Duration.ofMillis(100);
-    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(5);
+    private static final Duration BUSY_PAUSE = Duration.ofMillis(100);
 
     // Also for its slots and pages.
     final ExchangeSide side;
@@ -83,7 +83,7 @@ final class Exchange {
 
     private final LocalReplica local;
     private final NodeContext node;
-    private final Pace pace;
+    private final BackgroundActivity activity;
     private final NodeId peer;
     private final List<Integer> slots;
 
@@ -103,23 +103,18 @@ final class Exchange {
     private long busySinceNanos;
     private boolean ended;
 
-    Exchange(ExchangeSide side, Pace pace, NodeId peer, List<Integer> slots, Order order, Ending ending) {
-        this(side, pace, peer, slots, order, null, ending);
+    Exchange(ExchangeSide side, NodeId peer, List<Integer> slots, Order order, Ending ending) {
+        this(side, peer, slots, order, null, ending);
     }
 
     /** @param copy for which this exchange is made; null if it only makes replicas equal */
-    Exchange(
-            ExchangeSide side,
-            Pace pace,
-            NodeId peer,
-            List<Integer> slots,
-            Order order,
-            @Nullable SlotCopy copy,
-            Ending ending) {
+    Exchange(ExchangeSide side, NodeId peer, List<Integer> slots, Order order, @Nullable SlotCopy copy, Ending ending) {
         this.side = side;
         this.local = side.local();
         this.node = local.node();
-        this.pace = pace;
+        this.activity = copy != null
+                ? BackgroundActivity.TRANSFER
+                : order.isRecovering() ? BackgroundActivity.RECOVERY : BackgroundActivity.REPAIR;
         this.peer = peer;
         this.slots = slots;
         this.order = order;
@@ -326,21 +321,13 @@ final class Exchange {
         });
     }
 
-    /** Continues when the pace allows it, and only after other work had a turn on the loop. */
+    /** Continues when the throttle allows it, and only after other work had a turn on the loop. */
     void pauseAfter(int keys, long bytes, Runnable then) {
-        Duration pause = pace.pauseAfter(keys, bytes);
-        Runnable unlessEnded = () -> {
+        side.throttle().after(activity, keys, bytes, () -> {
             if (!ended) {
                 then.run();
             }
-        };
-        if (pause.compareTo(SHORTEST_PAUSE) < 0) {
-            // The pace counts the work all the same. Timers for thousands of small steps would take longer than the
-            // steps.
-            node.loop().execute(unlessEnded);
-        } else {
-            node.timers().after(pause, unlessEnded);
-        }
+        });
     }
 
     void incomplete(PeerReply reply) {

@@ -6,13 +6,14 @@ import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicaSide;
-import dev.quorate.core.runtime.LoopLag;
+import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.storage.MerkleTree;
 import dev.quorate.core.version.VersionedObject;
 import java.util.function.Consumer;
 
 /** This node's side of all its exchanges: the leaves that it shows, and how records enter and leave. Confined to the event loop. */
-record ExchangeSide(LocalReplica local, ReplicaSide replicaSide, AntiEntropyConfig config, LoopLag lag) {
+record ExchangeSide(
+        LocalReplica local, ReplicaSide replicaSide, AntiEntropyConfig config, BackgroundThrottle throttle) {
 
     int firstLeaf(int slot) {
         return MerkleTree.firstLeaf(slot, local.node().table().log2Slots());

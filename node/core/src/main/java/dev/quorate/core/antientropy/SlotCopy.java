@@ -24,7 +24,6 @@ public final class SlotCopy {
 
     SlotCopy(
             ExchangeSide side,
-            Pace pace,
             NodeId peer,
             int slot,
             MoveAttempt moveAttempt,
@@ -36,7 +35,7 @@ public final class SlotCopy {
         this.everyKey = everyKey;
         this.damagedLeaf = damagedLeaf;
         this.done = done;
-        this.exchange = new Exchange(side, pace, peer, List.of(slot), Exchange.Order.RECOVERING, this, this::ended);
+        this.exchange = new Exchange(side, peer, List.of(slot), Exchange.Order.RECOVERING, this, this::ended);
     }
 
     void begin() {

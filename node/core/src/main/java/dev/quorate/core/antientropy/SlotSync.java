@@ -14,7 +14,6 @@ import dev.quorate.core.storage.MerkleTree;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.StoredRecord;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -34,8 +33,6 @@ final class SlotSync {
 
     /** Reading and correcting a leaf costs about as much as comparing that many consecutive keys. */
     private static final int KEYS_OF_A_LEAF = 32;
-
-    private static final Duration BUSY_LAG = Duration.ofMillis(10);
 
     private final Exchange exchange;
     private final LocalReplica local;
@@ -104,7 +101,7 @@ final class SlotSync {
             if (result.outcome() == LeafRebuild.LeafState.CORRECTED) {
                 exchange.progress().leafCorrected();
             }
-            // The records that were read count for the pace like compared ones; there are thousands of leaves if a
+            // The records that were read count for the rate like compared ones; there are thousands of leaves if a
             // whole slot is wrong.
             exchange.pauseAfter(KEYS_OF_A_LEAF + result.records(), 0, () -> rebuild(unexplained, index + 1));
         });
@@ -198,22 +195,13 @@ final class SlotSync {
         } else {
             leavesPassed(range.first(), end, whole);
         }
-        Runnable next = () -> {
+        exchange.pauseAfter(keys, bytes, () -> {
             if (whole) {
                 nextRange();
             } else {
                 page(range.after(end));
             }
-        };
-        boolean busy = (copy != null || exchange.order.isRecovering())
-                && exchange.side.lag().average().compareTo(BUSY_LAG) > 0;
-        if (busy && copy != null) {
-            // This node is busy with clients' requests, and a copy of a slot is not urgent.
-            node.timers().after(Exchange.BUSY_PAUSE, () -> exchange.pauseAfter(keys, bytes, next));
-        } else {
-            int weight = busy ? Pace.HURRY : 1;
-            exchange.pauseAfter(keys * weight, bytes * weight, next);
-        }
+        });
     }
 
     private void leavesPassed(KeyHash from, KeyHash to, boolean whole) {

@@ -24,6 +24,7 @@ import dev.quorate.core.replica.Ownership;
 import dev.quorate.core.replica.ReplicaSide;
 import dev.quorate.core.replica.ValueCompression;
 import dev.quorate.core.ring.PreferenceList;
+import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.version.ContextToken;
@@ -60,6 +61,7 @@ public final class Coordinator {
             ReplicaSide replicaSide,
             DotMint mint,
             Capacity capacity,
+            BackgroundThrottle throttle,
             ValueCompression compression,
             Bytes clusterKey) {
         this.local = local;
@@ -73,7 +75,7 @@ public final class Coordinator {
         this.gate = new ClientGate(local, new ContextToken(clusterKey), compression, sizes, datacenter);
         this.reads = new ReadCoordinator(local, capacity, replicaSide, sizes, fallbacks, datacenter);
         this.writes = new WriteCoordinator(local, replicaSide, mint, sizes, fallbacks, datacenter, reads);
-        this.scans = new ScanCoordinator(local, gate, datacenter, capacity, new ScanToken(clusterKey));
+        this.scans = new ScanCoordinator(local, gate, datacenter, capacity, throttle, new ScanToken(clusterKey));
         this.asFallback =
                 node.metrics().counter("coordinated_for_owners_total", "Operations coordinated for unreachable owners");
         this.staleRing = node.metrics().counter("stale_ring_total", "Requests refused: outdated ring");

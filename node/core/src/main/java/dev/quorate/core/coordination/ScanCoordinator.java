@@ -21,8 +21,11 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.runtime.BackgroundActivity;
+import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.runtime.RateRange;
 import dev.quorate.core.version.ScanToken;
 import dev.quorate.core.version.Sibling;
 import java.time.Duration;
@@ -44,8 +47,19 @@ final class ScanCoordinator {
     private static final int PAGE_BYTES = 1 << 20;
     private static final Duration PAGE_TIME = Duration.ofMillis(200);
 
-    /** One at a time, an empty ring of 1024 slots would take seconds. */
-    private static final int MAX_SLOTS_AT_ONCE = 16;
+    /** Of each scan. The replicas limit all scans together. */
+    private static final RateRange KEYS_PER_SECOND = RateRange.atLeast(25_000);
+
+    /** Merging and signing a whole page at once would hold other clients up for milliseconds. */
+    private static final int KEYS_OF_A_STEP_BESIDE_CLIENTS = 192;
+
+    /** Hashes spread records evenly, so the slots of one step predict the size of so many times as many. */
+    private static final int WIDENING = 4;
+
+    // Each step takes a round trip. It asks for many slots if they have few records together, matching or not.
+    private static final int LARGE_SLOTS_AT_ONCE = 16;
+    private static final int SMALL_SLOTS_AT_ONCE = 256;
+    private static final int RECORDS_OF_SMALL_SLOTS = 2048;
 
     /** Before a slot is asked again whose owners are changing or busy. */
     private static final Duration RETRY = Duration.ofMillis(50);
@@ -57,17 +71,23 @@ final class ScanCoordinator {
     private final Capacity capacity;
     private final ScanToken tokens;
     private final Metrics.Counter pages;
-    private final ScanPace pace;
+    private final BackgroundThrottle throttle;
 
     ScanCoordinator(
-            LocalReplica local, ClientGate gate, LocalDatacenter datacenter, Capacity capacity, ScanToken tokens) {
+            LocalReplica local,
+            ClientGate gate,
+            LocalDatacenter datacenter,
+            Capacity capacity,
+            BackgroundThrottle throttle,
+            ScanToken tokens) {
         this.local = local;
         this.node = local.node();
         this.gate = gate;
         this.datacenter = datacenter;
         this.capacity = capacity;
         this.tokens = tokens;
-        this.pace = new ScanPace(node.clock(), () -> local.work().operations());
+        this.throttle = throttle;
+        throttle.limit(BackgroundActivity.SCAN, KEYS_PER_SECOND, RateRange.UNLIMITED);
         this.pages = node.metrics().counter("scan_pages_total", "Pages of scans coordinated");
     }
 
@@ -98,6 +118,19 @@ final class ScanCoordinator {
         return byReplicas.entrySet().stream()
                 .map(quorum -> new ScanQuorum(quorum.getKey(), quorum.getValue()))
                 .toList();
+    }
+
+    /** Judges the size of all slots by one that this shard holds completely. */
+    private int mostSlotsAtOnce() {
+        int log2Slots = node.table().log2Slots();
+        for (int slot = local.range().firstSlot(log2Slots); slot < local.range().endSlot(log2Slots); slot++) {
+            if (local.ownership().owns(slot) && !local.recovering().mayLackAny(slot)) {
+                long fitting =
+                        RECORDS_OF_SMALL_SLOTS / Math.max(1, local.root(slot).count());
+                return (int) Math.max(LARGE_SLOTS_AT_ONCE, Math.min(fitting, SMALL_SLOTS_AT_ONCE));
+            }
+        }
+        return LARGE_SLOTS_AT_ONCE;
     }
 
     private final class PageAttempt {
@@ -189,7 +222,7 @@ final class ScanCoordinator {
         private int keysOfAStep() {
             return Math.min(
                     pageSize - keys.size(),
-                    capacity.operations() > 1 || pace.isBesideClients() ? pace.keysOfAStep() : pageSize);
+                    capacity.operations() > 1 || throttle.hasClients() ? KEYS_OF_A_STEP_BESIDE_CLIENTS : pageSize);
         }
 
         private static long bytesOf(Result<SlotPage> result) {
@@ -216,19 +249,19 @@ final class ScanCoordinator {
                 answer(tokens.seal(identity, next));
                 return;
             }
-            // As many slots as the next step probably needs. The rest of a slot says nothing about that.
-            int needed = keysOfAStep() * results.size() / Math.max(1, keys.size() - before);
-            slotsAtOnce = complete && !withinASlot
-                    ? Math.max(1, Math.min(needed, Math.min(2 * slotsAtOnce, MAX_SLOTS_AT_ONCE)))
-                    : 1;
+            // The rest of a slot says nothing about the size of the next ones.
+            slotsAtOnce = complete && !withinASlot ? slotsAfter(results, keys.size() - before) : 1;
             withinASlot = !complete;
-            Duration pause = pace.pause(beganNanos, keys.size());
-            if (!pause.isZero()) {
-                // Not a timeout of the wheel, which is coarser than this pause.
-                node.loop().after(pause, this::askSlots);
-            } else {
-                node.loop().execute(this::askSlots);
-            }
+            throttle.afterUnshared(BackgroundActivity.SCAN, keys.size(), beganNanos, this::askSlots);
+        }
+
+        /** As many slots as the next step probably needs, after these have given so many keys. */
+        private int slotsAfter(List<Result<SlotPage>> slots, int found) {
+            long foundBytes = slots.stream().mapToLong(PageAttempt::bytesOf).sum();
+            long forKeys = found == 0 ? Long.MAX_VALUE : (long) keysOfAStep() * slots.size() / found;
+            long forBytes = (PAGE_BYTES - bytes) * slots.size() / Math.max(1, foundBytes);
+            int needed = (int) Math.max(1, Math.min(Math.min(forKeys, forBytes), (long) WIDENING * slots.size()));
+            return needed <= LARGE_SLOTS_AT_ONCE ? needed : Math.min(needed, mostSlotsAtOnce());
         }
 
         private void take(SlotPage page) {
@@ -299,7 +332,6 @@ final class ScanCoordinator {
         }
 
         private void answer(Bytes token) {
-            pace.pageEnded(beganNanos, keys.size());
             finish(Result.of(new ScanAnswer(keys, token)));
         }
 

@@ -63,7 +63,7 @@ final class SlotScan {
         this.done = done;
         this.row = node.table().owners(local.ownership().slot(request.first()));
         this.spare = new ArrayList<>(row.stream().filter(node::reachable).toList());
-        // Every owner takes its share: the pace of a replica limits a scan, not the network.
+        // Every owner takes its share: reading the records limits a scan, not the network.
         Collections.rotate(spare, node.random().nextInt(row.size()));
         datacenter.sortNearFirst(spare);
     }

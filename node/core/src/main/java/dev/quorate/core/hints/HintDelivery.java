@@ -9,9 +9,9 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotTable;
+import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Clock;
 import dev.quorate.core.runtime.HybridClock;
-import dev.quorate.core.runtime.LoopLag;
 import dev.quorate.core.storage.HintTable;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -79,7 +79,7 @@ public final class HintDelivery {
     private final LocalReplica local;
     private final NodeContext node;
     private final HintConfig config;
-    private final LoopLag lag;
+    private final BackgroundThrottle throttle;
     private final HintCounters counters;
     private final HintIntake intake;
     private final SortedMap<NodeId, Target> targets = new TreeMap<>();
@@ -89,14 +89,14 @@ public final class HintDelivery {
     private int passes;
     private int givingUp;
 
-    public HintDelivery(LocalReplica local, HintConfig config, LoopLag lag) {
+    public HintDelivery(LocalReplica local, HintConfig config, BackgroundThrottle throttle) {
         this.local = local;
         this.node = local.node();
         this.config = config;
-        this.lag = lag;
+        this.throttle = throttle;
         this.counters = new HintCounters(node.metrics());
         this.intake = new HintIntake(
-                config.shareOf(local.range()), node.clock(), local.hybridClock(), node.storage(), lag, node.metrics());
+                config.shareOf(local.range()), node.clock(), local.hybridClock(), throttle, node.metrics());
         node.ring().onChange(this::follow);
         node.metrics().gauge("hint_passes", "Owners receiving hints", () -> passes);
         node.metrics().gauge("hint_oldest_seconds", "Age of the oldest hint", this::oldestSeconds);
@@ -177,7 +177,7 @@ public final class HintDelivery {
         CompletableFuture<Purged> purged = new CompletableFuture<>();
         target.purges.add(() -> {
             HintPass pass = new HintPass(
-                    local, config, lag, counters, owner, HintPass.Purpose.PURGE, target.unmergeable, ended -> {
+                    local, config, throttle, counters, owner, HintPass.Purpose.PURGE, target.unmergeable, ended -> {
                         over(target, ended);
                         purged.complete(new Purged(ended.done(), ended.problem()));
                     });
@@ -293,7 +293,7 @@ public final class HintDelivery {
             turn = new NodeId(owner.number() + 1);
         }
         HintPass pass = new HintPass(
-                local, config, lag, counters, owner, purpose, target.unmergeable, ended -> over(target, ended));
+                local, config, throttle, counters, owner, purpose, target.unmergeable, ended -> over(target, ended));
         target.pass = pass;
         passes++;
         pass.start();

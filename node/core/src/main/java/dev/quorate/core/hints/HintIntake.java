@@ -3,11 +3,10 @@ package dev.quorate.core.hints;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Clock;
 import dev.quorate.core.runtime.HybridClock;
-import dev.quorate.core.runtime.LoopLag;
 import dev.quorate.core.runtime.Metrics;
-import dev.quorate.core.storage.Storage;
 import java.time.Duration;
 import java.util.TreeMap;
 
@@ -37,8 +36,7 @@ final class HintIntake {
     private final HintConfig config;
     private final Clock clock;
     private final HybridClock hybridClock;
-    private final Storage storage;
-    private final LoopLag lag;
+    private final BackgroundThrottle throttle;
     private final IntakeRate rate;
     private final TreeMap<NodeId, Long> leases = new TreeMap<>();
     private final Metrics.Counter granted;
@@ -49,13 +47,12 @@ final class HintIntake {
     private double bytes;
     private long accruedAtNanos;
 
-    HintIntake(HintConfig config, Clock clock, HybridClock hybridClock, Storage storage, LoopLag lag, Metrics metrics) {
+    HintIntake(HintConfig config, Clock clock, HybridClock hybridClock, BackgroundThrottle throttle, Metrics metrics) {
         this.config = config;
-        this.lag = lag;
+        this.throttle = throttle;
         this.rate = new IntakeRate(clock, config.keysPerSecond());
         this.clock = clock;
         this.hybridClock = hybridClock;
-        this.storage = storage;
         this.granted = metrics.counter("hint_keys_granted_total", "Hints that peers could deliver");
         this.putOff = metrics.counter("hint_senders_put_off_total", "Deliveries to this node postponed");
         this.accruedAtNanos = clock.nanos();
@@ -71,13 +68,12 @@ final class HintIntake {
     }
 
     PeerReply.HintCredits grant(NodeId sender, PeerRequest.AskHintCredits asked) {
-        int load = storage.load();
-        rate.look(load, lag.average());
+        rate.look(throttle.pressure());
         everAsked = true;
         askedAtNanos = clock.nanos();
         accrue();
         expireLeases();
-        if (load >= IntakeRate.BUSY_LOAD) {
+        if (throttle.isStorageBusy()) {
             return putOff(BUSY_PAUSE);
         }
         if (!leases.containsKey(sender) && leases.size() >= config.senders()) {

@@ -10,8 +10,9 @@ import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.Ownership;
+import dev.quorate.core.runtime.BackgroundActivity;
+import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.HybridClock;
-import dev.quorate.core.runtime.LoopLag;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.HintTable;
@@ -59,7 +60,7 @@ final class HintPass {
     private final NodeContext node;
     private final Ownership ownership;
     private final HintConfig config;
-    private final LoopLag lag;
+    private final BackgroundThrottle throttle;
     private final HintCounters counters;
     private final NodeId owner;
     private final Purpose purpose;
@@ -86,7 +87,7 @@ final class HintPass {
     HintPass(
             LocalReplica local,
             HintConfig config,
-            LoopLag lag,
+            BackgroundThrottle throttle,
             HintCounters counters,
             NodeId owner,
             Purpose purpose,
@@ -96,7 +97,7 @@ final class HintPass {
         this.node = local.node();
         this.ownership = local.ownership();
         this.config = config;
-        this.lag = lag;
+        this.throttle = throttle;
         this.counters = counters;
         this.owner = owner;
         this.purpose = purpose;
@@ -172,10 +173,10 @@ final class HintPass {
     private void askForCredits() {
         // Reading, sending and dropping a hint costs this node as much as storing it costs the owner. So a busy node
         // pauses, but only for a time, so that the pass comes to an end.
-        if (!paused && lag.average().compareTo(IntakeRate.BUSY_LAG) > 0) {
+        if (!paused && throttle.isBusy()) {
             paused = true;
             counters.paused().increment();
-            node.timers().after(BUSY_PAUSE, this::next);
+            throttle.delay(BackgroundActivity.HINT_DELIVERY, BUSY_PAUSE, this::next);
             return;
         }
         paused = false;

@@ -10,10 +10,6 @@ import java.time.Duration;
  * value, so that delivery ends under any load. Confined to the event loop.
  */
 final class IntakeRate {
-    static final Duration EASY_LAG = Duration.ofMillis(5);
-    static final Duration BUSY_LAG = Duration.ofMillis(10);
-    static final int BUSY_LOAD = 50;
-
     private static final int LEAST_PART = 10;
     private static final double GROWTH = 1.1;
     private static final double CUT = 0.5;
@@ -41,10 +37,9 @@ final class IntakeRate {
     /**
      * Call whenever another node asks to deliver hints.
      *
-     * @param load of this node, 0 to 100
-     * @param lag of its event loop
+     * @param pressure of the throttle, 0 to 1
      */
-    void look(int load, Duration lag) {
+    void look(double pressure) {
         long nowNanos = clock.nanos();
         if (nowNanos - lookedAtNanos > FORGOTTEN_NANOS) {
             rate = least;
@@ -55,10 +50,10 @@ final class IntakeRate {
             return;
         }
         steppedAtNanos = nowNanos;
-        if (load >= BUSY_LOAD || lag.compareTo(BUSY_LAG) > 0) {
+        if (pressure >= 1) {
             rate = Math.max(least, rate * CUT);
             cuts++;
-        } else if (lag.compareTo(EASY_LAG) < 0) {
+        } else if (pressure == 0) {
             rate = Math.min(most, rate * GROWTH);
         }
     }

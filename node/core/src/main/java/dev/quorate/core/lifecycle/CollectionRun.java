@@ -9,6 +9,8 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.Testimony;
 import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.runtime.BackgroundActivity;
+import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.storage.DueTable;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -47,7 +49,7 @@ final class CollectionRun {
     private final NodeContext node;
     private final LifecycleRules rules;
     private final Duration floorTick;
-    private final BackgroundPace pace;
+    private final BackgroundThrottle throttle;
     private final ClusterCalls calls;
     private final List<Integer> clusters;
     private final List<Integer> links;
@@ -60,11 +62,16 @@ final class CollectionRun {
     private int postponed;
     private int oldestLeftSeconds = DueTable.NEVER;
 
-    CollectionRun(LocalReplica local, int ownCluster, BackgroundPace pace, ClusterCalls calls, Candidates candidates) {
+    CollectionRun(
+            LocalReplica local,
+            int ownCluster,
+            BackgroundThrottle throttle,
+            ClusterCalls calls,
+            Candidates candidates) {
         this.node = local.node();
         this.rules = local.rules().lifecycle();
         this.floorTick = local.lifetimes().config().floorTick();
-        this.pace = pace;
+        this.throttle = throttle;
         this.calls = calls;
         this.links = MemberPoll.linksOf(node.ring().state());
         this.clusters = Stream.concat(Stream.of(ownCluster), rules.linksToAsk(links).stream())
@@ -115,7 +122,7 @@ final class CollectionRun {
             if (!positions.isEmpty()) {
                 vouched.add(new VouchedBatch(batch, positions, answers));
             }
-            pace.after(batch.size(), 0, this::askFirst);
+            throttle.after(BackgroundActivity.COLLECTION, batch.size(), 0, this::askFirst);
         });
     }
 
@@ -192,7 +199,8 @@ final class CollectionRun {
     private void collect(BitSet confirmed) {
         VouchedBatch first = vouched.remove();
         postpone(first.batch, first.positions.cardinality() - confirmed.cardinality());
-        Runnable next = () -> pace.after(first.batch.size() + confirmed.cardinality(), 0, this::askAgain);
+        Runnable next = () -> throttle.after(
+                BackgroundActivity.COLLECTION, first.batch.size() + confirmed.cardinality(), 0, this::askAgain);
         if (confirmed.isEmpty()) {
             next.run();
         } else {

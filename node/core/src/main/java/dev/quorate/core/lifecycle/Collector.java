@@ -11,8 +11,10 @@ import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
-import dev.quorate.core.runtime.LoopLag;
+import dev.quorate.core.runtime.BackgroundActivity;
+import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.runtime.RateRange;
 import dev.quorate.core.storage.DueTable;
 import dev.quorate.core.storage.ShardEntries;
 import java.time.Duration;
@@ -44,6 +46,13 @@ public final class Collector {
         }
     }
 
+    // The maximum rates of a node, for collection and for sweeps.
+    private static final int KEYS_PER_SECOND = 50_000;
+    private static final int BYTES_PER_SECOND = 32 << 20;
+
+    /** A busy node keeps this share of the rates. If it stopped, its disk would fill. */
+    private static final double MINIMUM_SHARE = 0.25;
+
     private final LocalReplica local;
     private final NodeContext node;
     private final LifecycleConfig config;
@@ -51,7 +60,7 @@ public final class Collector {
     private final Links links;
     private final Vouching vouching;
     private final MemberPoll members;
-    private final BackgroundPace pace;
+    private final BackgroundThrottle throttle;
     private final Sweep sweep;
     private final Metrics.Counter postponed;
     private DueTable.@Nullable Reminder walked;
@@ -61,7 +70,7 @@ public final class Collector {
     private SortedSet<Integer> inTheWay = new TreeSet<>();
 
     /** @param own this shard, as peers reach it */
-    public Collector(LocalReplica local, int ownCluster, Links links, LoopLag lag, OwnNode own) {
+    public Collector(LocalReplica local, int ownCluster, Links links, BackgroundThrottle throttle, OwnNode own) {
         this.local = local;
         this.node = local.node();
         this.config = local.lifetimes().config();
@@ -69,8 +78,9 @@ public final class Collector {
         this.links = links;
         this.vouching = new Vouching(local);
         this.members = new MemberPoll(local, own);
-        this.pace = new BackgroundPace(local, lag, true);
-        this.sweep = new Sweep(local, vouching, pace);
+        this.throttle = throttle;
+        limit(BackgroundActivity.SWEEP, MINIMUM_SHARE);
+        this.sweep = new Sweep(local, vouching, throttle);
         this.postponed =
                 node.metrics().counter("tombstones_postponed_total", "Keys that a collection left for the next one");
         node.metrics()
@@ -119,7 +129,8 @@ public final class Collector {
                         .linksToAsk(MemberPoll.linksOf(node.ring().state()))
                         .stream()
                         .allMatch(links::isOpen);
-        DueWalk walk = new DueWalk(local, vouching, pace(), gathers, gathers ? null : walked);
+        limitCollection();
+        DueWalk walk = new DueWalk(local, vouching, throttle, gathers, gathers ? null : walked);
         walk.run(() -> {
             walked = walk.position();
             behind = walk.isFull();
@@ -131,7 +142,8 @@ public final class Collector {
                 walkLater();
                 return;
             }
-            CollectionRun run = new CollectionRun(local, ownCluster, pace(), this::take, walk.candidates());
+            limitCollection();
+            CollectionRun run = new CollectionRun(local, ownCluster, throttle, this::take, walk.candidates());
             run.run(() -> {
                 postponed.add(run.postponed());
                 oldestLeftSeconds = Math.min(run.oldestLeftSeconds(), walk.oldestLeftSeconds());
@@ -148,8 +160,15 @@ public final class Collector {
         });
     }
 
-    private BackgroundPace pace() {
-        return behind ? pace.unyielding() : pace;
+    /** A collection that has fallen behind keeps its full rate, since the clients that keep the node busy are those that delete. */
+    private void limitCollection() {
+        limit(BackgroundActivity.COLLECTION, behind ? 1 : MINIMUM_SHARE);
+    }
+
+    private void limit(BackgroundActivity activity, double minimumShare) {
+        int keys = local.range().share(KEYS_PER_SECOND);
+        int bytes = local.range().share(BYTES_PER_SECOND);
+        throttle.limit(activity, new RateRange(minimumShare * keys, keys), new RateRange(minimumShare * bytes, bytes));
     }
 
     private void take(int cluster, PeerRequest.OfCollection step, Consumer<@Nullable PeerReply> then) {

@@ -4,6 +4,8 @@ import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.replica.Lifetimes;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.runtime.BackgroundActivity;
+import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.DueTable;
 import dev.quorate.core.storage.Lookup;
@@ -28,7 +30,7 @@ final class DueWalk {
     private final NodeContext node;
     private final Lifetimes lifetimes;
     private final Vouching vouching;
-    private final BackgroundPace pace;
+    private final BackgroundThrottle throttle;
     private final boolean gathers;
     private final int ripeSeconds;
     private final Candidates candidates = new Candidates();
@@ -43,14 +45,14 @@ final class DueWalk {
     DueWalk(
             LocalReplica local,
             Vouching vouching,
-            BackgroundPace pace,
+            BackgroundThrottle throttle,
             boolean gathers,
             DueTable.@Nullable Reminder after) {
         this.local = local;
         this.node = local.node();
         this.lifetimes = local.lifetimes();
         this.vouching = vouching;
-        this.pace = pace;
+        this.throttle = throttle;
         this.gathers = gathers;
         this.position = after;
         this.ripeSeconds = (int) Math.max(
@@ -99,7 +101,7 @@ final class DueWalk {
                         if (page.last() == null || isFull()) {
                             done.run();
                         } else {
-                            pace.after(reminders.size(), 0, () -> run(done));
+                            throttle.after(BackgroundActivity.COLLECTION, reminders.size(), 0, () -> run(done));
                         }
                     });
         });

@@ -7,6 +7,8 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.ShardRange;
+import dev.quorate.core.runtime.BackgroundActivity;
+import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.ShardEntries;
@@ -31,7 +33,7 @@ final class Sweep {
     private final LocalReplica local;
     private final NodeContext node;
     private final Vouching vouching;
-    private final BackgroundPace pace;
+    private final BackgroundThrottle throttle;
     // Goals number what a pass has to know: 1 for level 3, and one more for each dropped bucket.
     private int reached;
     private int goal;
@@ -40,11 +42,11 @@ final class Sweep {
     // Also until the stored position is read.
     private boolean running = true;
 
-    Sweep(LocalReplica local, Vouching vouching, BackgroundPace pace) {
+    Sweep(LocalReplica local, Vouching vouching, BackgroundThrottle throttle) {
         this.local = local;
         this.node = local.node();
         this.vouching = vouching;
-        this.pace = pace;
+        this.throttle = throttle;
         node.ring().onChange((before, now) -> wake());
         node.metrics()
                 .gauge(
@@ -148,7 +150,8 @@ final class Sweep {
         position = last == null ? Bytes.EMPTY : last;
         reached = last == null ? goal : reached;
         node.commitWithoutWaiting(batch.andPut(Table.META, KEY, encode(reached, goal, position)));
-        pace.after(
+        throttle.after(
+                BackgroundActivity.SWEEP,
                 page.entries().size(),
                 page.entries().stream()
                         .mapToLong(entry -> entry.value().length())

@@ -9,6 +9,8 @@ import dev.quorate.core.peer.Compared.LeafHash;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.runtime.BackgroundActivity;
+import dev.quorate.core.runtime.RateRange;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.LeafSums;
@@ -17,7 +19,6 @@ import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.version.StoredRecord;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -36,10 +37,9 @@ import org.jspecify.annotations.Nullable;
 final class ComparisonRun {
     private static final Storage.ScanBudget PAGE = new Storage.ScanBudget(512, 256 << 10);
     private static final int SPANS_AT_A_TIME = 8;
-    /** With the page and the spans, this limits the keys that are read to 100,000 a second. */
-    private static final long PAUSE_PER_KEY_NANOS = 80_000;
+    /** Of each span. All spans together read at most 100,000 keys a second. */
+    static final RateRange KEYS_PER_SECOND = new RateRange(1_600, 12_500);
 
-    private static final int SLOWER_IF_BUSY = 8;
     private static final int MAX_WAITING_MARKS = 10_000;
 
     /** Leaves of one slot that one message can carry. Leaves are the same in all clusters, whatever their slots. */
@@ -236,9 +236,12 @@ final class ComparisonRun {
                 node.commitWithoutWaiting(batch);
             }
             listener.listed(read, sizes.size());
-            boolean busy = read > SLOWER_IF_BUSY && context.isBusy();
-            node.timers()
-                    .after(Duration.ofNanos(read * PAUSE_PER_KEY_NANOS * (busy ? SLOWER_IF_BUSY : 1)), this::nextPage);
+            context.throttle()
+                    .afterUnshared(
+                            BackgroundActivity.LINK_COMPARISON,
+                            read,
+                            node.clock().nanos(),
+                            this::nextPage);
         }
 
         private void complete() {

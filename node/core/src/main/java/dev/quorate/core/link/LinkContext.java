@@ -3,14 +3,11 @@ package dev.quorate.core.link;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.replica.LinkRules;
 import dev.quorate.core.replica.LocalReplica;
-import dev.quorate.core.runtime.LoopLag;
+import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Metrics;
-import java.time.Duration;
 
 /** What the parts of all links of one shard share. */
-record LinkContext(LocalReplica local, LinkConfig config, LoopLag loopLag, LinkCounters counters) {
-    private static final Duration BUSY_LAG = Duration.ofMillis(10);
-
+record LinkContext(LocalReplica local, LinkConfig config, BackgroundThrottle throttle, LinkCounters counters) {
     /** Summed over all links, and there even without one, so that alarms find them. */
     record LinkCounters(
             Metrics.Counter sentRecords,
@@ -36,10 +33,5 @@ record LinkContext(LocalReplica local, LinkConfig config, LoopLag loopLag, LinkC
 
     LinkRules rules() {
         return local.rules().links();
-    }
-
-    /** Whether clients wait for the event loop, so that work that is not urgent has to slow down. */
-    boolean isBusy() {
-        return loopLag.average().compareTo(BUSY_LAG) > 0;
     }
 }

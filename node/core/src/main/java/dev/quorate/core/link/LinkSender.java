@@ -99,7 +99,8 @@ final class LinkSender {
     }
 
     private void round() {
-        int ofBacklog = outbox.count(Stage.BACKLOG) > BACKLOG_A_BUSY_ROUND && context.isBusy()
+        int ofBacklog = outbox.count(Stage.BACKLOG) > BACKLOG_A_BUSY_ROUND
+                        && context.throttle().isBusy()
                 ? BACKLOG_A_BUSY_ROUND
                 : RECORDS_A_ROUND;
         long horizonNanos = node.clock().nanos() + 2 * ROUND.toNanos();

@@ -10,8 +10,10 @@ import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
-import dev.quorate.core.runtime.LoopLag;
+import dev.quorate.core.runtime.BackgroundActivity;
+import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.runtime.RateRange;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.MarkTable;
 import dev.quorate.core.storage.Storage;
@@ -34,11 +36,12 @@ public final class Links {
     private List<NodeId> reachable = List.of();
     private boolean ticking;
 
-    public Links(LocalReplica local, LinkConfig config, LinkTransport transport, LoopLag lag) {
+    public Links(LocalReplica local, LinkConfig config, LinkTransport transport, BackgroundThrottle throttle) {
+        throttle.limit(BackgroundActivity.LINK_COMPARISON, ComparisonRun.KEYS_PER_SECOND, RateRange.UNLIMITED);
         this.node = local.node();
         this.transport = transport;
         Metrics metrics = node.metrics();
-        this.context = new LinkContext(local, config, lag, new LinkContext.LinkCounters(metrics));
+        this.context = new LinkContext(local, config, throttle, new LinkContext.LinkCounters(metrics));
         metrics.gauge(
                 "link_lag_seconds",
                 "Age of the oldest write not arrived",

@@ -8,8 +8,10 @@ import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.peer.Compared.KeyedObject;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.runtime.BackgroundActivity;
+import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.runtime.RateRange;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.Storage;
@@ -23,97 +25,66 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Reads pages of this replica for scans, at a pace that leaves the loop and the disk to other requests. Confined to the event loop. */
+/** Reads pages of this replica for scans, when the throttle allows it. Confined to the event loop. */
 public final class ScanPages {
     /** For all scans together. Not divided among the loops of a node, since a scan is at one of them at a time. */
-    private static final int RECORDS_PER_SECOND = 50_000;
+    private static final RateRange RECORDS_PER_SECOND = RateRange.atLeast(50_000);
 
-    private static final int MAX_WAITING = 256;
+    private static final int MAX_WAITING = 512;
     private static final int PAGE_BYTES = 256 << 10;
 
     /** Records that are read even for a small page, since most may not match. */
     private static final int FEWEST_READ = 128;
 
-    /** Work that may be ahead of the pace: timers are too coarse for the pauses between small pages. */
-    private static final long BURST_NANOS = 10_000_000;
-
-    /** Before a full page during a flush: the requests of clients are slowest then, and a scan would make them slower still. */
-    private static final Duration FLUSH_PAUSE = Duration.ofMillis(150);
-
-    /** Pages no longer wait once they have met nothing but flushes for this long: scans must also end on a node that always flushes. */
-    private static final long FLUSH_PATIENCE_NANOS = Duration.ofSeconds(10).toNanos();
-
-    /** Of 100: queues this full stop scans. */
-    private static final int BUSY_LOAD = 50;
-
     private final LocalReplica local;
     private final NodeContext node;
-    private final Capacity capacity;
+    private final BackgroundThrottle throttle;
     private final Metrics.Counter recordsRead;
     private final Metrics.Counter refused;
     private final Metrics.Counter delayed;
-    private long freeAtNanos;
     private int waiting;
     private int lastRecords;
-    private long lastRequestNanos;
-    private long flushMetNanos;
 
-    public ScanPages(LocalReplica local, Capacity capacity) {
+    public ScanPages(LocalReplica local, BackgroundThrottle throttle) {
         this.local = local;
         this.node = local.node();
-        this.capacity = capacity;
+        this.throttle = throttle;
         this.recordsRead = node.metrics().counter("scan_records_read_total", "Records read for scans");
         this.refused = node.metrics().counter("scan_pages_refused_total", "Pages of scans refused: too busy");
-        this.delayed = node.metrics().counter("scan_pages_delayed_total", "Pages of scans delayed by a flush");
-        this.freeAtNanos = node.clock().nanos();
-        this.lastRequestNanos = freeAtNanos;
-        this.flushMetNanos = freeAtNanos;
+        this.delayed = node.metrics()
+                .counter("scan_pages_delayed_total", "Pages of scans delayed by a flush or by full queues");
+        throttle.limit(BackgroundActivity.SCAN_READ, RECORDS_PER_SECOND, RateRange.UNLIMITED);
     }
 
     public void read(PeerRequest.ScanPage request, Duration timeout, Consumer<PeerReply> answer) {
-        // In proportion to the records of the last page: pages of empty slots or large values cost the loop little.
-        Duration pause =
-                FLUSH_PAUSE.multipliedBy(Math.min(lastRecords, FEWEST_READ)).dividedBy(FEWEST_READ);
-        if (yieldsToFlush()
-                && !pause.isZero()
-                && waiting < MAX_WAITING / 2
-                && timeout.compareTo(pause.multipliedBy(2)) >= 0) {
+        // The last page predicts this one. Pages of empty slots or large values cost the loop little.
+        Duration delay = throttle.peakDelay(lastRecords);
+        if (!delay.isZero() && waiting < MAX_WAITING / 2 && timeout.compareTo(delay.multipliedBy(2)) >= 0) {
             delayed.increment();
-            readAfter(pause, request, timeout, answer);
+            readAfter(delay, request, timeout, answer);
         } else {
-            readAtPace(request, timeout, answer);
+            readInTurn(request, timeout, answer);
         }
     }
 
-    private boolean yieldsToFlush() {
-        long nowNanos = node.clock().nanos();
-        boolean flushing = node.storage().isFlushing();
-        if (!flushing || nowNanos - lastRequestNanos > FLUSH_PATIENCE_NANOS) {
-            flushMetNanos = nowNanos;
-        }
-        lastRequestNanos = nowNanos;
-        return flushing && nowNanos - flushMetNanos < FLUSH_PATIENCE_NANOS;
-    }
-
-    private void readAtPace(PeerRequest.ScanPage request, Duration timeout, Consumer<PeerReply> answer) {
-        Duration pause = node.timeUntil(freeAtNanos - BURST_NANOS);
-        if (waiting >= MAX_WAITING
-                || pause.compareTo(timeout) > 0
-                || Math.max(node.storage().load(), capacity.load()) >= BUSY_LOAD) {
+    private void readInTurn(PeerRequest.ScanPage request, Duration timeout, Consumer<PeerReply> answer) {
+        Duration delay = throttle.backlog(BackgroundActivity.SCAN_READ);
+        if (delay.isZero()) {
+            readNow(request, answer);
+        } else if (waiting < MAX_WAITING && delay.compareTo(timeout) <= 0) {
+            readAfter(delay, request, timeout, answer);
+        } else {
             refused.increment();
             answer.accept(PeerReply.Refused.OVERLOADED);
-        } else if (pause.isZero()) {
-            readNow(request, answer);
-        } else {
-            readAfter(pause, request, timeout, answer);
         }
     }
 
-    private void readAfter(Duration pause, PeerRequest.ScanPage request, Duration timeout, Consumer<PeerReply> answer) {
+    private void readAfter(Duration delay, PeerRequest.ScanPage request, Duration timeout, Consumer<PeerReply> answer) {
+        long deadlineNanos = node.clock().nanos() + timeout.toNanos();
         waiting++;
-        node.timers().after(pause, () -> {
+        throttle.delay(BackgroundActivity.SCAN_READ, delay, () -> {
             waiting--;
-            readAtPace(request, timeout.minus(pause), answer);
+            readInTurn(request, node.timeUntil(deadlineNanos), answer);
         });
     }
 
@@ -129,8 +100,7 @@ public final class ScanPages {
             if (page != null && !refuses(request, answer)) {
                 lastRecords = page.entries().size();
                 recordsRead.add(lastRecords);
-                freeAtNanos =
-                        Math.max(freeAtNanos, node.clock().nanos()) + lastRecords * 1_000_000_000L / RECORDS_PER_SECOND;
+                throttle.charge(BackgroundActivity.SCAN_READ, lastRecords, 0);
                 answer.accept(matching(request, page));
             }
         });

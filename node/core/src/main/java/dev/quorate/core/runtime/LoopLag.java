@@ -3,11 +3,11 @@ package dev.quorate.core.runtime;
 import java.time.Duration;
 
 /**
- * The average time that work waits for the event loop, over about the last second. Tasks that are not urgent check this
- * first, since a late loop is late for clients too. It is measured by a timer that should run on time, and only while
+ * The average time that work waits for the event loop, over about the last second. Background work slows down as it
+ * grows, since a late loop is late for clients too. It is measured by a timer that should run on time, and only while
  * it is being used. Confined to the event loop.
  */
-public final class LoopLag {
+final class LoopLag {
     private static final Duration SAMPLE = Duration.ofMillis(20);
     private static final double AVERAGED_NANOS = 1e9;
     private static final long ASKED_FOR_NANOS = Duration.ofSeconds(3).toNanos();
@@ -22,15 +22,15 @@ public final class LoopLag {
     private long askedAtNanos;
     private long sampledAtNanos;
 
-    public LoopLag(Clock clock, DeadlineWheel wheel, Metrics metrics) {
+    LoopLag(Clock clock, DeadlineWheel wheel, Metrics metrics) {
         this.clock = clock;
         this.wheel = wheel;
-        metrics.gauge("loop_lag_micros", "Average wait for the event loop during transfers and hint delivery", () ->
+        metrics.gauge("loop_lag_micros", "Average wait for the event loop during background work", () ->
                 (long) (averageNanos / 1000));
     }
 
     /** Returns 0 at the first call, when nothing is measured yet. */
-    public Duration average() {
+    Duration average() {
         askedAtNanos = clock.nanos();
         if (!measuring) {
             measuring = true;

@@ -14,7 +14,10 @@ import dev.quorate.core.replica.Ownership;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingVersion;
+import dev.quorate.core.runtime.BackgroundActivity;
+import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.runtime.RateRange;
 import dev.quorate.core.storage.ChangeForwarder;
 import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
@@ -50,6 +53,14 @@ public final class Transfers implements ChangeForwarder {
      * reads and writes need the receiver.
      */
     private static final int EXTRA_FLIPPING = 32;
+    /** So many moves of a node begin together, so that they share a change of the ring. */
+    private static final int MOVES_OF_A_GROUP = 4;
+    /** Between two groups under full pressure. Even an empty slot costs all nodes together about ten milliseconds of processor time. */
+    private static final double LONGEST_GROUP_SECONDS = 3;
+
+    // For each of the outgoing slots: ten full pages a second.
+    private static final double MINIMUM_KEYS_PER_SECOND = 5_120;
+    private static final double MINIMUM_BYTES_PER_SECOND = 2_560 << 10;
 
     private final LocalReplica local;
     private final NodeContext node;
@@ -57,7 +68,8 @@ public final class Transfers implements ChangeForwarder {
     private final TransferConfig config;
     private final AntiEntropy antiEntropy;
     private final MovePermits permits;
-    private final MovePace movePace;
+    private final BackgroundThrottle throttle;
+    private final int groupSize;
     private final int mostRunning;
     private final Duration tick;
     private final HeldSlots held;
@@ -73,8 +85,10 @@ public final class Transfers implements ChangeForwarder {
     private boolean loaded;
     private boolean started;
     private boolean advancing;
+    private int leftInGroup;
+    private boolean nextGroupDelayed;
 
-    public Transfers(LocalReplica local, TransferConfig config, AntiEntropy antiEntropy) {
+    public Transfers(LocalReplica local, TransferConfig config, AntiEntropy antiEntropy, BackgroundThrottle throttle) {
         this.local = local;
         this.node = local.node();
         this.ownership = local.ownership();
@@ -82,7 +96,12 @@ public final class Transfers implements ChangeForwarder {
         this.antiEntropy = antiEntropy;
         this.leftovers = local.moving().leftovers();
         this.permits = new MovePermits(local, NodeServices.MoveSide.SOURCE, config);
-        this.movePace = new MovePace(node.clock(), local.work()::operations, local.range()::share);
+        this.throttle = throttle;
+        this.groupSize = local.range().share(MOVES_OF_A_GROUP);
+        throttle.limit(
+                BackgroundActivity.TRANSFER_START,
+                RateRange.atLeast(groupSize / LONGEST_GROUP_SECONDS),
+                RateRange.UNLIMITED);
         this.mostRunning = config.outgoing() + local.range().share(EXTRA_FLIPPING);
         pace(config.bytesPerSecond());
         Duration retry = config.retry();
@@ -95,14 +114,18 @@ public final class Transfers implements ChangeForwarder {
         metrics.gauge("transfers_outgoing", "Current transfers from this node", () -> count(MoveSource::isRunning));
         metrics.gauge(
                 "transfers_flipping", "Copied slots that wait for the ring", () -> count(MoveSource::waitsForRing));
-        metrics.gauge("transfers_paced", "1 while moves wait for a busy node", () -> movePace.isLimiting() ? 1 : 0);
+        metrics.gauge("transfers_paced", "1 while moves wait for a busy node", () -> waitsForThrottle() ? 1 : 0);
         metrics.gauge("transfer_leftover_slots", "Transferred slots not yet deleted here", leftovers::size);
         node.ring().onChange(this::follow);
     }
 
     /** Sets the maximum rate at which the node sends slots. */
     public void pace(long bytesPerSecond) {
-        antiEntropy.paceCopies(config.keysPerSecond(), bytesPerSecond, config.outgoing());
+        double copyingLoops = Math.min(config.outgoing(), local.range().loops());
+        throttle.limit(
+                BackgroundActivity.TRANSFER,
+                RateRange.capped(config.outgoing() * MINIMUM_KEYS_PER_SECOND, config.keysPerSecond() / copyingLoops),
+                RateRange.capped(config.outgoing() * MINIMUM_BYTES_PER_SECOND, bytesPerSecond / copyingLoops));
     }
 
     /** Gives the stored state of moves to the shards of this process. */
@@ -383,8 +406,7 @@ public final class Transfers implements ChangeForwarder {
 
     private void advance() {
         RingState ring = node.ring().state();
-        // Asked first, since it must count the operations of paused times too.
-        if (movePace.allowsAnother() && !ring.paused()) {
+        if (!waitsForThrottle() && !ring.paused()) {
             beginNext(ring);
         }
         purgeNext();
@@ -424,9 +446,28 @@ public final class Transfers implements ChangeForwarder {
         }
         MoveSource next = nextDue(ring);
         if (next != null && permits.take(copying)) {
-            movePace.began();
+            countInGroup();
             next.begin();
         }
+    }
+
+    private boolean waitsForThrottle() {
+        return leftInGroup == 0 && nextGroupDelayed;
+    }
+
+    /** The first move of a group pays for all of it. */
+    private void countInGroup() {
+        if (leftInGroup == 0) {
+            leftInGroup = groupSize;
+            nextGroupDelayed = true;
+            throttle.after(BackgroundActivity.TRANSFER_START, groupSize, 0, () -> {
+                if (waitsForThrottle()) {
+                    advanceSoon();
+                }
+                nextGroupDelayed = false;
+            });
+        }
+        leftInGroup--;
     }
 
     /** The first in the plan of the moves to the receiver whose last setback is oldest: receivers with full disks must not take all turns. */

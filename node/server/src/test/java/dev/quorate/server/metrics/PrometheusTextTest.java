@@ -67,12 +67,14 @@ class PrometheusTextTest {
         histogram.record(20_000_000_000L);
         metrics.gauge("load_share_served_percent", "Served", () -> 25);
         metrics.gauge("log_lines_lost", "Lost", () -> 3);
+        metrics.counter("delay_nanos_total", "Delay").add(1_500_000_000);
         try (PrometheusText text = new PrometheusText(OneLoop.of(metrics, new InlineLoop()), new InlineLoop())) {
             String page = page(text);
             assertThat(page)
                     .contains("quorate_get_seconds_bucket{le=\"1.0E-4\"} 1\n")
                     .contains("quorate_get_seconds_bucket{le=\"10.0\"} 2\n")
                     .contains("quorate_get_seconds_sum 20.000200001\n")
+                    .contains("quorate_delay_seconds_total 1.5\n")
                     .contains("# HELP quorate_get_nanos Deprecated: quorate_get_seconds\n")
                     .contains("quorate_get_nanos_count 3\n")
                     .contains("quorate_load_served_ratio 0.25\n", "quorate_load_share_served_percent 25.0\n")
