@@ -133,8 +133,17 @@ class ScanSpeedTest {
         Scanned scanned = scan("");
 
         assertThat(scanned.keys).isEqualTo(keys);
-        assertThat(scanned.millis).as("eight round trips for 1024 slots").isLessThan(90);
+        assertThat(scanned.millis).as("five round trips for 1024 slots").isLessThan(60);
         assertThat(scanned.pages).isOne();
+    }
+
+    /** The time of a page is over after two steps, so no page may begin with a single slot. */
+    @Test
+    void ofANearlyEmptyClusterWithDistantNodesTakesFewPages() {
+        start(10, 3, "v");
+        cluster.messagesTake(Duration.ofMillis(60), Duration.ofMillis(60));
+
+        assertThat(scan("").pages).isLessThanOrEqualTo(4);
     }
 
     @Test

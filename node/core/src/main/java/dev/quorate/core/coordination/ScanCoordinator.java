@@ -120,17 +120,21 @@ final class ScanCoordinator {
                 .toList();
     }
 
-    /** Judges the size of all slots by one that this shard holds completely. */
-    private int mostSlotsAtOnce() {
+    /** Estimates how many slots have so many records together, from the slots that this shard holds completely. */
+    private int slotsWith(int records) {
         int log2Slots = node.table().log2Slots();
-        for (int slot = local.range().firstSlot(log2Slots); slot < local.range().endSlot(log2Slots); slot++) {
+        int endSlot = local.range().endSlot(log2Slots);
+        long sampled = 0;
+        long counted = 0;
+        for (int slot = local.range().firstSlot(log2Slots);
+                slot < endSlot && sampled < SMALL_SLOTS_AT_ONCE && counted <= records;
+                slot++) {
             if (local.ownership().owns(slot) && !local.recovering().mayLackAny(slot)) {
-                long fitting =
-                        RECORDS_OF_SMALL_SLOTS / Math.max(1, local.root(slot).count());
-                return (int) Math.max(LARGE_SLOTS_AT_ONCE, Math.min(fitting, SMALL_SLOTS_AT_ONCE));
+                sampled++;
+                counted += local.root(slot).count();
             }
         }
-        return LARGE_SLOTS_AT_ONCE;
+        return (int) Math.max(1, Math.min(records * sampled / Math.max(1, counted), SMALL_SLOTS_AT_ONCE));
     }
 
     private final class PageAttempt {
@@ -145,11 +149,14 @@ final class ScanCoordinator {
         private final long endNanos;
         private final long beganNanos = node.clock().nanos();
 
+        /** So many probably fit into a step, even if all their records match and have the largest size. */
+        private final int fittingSlots;
+
         private final KeyHash start;
         private final List<ScannedKey> keys = new ArrayList<>();
         private KeyHash next;
         private long bytes;
-        private int slotsAtOnce = 1;
+        private int slotsAtOnce;
         private boolean withinASlot;
         private boolean finished;
 
@@ -184,6 +191,10 @@ final class ScanCoordinator {
                     : Math.min(scan.pageSize(), ClientScan.MAX_PAGE_SIZE);
             this.deadlineNanos = node.clock().nanos() + timeout.toNanos();
             this.endNanos = node.clock().nanos() + Math.min(PAGE_TIME.toNanos(), timeout.toNanos() / 2);
+            this.fittingSlots = slotsWith(Math.min(
+                    keysOfAStep(), Math.max(1, PAGE_BYTES / local.config().maxRecordBytes())));
+            // The first step checks the estimate, since this replica may have missed many writes.
+            this.slotsAtOnce = Math.min(fittingSlots, LARGE_SLOTS_AT_ONCE);
         }
 
         void askSlots() {
@@ -260,8 +271,11 @@ final class ScanCoordinator {
             long foundBytes = slots.stream().mapToLong(PageAttempt::bytesOf).sum();
             long forKeys = found == 0 ? Long.MAX_VALUE : (long) keysOfAStep() * slots.size() / found;
             long forBytes = (PAGE_BYTES - bytes) * slots.size() / Math.max(1, foundBytes);
-            int needed = (int) Math.max(1, Math.min(Math.min(forKeys, forBytes), (long) WIDENING * slots.size()));
-            return needed <= LARGE_SLOTS_AT_ONCE ? needed : Math.min(needed, mostSlotsAtOnce());
+            int predictable = Math.max(fittingSlots, WIDENING * slots.size());
+            int needed = (int) Math.max(1, Math.min(Math.min(forKeys, forBytes), predictable));
+            return needed <= LARGE_SLOTS_AT_ONCE
+                    ? needed
+                    : Math.min(needed, Math.max(LARGE_SLOTS_AT_ONCE, slotsWith(RECORDS_OF_SMALL_SLOTS)));
         }
 
         private void take(SlotPage page) {
