@@ -1,42 +1,21 @@
-"""Options and values take effect or fail loudly. These tests replace the cluster with fixed answers."""
+"""Options and values take effect or fail loudly."""
 
 import array
 import math
 import time
-import unittest
 from collections.abc import Awaitable
 from typing import Any
-from unittest import mock
+
+from fake_node import NodeTestCase
 
 import quorate
-from quorate import _wire as wire
-from quorate._call import Call
-from quorate._node import GET
 
 
-class ArgumentsTest(unittest.IsolatedAsyncioTestCase):
-    async def asyncSetUp(self) -> None:
-        self.siblings = b""
-        self.writes: list[tuple[bytes, dict[int, Any]]] = []
-
-        async def run(call: Call, request: bytes, write_options: bytes = b"") -> bytes:
-            if call.kind == GET:
-                return self.siblings + wire.data(2, b"read")
-            self.writes.append((wire.parse(request)[3], wire.parse(write_options)))
-            return wire.data(1, b"written")
-
-        self.enterContext(mock.patch.object(Call, "run", run))
-        self.client: Any = await self.enterAsyncContext(quorate.AsyncClient())
-        self.bucket = self.client.bucket("default", quorate.json_codec(quorate.latest))
-
-    def hold(self, value: bytes, expiry: int | None = None) -> None:
-        expire_time = b"" if expiry is None else wire.data(4, wire.number(1, expiry))
-        self.siblings += wire.data(1, wire.data(1, value) + wire.data(2, value) + expire_time)
-
+class ArgumentsTest(NodeTestCase):
     async def assert_refused(self, call: Awaitable[object], text: str, kind: type[Exception] = quorate.QuorateError) -> None:
         with self.assertRaisesRegex(kind, text):
             await call
-        self.assertEqual(self.writes, [])
+        self.assertEqual(self.node.writes, [])
 
     async def test_a_ttl_must_be_above_zero(self) -> None:
         for ttl in (0, -1):
@@ -54,7 +33,7 @@ class ArgumentsTest(unittest.IsolatedAsyncioTestCase):
         await self.assert_refused(self.bucket.update("key", lambda _: 1, context=b"read"), "its own read")
 
     async def test_a_read_warns_of_write_options(self) -> None:
-        self.hold(b"1")
+        self.node.hold(b"key", b"1")
         with self.assertWarnsRegex(UserWarning, "ignores ttl"):
             self.assertEqual(await self.bucket.get("key", ttl=60), 1)
 
@@ -76,31 +55,29 @@ class ArgumentsTest(unittest.IsolatedAsyncioTestCase):
     async def test_a_codec_may_return_any_buffer(self) -> None:
         numbers = array.array("I", [1, 2])
         await self.client.bucket("default", quorate.Codec[Any](lambda same: same, bytes)).put("key", numbers)
-        self.assertEqual(self.writes[0][0], numbers.tobytes())
+        self.assertEqual(self.node.writes[0].value, numbers.tobytes())
 
     async def test_a_resolver_that_returns_nothing_does_not_hide_the_key(self) -> None:
-        self.hold(b"1")
-        self.hold(b"2")
+        self.node.hold(b"key", b"1")
+        self.node.hold(b"key", b"2")
         await self.assert_refused(self.client.bucket("default", quorate.json_codec(list.sort)).update("key", lambda _: 0), "resolver")
 
     async def test_get_many_gives_a_stored_null(self) -> None:
         self.assertEqual(await self.bucket.get_many(["key"]), {})
-        self.hold(b"null")
+        self.node.hold(b"key", b"null")
         self.assertEqual(await self.bucket.get_many(["key"]), {"key": None})
 
     async def test_none_is_not_the_default_bucket(self) -> None:
         self.assertRaisesRegex(TypeError, "name of a bucket", self.client.bucket, None, quorate.BYTES)
 
     async def test_an_empty_datacenter_is_none(self) -> None:
-        member = wire.data(5, wire.data(2, b"127.0.0.1:1") + wire.data(4, b"dc1"))
-        self.assertEqual(list(quorate.AsyncClient(datacenter="")._session.ring_of(member, {}).far.values()), [0])
+        bucket = (await self.connect(datacenter="")).bucket("default", quorate.BYTES)
+        self.assertIsNone(await bucket.get("key", consistency="local_quorum"))
 
     async def test_the_time_left_for_older_nodes_stays_within_their_limits(self) -> None:
         for expiry, seconds_left in ((1, 1), (int(time.time()) + 10**9, 3650 * 86400)):
-            self.hold(b"1", expiry)
+            self.node.siblings.clear()
+            self.node.hold(b"key", b"1", expiry)
             await self.bucket.put("key", 2, keep_ttl=True)
-            options = self.writes[-1][1]
-            self.assertEqual((options[9], options[12]), (wire.number(1, seconds_left), wire.data(1, wire.number(1, expiry))))
-
-    async def test_high_field_numbers_are_encoded(self) -> None:
-        self.assertEqual(wire.number(16, 1) + wire.data(40, b"a"), b"\x80\x01\x01\xc2\x02\x01a")
+            options = self.node.writes[-1].options
+            self.assertEqual((options.expire_after.seconds, options.kept_expiry.expire_time.seconds), (seconds_left, expiry))

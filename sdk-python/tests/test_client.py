@@ -1,22 +1,13 @@
 import asyncio
 import math
 import socket
-import tempfile
-import time
 import unittest
 from collections.abc import Awaitable
-from pathlib import Path
 from typing import Any
-from unittest import mock
+
+from fake_node import FakeNode, NodeTestCase, refusal
 
 import quorate
-from quorate import _wire as wire
-from quorate._call import Call
-from quorate._creation import CONTESTED
-from quorate._node import PUT
-from quorate._session import read_authority
-
-PEM = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
 
 
 class SilentSeedTest(unittest.IsolatedAsyncioTestCase):
@@ -29,58 +20,16 @@ class SilentSeedTest(unittest.IsolatedAsyncioTestCase):
     async def connected(self) -> None:
         self.enterContext((await asyncio.get_running_loop().sock_accept(self.listener))[0])
 
-    async def assert_fails(self, call: Awaitable[None], reason: str) -> None:
+    async def assert_fails(self, call: Awaitable[object], reason: str) -> None:
         with self.assertRaises(quorate.QuorateError) as caught:
             await call
         self.assertEqual((caught.exception.reason, caught.exception.key, caught.exception.outcome_unknown), (reason, "key", False))
 
-    async def test_a_cancelled_write_frees_its_key(self) -> None:
-        write = asyncio.create_task(self.bucket.put("key", b""))
-        await self.connected()
-        write.cancel()
-        await asyncio.wait([write])
-        self.assertFalse(any(lock.locked() for lock in self.client._session.lanes.values()))
-
-    async def test_a_cancelled_creation_still_withdraws_its_value(self) -> None:
-        withdrawn: list[bytes] = []
-
-        async def answer(call: Call, *_: object) -> bytes:
-            if call.kind == PUT:
-                return wire.data(1, b"context") + wire.data(3, wire.number(CONTESTED, 1))
-            creation.cancel()
-            await asyncio.sleep(0)
-            withdrawn.append(call.key)
-            return wire.data(1, b"context")
-
-        with mock.patch.object(Call, "run", answer):
-            creation = asyncio.create_task(self.bucket.put("key", b"", if_absent=True))
-            await asyncio.wait([creation])
-        self.assertEqual((creation.cancelled(), withdrawn), (True, [b"key"]))
-
-    async def test_writes_of_a_key_take_turns_in_their_order(self) -> None:
-        order = []
-
-        async def write(name: str, times: int) -> None:
-            for _ in range(times):
-                async with self.client._session.lane(b"default", b"key", time.monotonic() + 60):
-                    order.append(name)
-                    await asyncio.sleep(0)
-
-        await asyncio.gather(write("loop", 3), write("once", 1))
-        self.assertEqual(order, ["loop", "once", "loop", "loop"])
-
     async def test_times_must_be_numbers_and_none_is_no_option(self) -> None:
-        options: Any
         for options in ({"timeout": math.inf}, {"ttl": math.nan}):
             with self.assertRaises(ValueError):
                 await self.bucket.put("key", b"", **options)
-        options = {"timeout": 0.05, "ttl": None, "context": None}
-        await self.assert_fails(self.bucket.put("key", b"", **options), "DEADLINE")
-
-    async def test_another_event_loop_is_refused(self) -> None:
-        await self.assert_fails(self.bucket.put("key", b"", timeout=0.05), "DEADLINE")
-        with self.assertRaisesRegex(RuntimeError, "another event loop"):
-            await asyncio.to_thread(asyncio.run, self.bucket.get("key"))
+        await self.assert_fails(self.bucket.put("key", b"", timeout=0.05, ttl=None, context=None), "DEADLINE")
 
     async def test_the_timeout_ends_the_call(self) -> None:
         await self.assert_fails(self.bucket.put("key", b"", timeout=0.05), "DEADLINE")
@@ -93,14 +42,53 @@ class SilentSeedTest(unittest.IsolatedAsyncioTestCase):
 
     async def test_a_misspelt_option_is_refused(self) -> None:
         with self.assertRaisesRegex(TypeError, "if_absent"):
-            await self.bucket.put("key", b"", ifAbsent=True)  # type: ignore[call-arg]
+            await self.bucket.put("key", b"", ifAbsent=True)
 
 
-class AuthorityTest(unittest.TestCase):
-    def test_is_read_however_it_was_saved(self) -> None:
-        file = Path(self.enterContext(tempfile.TemporaryDirectory())) / "ca.crt"
-        for encoding in ("utf-8-sig", "utf-16"):
-            file.write_bytes(PEM.replace("\n", " \r\n").encode(encoding))
-            self.assertEqual(read_authority(file), PEM.encode())
-        file.write_text("no certificate")
-        self.assertRaisesRegex(ValueError, "kvctl cert show", read_authority, file)
+class ClientTest(NodeTestCase):
+    async def test_a_cancelled_write_frees_its_key_and_is_not_sent(self) -> None:
+        write = asyncio.create_task(self.bucket.put("key", 1))
+        asyncio.get_running_loop().call_soon(write.cancel)
+        await asyncio.wait([write])
+        await self.bucket.put("key", 2)
+        self.assertEqual([put.value for put in self.node.writes], [b"2"])
+
+    async def test_a_cancelled_creation_still_withdraws_its_value(self) -> None:
+        loop = asyncio.get_running_loop()
+
+        def contest_and_cancel(outcome: Any) -> None:
+            if outcome.HasField("put"):
+                outcome.put.report.contested = True
+            elif len(self.node.writes) == 2:
+                loop.call_soon_threadsafe(creation.cancel)
+                outcome.error.CopyFrom(refusal("OVERLOADED"))
+
+        self.node.before_answer = contest_and_cancel
+        creation = asyncio.create_task(self.bucket.put("key", 1, if_absent=True))
+        await asyncio.wait([creation])
+        self.assertTrue(creation.cancelled())
+        self.assertEqual([write.context for write in self.node.writes], [b"", b"written", b"written"])
+
+    async def test_more_data_than_the_flow_control_windows_hold_passes_both_ways(self) -> None:
+        bucket = self.client.bucket("default", quorate.BYTES)
+        values = {f"key{number}": bytes([number]) * 900_000 for number in range(12)}
+        await bucket.put_many(values)
+        self.assertTrue(await bucket.get_many(values) == values)
+        self.assertEqual(self.node.streams, 1)
+
+    async def test_scans_wait_while_the_node_allows_no_more_calls(self) -> None:
+        self.node = self.enterContext(FakeNode(max_calls=3))
+        self.node.hold(b"key", b"1")
+        bucket = (await self.connect()).bucket("default", quorate.BYTES)
+        firsts = await asyncio.gather(*(anext(bucket.scan()) for _ in range(10)))
+        self.assertEqual([entry.key for entry in firsts], ["key"] * 10)
+
+    async def test_an_update_merges_a_partial_answer_before_its_function_runs(self) -> None:
+        def partial_until_written(outcome: Any) -> None:
+            if not self.node.writes:
+                outcome.get.partial = True
+
+        self.node.hold(b"key", b"1")
+        self.node.before_answer = partial_until_written
+        await self.bucket.update("key", lambda number: number + 1)
+        self.assertEqual([put.value for put in self.node.writes], [b"1", b"2"])

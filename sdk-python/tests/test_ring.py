@@ -2,10 +2,10 @@ import csv
 import unittest
 from pathlib import Path
 
-from quorate._ring import slot
+from quorate._hash import key_hash, slot
 
 
-class SlotTest(unittest.TestCase):
+class HashTest(unittest.TestCase):
     def test_agrees_with_the_vectors(self) -> None:
         rows = list(csv.DictReader((Path(__file__).parents[2] / "docs/hash-vectors.csv").read_text("utf-8").splitlines()))
         self.assertGreater(len(rows), 10)
@@ -14,3 +14,4 @@ class SlotTest(unittest.TestCase):
             key = bytes.fromhex(text) if kind == "hex" else bytes(i % 256 for i in range(int(text)))
             slots = [slot(bytes.fromhex(row["seed"]), int(row["bucket_id"]), key, log2) for log2 in (10, 16)]
             self.assertEqual(slots, [int(row["slot_of_1024"]), int(row["slot_of_65536"])], row["note"])
+            self.assertEqual(key_hash(bytes.fromhex(row["seed"]), int(row["bucket_id"]), key).hex(), row["hash"], row["note"])

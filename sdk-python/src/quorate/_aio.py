@@ -1,47 +1,50 @@
-import asyncio
-import functools
-import inspect
-import os
+"""The API for programs that use asyncio."""
+
 import time
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping, Sequence
-from typing import Any, Generic, Self, Unpack, cast
+from collections.abc import Iterable, Mapping
+from typing import Generic, Self, Unpack
 
-from . import _wire as wire
-from ._call import Call
-from ._codecs import COUNTER, Change, Codec, Deletion, Merged, T, Versioned, coded, encoded, survives
+from . import _messages as pb
+from . import _writes as writes
+from ._call import Target
+from ._codecs import COUNTER, Codec, Merged, T, decode, encode
 from ._creation import create
-from ._errors import ManyKeysError, QuorateError
-from ._expiry import expiry_fields
-from ._node import DELETE, GET, PUT, SCAN
-from ._options import LEVELS, Options, checked, warn_of_write_options, without_none
-from ._session import Session, Settings
-
-MAX_ROUNDS, MANY_AT_ONCE = 5, 256
+from ._keys import Key, key_bytes, key_text
+from ._many import K, for_each_key
+from ._options import Options, Settings, checked_options, checked_settings, warn_of_write_options
+from ._requests import get_call, read_options
+from ._results import Versioned, oldest_first
+from ._scan import AsyncScan, Cursor
+from ._sessions import Sessions
+from ._state import ClientState
+from ._update import DELETE, Change, Update
 
 
 class AsyncClient:
-    """Keeps one stream to each node that it uses. Make one for a program; it connects at its first call.
+    """A `Client` whose calls are awaited. It connects at its first call, and keeps one stream to each node that it uses.
 
-    async with AsyncClient("n1:7400", "n2:7400") as client:
-        await client.bucket("default", BYTES).put("greeting", b"hello")
+    Example:
+        async with AsyncClient("n1:7400", "n2:7400") as client:
+            await client.bucket("default", BYTES).put("greeting", b"hello")
+
+    Attributes:
+        counters: How often the client has reached each of its bounds.
     """
 
     def __init__(self, *seeds: str, **settings: Unpack[Settings]) -> None:
-        if unknown := settings.keys() - Settings.__optional_keys__:
-            raise TypeError(f"unknown settings {sorted(unknown)}; there are {sorted(Settings.__optional_keys__)}")
-        self._session = Session(",".join(seeds).replace(",", " ").split(), without_none(settings))
-        checked({"timeout": self._session.timeout})
-        self.counters = self._session.counters  #: How often each bound was reached.
+        self._state = ClientState(seeds, checked_settings(settings))
+        self._sessions = Sessions(self._state)
+        self.counters = self._state.counters
 
     def bucket(self, name: str, codec: Codec[T] | Merged[T]) -> "AsyncBucket[T]":
-        """The bucket "default", or one from "kvctl bucket create": `client.bucket("carts", SET)`."""
+        """Returns the bucket "default", or one from "kvctl bucket create", with values in the format of `codec`."""
         if not isinstance(name, str):
             raise TypeError(f'the name of a bucket must be a string, such as "default", not {name!r}')
-        return AsyncBucket(self._session, name, codec)
+        return AsyncBucket(self._sessions, name, codec)
 
     async def close(self) -> None:
-        """Ends all calls, with the reason CLIENT_CLOSED, and all connections: `await client.close()`."""
-        await self._session.close()
+        """Closes the connections. Calls under way, and all later ones, fail with CLIENT_CLOSED."""
+        await self._sessions.close()
 
     async def __aenter__(self) -> Self:
         return self
@@ -51,187 +54,105 @@ class AsyncClient:
 
 
 class AsyncBucket(Generic[T]):
-    """The keys of one bucket, with values of one type. The methods are those of `Bucket`, to be awaited."""
+    """The keys of one bucket. `Bucket` describes each method in full. A write whose task is cancelled may have been applied."""
 
-    def __init__(self, session: Session, name: str, codec: Codec[T] | Merged[T]) -> None:
-        self._session, self._name, self._codec = session, (name or "default").encode(), codec
-        self._head = wire.data(1, self._name)
+    def __init__(self, sessions: Sessions, name: str, codec: Codec[T] | Merged[T]) -> None:
+        self._sessions = sessions
+        self._name = name or "default"
+        self._codec = codec
 
-    async def get(self, key: str, **options: Unpack[Options]) -> T | None:
-        """As `Bucket.get`: `cart = await carts.get("alice")`."""
-        call = self._reading(GET, key, options)
-        answer = wire.parse(await call.run(self._read_request(call)), 1)
-        if len(answer[1]) == 1:  # the usual case, in which a Versioned would only cost time
-            return coded(key, self._codec.decode, wire.parse(answer[1][0]).get(1, b""))
-        return Versioned(self._codec, key, answer[1], b"", False).value
+    async def get(self, key: Key, **options: Unpack[Options]) -> T | None:
+        """Returns the value of a key, or None if it is absent."""
+        target = self._read_target(key, options)
+        siblings = (await self._sessions.current().run(get_call(target))).siblings
+        return decode(self._codec, target.key, oldest_first(siblings)) if siblings else None
 
-    async def read(self, key: str, **options: Unpack[Options]) -> Versioned[T]:
-        """As `Bucket.read`: `siblings = (await notes.read("todo")).siblings`."""
-        return await self._read(self._reading(GET, key, options))
+    async def read(self, key: Key, **options: Unpack[Options]) -> Versioned[T]:
+        """Returns all that a key holds, and the context with which a write replaces that."""
+        target = self._read_target(key, options)
+        seen = await self._sessions.current().run(get_call(target))
+        return Versioned(self._codec, key_text(target.key), seen.siblings, seen.context, seen.partial)
 
-    async def put(self, key: str, value: T, **options: Unpack[Options]) -> None:
-        """As `Bucket.put`: `await notes.put("todo", b"shop", ttl=3600)`."""
+    async def put(self, key: Key, value: T, **options: Unpack[Options]) -> None:
+        """Stores a value. Without a context, it replaces every write of the key that was acknowledged before."""
+        target = self._write_target(key, options)
         if isinstance(self._codec, Merged):
-            raise QuorateError("REQUEST_INVALID", "a put would drop concurrent changes of a set, map or counter; use update", key)
-        await self._put_or_delete(self._call(PUT, key, options), coded(key, encoded, self._codec, value))
+            raise target.error("REQUEST_INVALID", "a put would drop concurrent changes of a set, map or counter; use update")
+        _refuse_empty_context(target)
+        stored = encode(self._codec, target.key, value)
+        session = self._sessions.current()
+        async with session.lane("put", target):
+            if target.options.get("if_absent"):
+                await create(session, target, stored)
+            else:
+                await writes.put(session, target, stored)
 
-    async def delete(self, key: str, **options: Unpack[Options]) -> None:
-        """As `Bucket.delete`: `await notes.delete("todo")`."""
-        if isinstance(self._codec, Merged) and options.get("context") is None:
-            await self.update(key, lambda _: Deletion.DELETE, **options)
-        else:
-            await self._put_or_delete(self._call(DELETE, key, options), b"")
+    async def delete(self, key: Key, **options: Unpack[Options]) -> None:
+        """Removes what a put would replace."""
+        target = self._write_target(key, options)
+        _refuse_empty_context(target)
+        session = self._sessions.current()
+        async with session.lane("delete", target):
+            if isinstance(self._codec, Merged) and "context" not in target.options:
+                await Update(session, target, self._codec).run(lambda _: DELETE)
+            else:
+                await writes.delete(session, target)
 
-    async def update(self, key: str, change: Change[T], **options: Unpack[Options]) -> T | None:
-        """Not atomic: with the resolver `latest`, concurrent updates by other clients are lost. COUNTER, SET and MAP merge them.
+    async def update(self, key: Key, change: Change[T], **options: Unpack[Options]) -> T | None:
+        """Reads, changes and writes a value, and returns the new one. `change` must not be async.
 
-        As `Bucket.update`: `cart = await carts.update("alice", lambda cart: (cart or set()) | {"book"})`.
+        This is not atomic: with the resolver `latest`, concurrent updates by other clients are lost. COUNTER, SET and MAP merge them.
         """
-        whole, unsettled, round = self._call(GET, key, options), None, 1
-        if whole.options.get("context"):
-            raise QuorateError("REQUEST_INVALID", "an update uses the context of its own read; nothing was written; give yours to put", key)
-        async with self._session.lane(self._name, whole.key, whole.deadline):
-            while True:
-                write = whole.part(PUT)
-                try:
-                    seen = await self._read(whole.part(GET, lambda: True))
-                    last = not seen.partial or round == MAX_ROUNDS  # the change must not see a part of the siblings
-                    value = await self._replace(seen, change if last else _unchanged, write)
-                    if last:
-                        return value
-                except QuorateError as error:
-                    again = error.reason in ("TOO_MANY_SIBLINGS", "CONTEXT_INVALID", "PRECONDITION_FAILED") and round < MAX_ROUNDS
-                    if write.handed_back:
-                        unsettled = unsettled or error
-                        continue
-                    if error.outcome_unknown or not again:
-                        raise (unsettled or error) from error.__cause__
-                round += 1
+        target = self._write_target(key, options)
+        if target.options.get("context"):
+            raise target.error("REQUEST_INVALID", "an update uses the context of its own read; nothing was written; give yours to put")
+        session = self._sessions.current()
+        async with session.lane("put", target):
+            return (await Update(session, target, self._codec).run(change)).value
 
-    async def _replace(self, seen: Versioned[T], change: Change[T], write: Call) -> T | None:
-        value = change(seen.value)
-        if value is None:
-            raise TypeError("the function of an update has returned None; return the new value, or quorate.DELETE")
-        if inspect.isawaitable(value):
-            if inspect.iscoroutine(value):
-                value.close()
-            raise TypeError("the function of an update must not be async; nothing was written; await what it needs before the update")
-        if isinstance(value, Deletion):
-            if seen._stored:
-                write.kind, write.anywhere, write.redo = DELETE, True, lambda: False
-                await self._write(write, b"", seen.context)
-            return None
-        stored = coded(seen.key, seen._encode, value, self._session.writer)
-        write.anywhere = isinstance(self._codec, Merged)
-        write.redo = functools.cache(lambda: survives(self._codec, change, stored))
-        await self._write(write, stored, seen.context, seen._expiries)
-        return value
+    async def get_many(self, keys: Iterable[K], **options: Unpack[Options]) -> dict[K, T]:
+        """Reads keys concurrently, and leaves out the absent ones. Raises ManyKeysError if any fail."""
+        found: dict[K, T] = {}
 
-    async def get_many(self, keys: Iterable[str], **options: Unpack[Options]) -> dict[str, T]:
-        """As `Bucket.get_many`: `await carts.get_many(["alice", "bob"])`."""
-        if isinstance(keys, str):
-            raise TypeError("get_many takes a list of keys, not one key")
+        async def get(key: K) -> None:
+            # The result of self.get would not tell an absent key from a stored JSON null.
+            target = self._read_target(key, options)
+            if siblings := (await self._sessions.current().run(get_call(target))).siblings:
+                found[key] = decode(self._codec, target.key, oldest_first(siblings))
 
-        async def get(key: str) -> list[T]:
-            seen = await self.read(key, **options)
-            return [cast(T, seen.value)] if seen._stored else []  # a JSON null is a value
+        return await for_each_key(keys, get, found)
 
-        return await _for_many(keys, get)
+    async def put_many(self, values: Mapping[K, T], **options: Unpack[Options]) -> None:
+        """Writes keys concurrently, and not as a transaction. Raises ManyKeysError if any fail."""
+        await for_each_key(values, lambda key: self.put(key, values[key], **options), {})
 
-    async def put_many(self, values: Mapping[str, T], **options: Unpack[Options]) -> None:
-        """As `Bucket.put_many`: `await notes.put_many({"a": b"1", "b": b"2"})`."""
-        await _for_many(values, lambda key: self.put(key, values[key], **options))
+    def scan(self, prefix: Key = "", **options: Unpack[Options]) -> AsyncScan[T]:
+        """Lists the keys that begin with `prefix`: `async for entry in carts.scan("eu/")`."""
+        target = self._read_target(prefix, options)
+        request = pb.ScanRequest(bucket=self._name, prefix=target.key, options=read_options(target))
+        return AsyncScan(Cursor(self._sessions, self._codec, request, lambda: self._target(prefix, options)))
 
-    async def scan(self, prefix: str = "", **options: Unpack[Options]) -> AsyncIterator[Versioned[T]]:
-        """As `Bucket.scan`: `async for entry in carts.scan("eu/"): print(entry.key, entry.value)`."""
-        token = None
-        while token != b"":
-            call = self._reading(SCAN, prefix, options)
-            request = self._head + wire.data(3, call.key) + wire.data(9, token or b"") + wire.data(10, self._quorum(call, 4))
-            page = wire.parse(await call.run(request), 1)
-            for entry in (wire.parse(entry, 3) for entry in page[1]):
-                yield Versioned(self._codec, entry[2].decode(errors="surrogateescape"), entry[3], entry[4], 5 in entry)
-            token = page.get(2, b"")
+    def _target(self, key: Key, options: Options) -> Target:
+        """Checks the arguments of a call, and starts its timeout."""
+        if options:
+            options = checked_options(options)
+        deadline = time.monotonic() + options.get("timeout", self._sessions.client.timeout)
+        # The writer of a counter must see its own last write, or it would overwrite its sum with an older one.
+        target = Target(self._name, key_bytes(key), deadline, options, majority=self._codec is COUNTER)
+        return target
 
-    def _call(self, kind: int, key: str, options: Options) -> Call:
-        self._session.check_loop()
-        options = checked(options) if options else options
-        deadline = time.monotonic() + options.get("timeout", self._session.timeout)
-        return Call(self._session, kind, self._name, key.encode(errors="surrogateescape"), deadline, options)
-
-    def _reading(self, kind: int, key: str, options: Options) -> Call:
-        call = self._call(kind, key, options)
+    def _read_target(self, key: Key, options: Options) -> Target:
+        target = self._target(key, options)
         if options:
             warn_of_write_options(options)
-        return call
+        return target
 
-    def _quorum(self, call: Call, mode_field: int) -> bytes:
-        """Begins ReadOptions or WriteOptions. The writer of a counter must see its own last write, so it needs strict quorums."""
-        level = LEVELS[call.options.get("consistency")]
-        strict = call.strict or self._codec is COUNTER
-        return wire.number(1, max(level, 2)) + wire.number(mode_field, 1) if strict else wire.number(1, level)
-
-    def _read_request(self, call: Call) -> bytes:
-        quorum = wire.data(3, self._quorum(call, 4)) if call.options or self._codec is COUNTER else b""
-        return self._head + wire.data(2, call.key) + quorum
-
-    async def _read(self, call: Call) -> Versioned[T]:
-        answer = wire.parse(await call.run(self._read_request(call)), 1)
-        return Versioned(self._codec, call.key_text, answer[1], answer.get(2, b""), 5 in answer)
-
-    async def _put_or_delete(self, call: Call, stored: bytes) -> None:
-        options = call.options
-        if "context" in options and not options["context"] and not options.get("if_absent"):
-            message = "the context is empty, which that of a read never is; nothing was written; omit it to replace whatever the key holds"
-            raise QuorateError("REQUEST_INVALID", message, call.key_text)
-        async with self._session.lane(self._name, call.key, call.deadline):
-            if call.kind == PUT and options.get("if_absent"):
-                return await create(self, call, stored)
-            expiries = (await self._read(call.part(GET)))._expiries if call.kind == PUT and options.get("keep_ttl") else []
-            explicit = "context" in options or options.get("if_absent") or options.get("if_current")
-            carried = b"" if explicit else self._session.contexts.get((self._name, call.key), b"")
-            try:
-                await self._write(call, stored, options.get("context", carried), expiries, carried=bool(carried))
-            except QuorateError as error:
-                if not carried or error.reason != "CONTEXT_INVALID":
-                    raise
-                # The context is of a dropped bucket, say. Nothing was written, so this is a first attempt again.
-                await self._write(call.part(call.kind), stored, b"", expiries)
-
-    async def _write(
-        self, call: Call, stored: bytes, seen: bytes, expiries: Sequence[bytes | None] = (), *, carried: bool = False
-    ) -> dict[int, Any]:
-        """Returns the fields of the answer. `carried` says that the client has remembered the context, and the caller gave none."""
-        options = self._quorum(call, 8) + wire.number(5, call.options.get("if_absent", 0)) + wire.data(6, os.urandom(16))
-        options += wire.number(10, call.options.get("if_current", 0)) + wire.number(11, carried)
-        if call.kind == PUT:
-            options += expiry_fields(call, expiries)
-        change = wire.data(3, stored) + wire.data(4, seen) if call.kind == PUT else wire.data(3, seen)
-        answer = wire.parse(await call.run(self._head + wire.data(2, call.key) + change, options))
-        self._session.remember(self._name, call.key, answer[1])
-        return answer
+    def _write_target(self, key: Key, options: Options) -> Target:
+        target = self._target(key, options)
+        return target
 
 
-def _unchanged(value: T | None) -> T:
-    return cast(T, value)
-
-
-async def _for_many(keys: Iterable[str], do: Callable[[str], Awaitable[list[T] | None]]) -> dict[str, T]:
-    """`do` gives the value of a key, if it has one, as a list of one."""
-    results: dict[str, list[T] | None] = dict.fromkeys(keys)
-    rest, failures = iter(list(results)), []
-
-    async def work() -> None:
-        for key in rest:
-            try:
-                results[key] = await do(key)
-            except Exception as error:
-                failures.append(error)
-
-    await asyncio.gather(*(work() for _ in range(min(MANY_AT_ONCE, len(results)))))
-    values = {key: found[0] for key, found in results.items() if found}
-    if failures:
-        group = ManyKeysError(f"{len(failures)} of {len(results)} keys have failed", failures)
-        group.values = values
-        raise group
-    return values
+def _refuse_empty_context(target: Target) -> None:
+    if target.options.get("context") == b"" and not target.options.get("if_absent"):
+        message = "the context is empty, which that of a read never is; nothing was written; omit it to replace whatever the key holds"
+        raise target.error("REQUEST_INVALID", message)

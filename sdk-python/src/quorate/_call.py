@@ -1,152 +1,173 @@
+"""Sends one request until it succeeds, or until the retry rules end it."""
+
 import asyncio
-import itertools
 import time
 from collections.abc import Callable
-from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
+from dataclasses import dataclass
+from typing import Generic, TypeVar, cast
 
-from . import _wire as wire
-from ._errors import NOTHING_WRITTEN, QuorateError
-from ._node import DELETE, PUT, TOPOLOGY, Attempt, Node
+from google.protobuf.message import Message
+
+from . import _messages as pb
+from ._attempt import Attempt, Operation
+from ._errors import QuorateError
+from ._keys import BucketKey, key_text
+from ._node import Node
 from ._options import Options
+from ._retry import Decision, Failure, Next, Situation, decide
+from ._router import Router
 
-if TYPE_CHECKING:
-    from ._session import Session
+PATIENCE_SECONDS = 0.5
 
-MAX_ANSWERS = 5  # failed ones, of a call that is not part of an update
-RESERVE = 100  # retries; each call earns a tenth of one
-PATIENCE = 0.5  # seconds with one node, if another may be asked
-MAX_REQUEST_BYTES = 2 << 20
-OPTIONS_FIELD = {PUT: 5, DELETE: 4}
-UNREACHABLE = -1
+Response = TypeVar("Response", bound=Message)
 
 
 @dataclass(slots=True)
-class Call:
-    """One operation with its retries.
+class Target:
+    """What a program has asked for. The calls that serve it, such as the get and the put of an update, share the deadline."""
 
-    A read goes to any node. Once a write may have been applied, it goes only to the same start of the same owner, which knows its
-    request id: elsewhere it could bring back a value that others have replaced since.
-    """
-
-    session: "Session"
-    kind: int
-    bucket: bytes
+    bucket: str
     key: bytes
     deadline: float
-    options: Options = field(default_factory=Options)
-    redo: Callable[[], bool] | None = None  # whether its update may begin again instead
-    anywhere: bool = False  # applying the write twice does no harm
-    strict: bool = False  # it needs at least a majority, of owners only
-    number: int = 0  # of attempts that may have been applied
-    handed_back: bool = False  # it has ended so that its update begins again
-    unsettled: QuorateError | None = None  # the first failure after which it may have been applied
-    only_boot: bytes | None = None  # of the one node that may get it from then on
-    first: Node | None = None  # is asked before all others
-    answers: int = 0  # failed ones
-    tried: dict[Node, int] = field(default_factory=dict)
+    options: Options
+    majority: bool = False  #: The calls need at least a majority of the owners, whatever consistency the options name.
 
     @property
-    def key_text(self) -> str:
-        return self.key.decode(errors="surrogateescape")
+    def bucket_key(self) -> BucketKey:
+        return self.bucket, self.key
 
-    def part(self, kind: int, redo: Callable[[], bool] | None = None) -> "Call":
-        """A new operation with the same key, deadline and options."""
-        return Call(self.session, kind, self.bucket, self.key, self.deadline, self.options, redo)
+    def error(self, reason: str, message: str) -> QuorateError:
+        return QuorateError(reason, message, key_text(self.key))
 
-    async def run(self, request: bytes, write_options: bytes = b"") -> bytes:
-        if len(request) > MAX_REQUEST_BYTES:  # it would end the stream, with all its calls
-            raise self.failure(QuorateError("VALUE_TOO_LARGE", f"key and value have {len(request)} bytes; nodes take at most 1 MiB"))
-        if not self.session.ring.epoch and self.kind != TOPOLOGY:
-            try:
-                await self.session.fetch(self.session.ring, None, self.deadline)
-            except QuorateError as unknown_ring:
-                raise self.failure(unknown_ring) from None
-        if self.session.ring.level < 3 and (self.options.get("ttl") or self.options.get("if_current")):  # older nodes ignore them
-            raise self.failure(QuorateError("NOT_BUILT", "ttl and if_current need cluster level 3; run 'kvctl cluster upgrade'"))
-        if self.session.spent > 0:
-            self.session.spent -= 0.1
-        node, error = self.first or self.choose(), None
-        while node and not self.session.closed:
-            numbered = wire.data(OPTIONS_FIELD[self.kind], write_options + wire.number(7, self.number + 1)) if write_options else b""
-            attempt = Attempt(self.kind, request + numbered, self.deadline, self.only_boot)
-            if isinstance(result := await self.result_of(attempt, node), bytes):
-                return result
-            error, node = result, await self.next(node, result, attempt.boot)
-        raise self.failure(error or QuorateError("CONNECT_FAILED", "the client has no seeds, or no node in its datacenter"))
 
-    async def next(self, node: Node, error: QuorateError, boot: bytes | None) -> Node | None:
-        """The node for another attempt, when that is due. There is no boot if nothing was sent."""
-        if boot is not None and self.kind >= PUT and error.reason not in NOTHING_WRITTEN:
-            self.unsettled, self.number = self.unsettled or error, self.number + 1
-            self.only_boot = None if self.anywhere else boot
-        if error.reason in ("NODE_STARTING", "NODE_DRAINING"):
-            node.avoid()
-        unreached = boot is None and error.reason in ("CONNECT_FAILED", "CLUSTER_MISMATCH")
-        if unreached:
-            self.tried[node] = UNREACHABLE
-        elif not await self.back_off(error):
-            return None
-        if self.only_boot is None:
-            return self.choose()
-        self.handed_back = self.redo is not None and self.redo()
-        return None if self.handed_back or unreached or node not in self.session.ring.owners(self.bucket, self.key) else node
+@dataclass(frozen=True, kw_only=True)
+class Retries:
+    """The freedom that a call has beyond the default rules."""
 
-    def failure(self, last: QuorateError) -> QuorateError:
-        error = QuorateError("CLIENT_CLOSED", "the client is closed") if self.session.closed else self.unsettled or last
-        error.key, error.outcome_unknown = self.key_text, self.unsettled is not None
-        return error
+    persistent: bool = False  #: Only the deadline and the budget limit the attempts.
+    idempotent: bool = False  #: Applying the write twice does no harm, so it may always go to any node.
+    can_start_over: Callable[[], bool] = lambda: False  #: This tells whether the write's update may begin again instead.
 
-    async def result_of(self, attempt: Attempt, node: Node) -> bytes | QuorateError:
-        """Leaves a silent node if another is worth asking, and that is safe."""
-        self.tried[node] = self.tried.get(node, 0) + 1
+
+DEFAULT_RETRIES = Retries()
+PERSISTENT = Retries(persistent=True)
+IDEMPOTENT = Retries(persistent=True, idempotent=True)
+
+
+class Call(Generic[Response]):
+    """One request with its attempts. `decide` chooses each next step, and this class carries it out."""
+
+    def __init__(self, operation: Operation, request: Message, target: Target, retries: Retries = DEFAULT_RETRIES) -> None:
+        self.operation = operation
+        self.target = target
+        self.request_bytes = request.ByteSize()
+        self.tried: list[Node] = []
+        self.start_over = False  #: The call has failed so that its update begins again.
+        self._request = request
+        self._retries = retries
+        self._unreachable: tuple[Node, ...] = ()
+        self._failures = 0
+        self._unsettled: QuorateError | None = None  # This is the first failure after which the write may have been applied.
+        self._only_boot: int | None = None
+
+    async def run(self, router: Router, first: Node | None = None) -> Response:
+        """Returns the response, or raises QuorateError. If `first` is given, that node is asked before all others."""
+        router.state.budget.earn()
+        node = first or self._choose(router)
+        error = None
+        while node and not router.state.client.closed:
+            attempt = Attempt(self.operation, self._request, self.request_bytes, self.target.deadline, self._only_boot)
+            result = await self._try(router, node, attempt)
+            if not isinstance(result, QuorateError):
+                return cast(Response, result)
+            error = result
+            failure = self._record(node, attempt, error)
+            node = await self._carry_out(router, node, decide(self._situation(router, node), failure))
+
+        if router.state.client.closed:
+            error = QuorateError("CLIENT_CLOSED", "the client is closed")
+        else:
+            error = self._unsettled or error or QuorateError("CONNECT_FAILED", "the client has no seeds, or no node in its datacenter")
+        error.outcome_unknown = self._unsettled is not None
+        raise error
+
+    def _choose(self, router: Router) -> Node | None:
+        local_only = self.target.options.get("consistency") == "local_quorum"
+        return router.choose(self.target.bucket, self.target.key, self.tried, self._unreachable, local_only=local_only)
+
+    async def _try(self, router: Router, node: Node, attempt: Attempt) -> Message | QuorateError:
+        """Waits for the node's answer until the deadline, or until another node is the better choice."""
+        self.tried.append(node)
         node.send(attempt)
         now = time.monotonic()
-        period = min(PATIENCE, (self.deadline - now) / 2)
+        patience = min(PATIENCE_SECONDS, (attempt.deadline - now) / 2)
         while attempt.result is None:
-            heard = node.heard
+            answers_before = node.answers
             try:
-                await self.session.watch(attempt, min(now + period, self.deadline))
+                await router.alarms.set(attempt, min(now + patience, attempt.deadline))
             except asyncio.CancelledError:
-                attempt.end(b"")  # so it is not sent
+                attempt.end(QuorateError("INTERRUPTED", "the call was cancelled"))
                 raise
             finally:
-                self.session.watched.discard(attempt)
-            if attempt.result is None and ((now := time.monotonic()) >= self.deadline or self.leaves(node, attempt, node.heard == heard)):
-                attempt.end(QuorateError("DEADLINE", f"{node.address} has not answered in time"))
+                router.alarms.clear(attempt)
+            if attempt.result is None:
+                now = time.monotonic()
+                if now < attempt.deadline and node.answers == answers_before:
+                    node.avoid()
+                if now >= attempt.deadline or self._should_leave(router, node, attempt):
+                    attempt.end(QuorateError("DEADLINE", f"{node.address} has not answered in time"))
         return attempt.result
 
-    def leaves(self, node: Node, attempt: Attempt, silent: bool) -> bool:
-        if silent:
+    def _should_leave(self, router: Router, slow: Node, attempt: Attempt) -> bool:
+        other = self._choose(router)
+        promising = other is not None and not other.troubled and (slow.troubled or other not in self.tried)
+        if not promising or self._only_boot is not None or not router.state.budget.available:
+            return False
+        may_have_written = attempt.boot is not None and self.operation in ("put", "delete")
+        return not may_have_written or self._retries.idempotent or self._retries.can_start_over()
+
+    def _record(self, node: Node, attempt: Attempt, error: QuorateError) -> Failure:
+        failure = Failure(error.reason, sent=attempt.boot is not None, retry_after_seconds=error.retry_after)
+        if failure.unreachable:
+            self._unreachable += (node,)
+        else:
+            self._failures += 1
+        if error.reason in ("NODE_STARTING", "NODE_DRAINING"):
             node.avoid()
-        other = self.choose()
-        better = other is not None and not other.troubled and (node.troubled or other not in self.tried)
-        if not better or self.only_boot is not None or self.session.spent + 1 > RESERVE:
-            return False
-        return attempt.boot is None or self.kind < PUT or self.anywhere or (self.redo is not None and self.redo())
+        if failure.may_have_written and isinstance(self._request, (pb.PutRequest, pb.DeleteRequest)):
+            self._request.options.attempt += 1
+            self._unsettled = self._unsettled or error
+            self._only_boot = None if self._retries.idempotent else attempt.boot
+        return failure
 
-    def choose(self) -> Node | None:
-        """Prefers nodes that are well, then those tried least, near ones, and owners."""
-        ring, ranked = self.session.ring, []
-        for node in itertools.chain(ring.owners(self.bucket, self.key), ring.far):
-            rank = node.troubled, self.tried.get(node, 0), ring.far[node]
-            if rank == (False, 0, 0):
-                return node
-            if node.troubled:
-                node.probe()
-            if rank[1] != UNREACHABLE and not (rank[2] and self.options.get("consistency") == "local_quorum"):
-                ranked.append((rank, node))
-        return min(ranked, key=lambda pair: pair[0])[1] if ranked else None
+    def _situation(self, router: Router, node: Node) -> Situation:
+        pinned = self._only_boot is not None
+        return Situation(
+            failures=self._failures,
+            seconds_left=self.target.deadline - time.monotonic(),
+            has_budget=router.state.budget.available,
+            persistent=self._retries.persistent,
+            pinned=pinned,
+            at_owner=node.address in router.state.ring.owners(self.target.bucket, self.target.key),
+            can_start_over=pinned and self._retries.can_start_over(),
+        )
 
-    async def back_off(self, error: QuorateError) -> bool:
-        """Retries are a tenth of the calls at most, or clients would multiply the load of a cluster that has too much."""
-        self.answers += 1
-        delay = max(error.retry_after, min(0.005 * 2 ** min(self.answers, 7), PATIENCE))
-        if not error.retryable or time.monotonic() + delay >= self.deadline or (self.answers >= MAX_ANSWERS and not self.redo):
-            return False
-        allowed = self.session.spent + 1 <= RESERVE
-        self.session.counters["retries" if allowed else "retries_refused"] += 1
-        if allowed:
-            self.session.spent += 1
-            await asyncio.sleep(delay)
-        return allowed
+    async def _carry_out(self, router: Router, failed: Node, decision: Decision) -> Node | None:
+        """Returns the node for the next attempt when that is due, or None if the call ends."""
+        counters = router.state.client.counters
+        if decision.costs_budget:
+            router.state.budget.spend()
+            counters["retries"] += 1
+        if decision.delay_seconds:
+            await asyncio.sleep(decision.delay_seconds)
+        match decision.next:
+            case Next.ANY_NODE:
+                return self._choose(router)
+            case Next.SAME_BOOT:
+                # The ring may have changed during the delay.
+                return failed if self._situation(router, failed).at_owner else None
+            case Next.START_OVER:
+                self.start_over = True
+            case Next.OUT_OF_BUDGET:
+                counters["retries_refused"] += 1
+        return None

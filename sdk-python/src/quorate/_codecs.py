@@ -1,32 +1,25 @@
-import enum
+"""Codecs turn a program's values into stored bytes and back, and make one value of concurrent ones."""
+
 import json
 import operator
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Any, Generic, TypeVar
 
 from . import _merged as merged
+from . import _messages as pb
 from ._errors import QuorateError
-from ._wire import parse
+from ._keys import key_text
 
 T = TypeVar("T")
 
 
-class Deletion(enum.Enum):
-    DELETE = "delete"
-
-
-#: The function of an update returns it to delete the key. None would be too easy: `lambda cart: cart.add("book")` returns that.
-DELETE = Deletion.DELETE
-Change = Callable[[T | None], T | Deletion]
-
-
 @dataclass(frozen=True)
 class Codec(Generic[T]):
-    """Turns values into stored bytes and back: `Codec(str.encode, bytes.decode, resolve=max)`.
+    """The format of a bucket's values, for example `Codec(str.encode, bytes.decode, resolve=max)`.
 
-    `resolve` makes one value of concurrent ones, which it gets oldest first. Without it, reading them fails with CONFLICT.
+    `resolve` gets concurrent values, oldest first, and returns the value to use. Without it, reading them fails with CONFLICT.
     """
 
     encode: Callable[[T], bytes]
@@ -36,18 +29,29 @@ class Codec(Generic[T]):
 
 @dataclass(frozen=True)
 class Merged(Generic[T]):
-    """A set, map or counter. `entries` gets the new value, the old entries, and the writer's name."""
+    """The format of a set, map or counter. These are stored as named entries, whose concurrent changes merge.
 
-    kind: int
+    `view` makes the value from the entries. `entries` does the reverse, given the new value, the old entries and the writer's name.
+    """
+
+    kind: merged.Kind
     view: Callable[[dict[str, str]], T]
     entries: Callable[[T, dict[str, str], str], dict[str, str]]
 
     def decode(self, *siblings: bytes) -> T:
-        return self.view(merged.live(merged.join(self.kind, list(siblings))))
+        return self.view(merged.live(merged.join(self.kind, siblings)))
+
+
+def latest(oldest_first: list[T]) -> T:
+    """A resolver that keeps the last write by the nodes' clocks, and drops the others.
+
+    With it, `update` loses concurrent updates by other clients. Count with COUNTER, and collect with SET or MAP.
+    """
+    return oldest_first[-1]
 
 
 def json_codec(resolve: Callable[[list[Any]], Any] | None = None) -> Codec[Any]:
-    """Stores values as JSON: `client.bucket("profiles", json_codec(latest))`."""
+    """Returns a codec that stores values as JSON: `client.bucket("profiles", json_codec(latest))`."""
     return Codec(_to_json, json.loads, resolve)
 
 
@@ -66,100 +70,71 @@ def _to_json(value: object) -> bytes:
     return text.encode()
 
 
-def latest(oldest_first: list[T]) -> T:
-    """A resolver that keeps the last write by the nodes' clocks, and drops the others: `json_codec(latest)`.
-
-    With it, `update` loses concurrent updates by other clients. Count with COUNTER, and collect with SET or MAP.
-    """
-    return oldest_first[-1]
+def _to_bytes(buffer: bytes) -> bytes:
+    """Copies any other buffer than `bytes`, since the program may change it while the write waits."""
+    return buffer if type(buffer) is bytes else bytes(memoryview(buffer))
 
 
-def _sums(total: int, old: dict[str, str], writer: str) -> dict[str, str]:
-    return old | {writer: str(operator.index(total) - sum(int(digits) for name, digits in old.items() if name != writer))}
+def _set_entries(items: set[str], _old: dict[str, str], _writer: str) -> dict[str, str]:
+    # The union refuses a string, which would otherwise be stored as its letters.
+    return dict.fromkeys(set() | items, "")
 
 
-#: Bytes as they are.
-BYTES: Codec[bytes] = Codec(lambda value: bytes(memoryview(value)), bytes)
-#: A set of strings, whose concurrent additions and removals merge: `carts.update("alice", lambda cart: (cart or set()) - {"book"})`.
-SET: Merged[set[str]] = Merged(1, set, lambda items, _old, _writer: dict.fromkeys(set() | items, ""))
-#: A dict of strings, whose concurrent changes merge name by name: `users.update("alice", lambda user: (user or {}) | {"city": "Oslo"})`.
-MAP: Merged[dict[str, str]] = Merged(2, dict, lambda entries, _old, _writer: entries)
-#: A number, whose concurrent changes add up: `visits.update("home", lambda count: (count or 0) + 1)`.
-COUNTER: Merged[int] = Merged(3, lambda sums: sum(map(int, sums.values())), _sums)
+def _map_entries(entries: dict[str, str], _old: dict[str, str], _writer: str) -> dict[str, str]:
+    return entries
 
 
-class Versioned(Generic[T]):
-    """What a key holds: usually one value or none, and several siblings after concurrent writes.
-
-    seen = notes.read("todo")
-    notes.put("todo", max(seen.siblings), context=seen.context)
-    """
-
-    def __init__(self, codec: Codec[T] | Merged[T], key: str, siblings: list[bytes], context: bytes, partial: bool) -> None:
-        self.key = key
-        self.context = context
-        self.partial = partial  #: There are more siblings than an answer can carry; an update merges all.
-        self._codec = codec
-        parsed = [parse(sibling) for sibling in siblings]
-        self._expiries: list[bytes | None] = [fields.get(4) for fields in parsed]
-        self._stored: list[bytes] = [fields.get(1, b"") for fields in (sorted(parsed, key=_age) if len(parsed) > 1 else parsed)]
-
-    @property
-    def siblings(self) -> list[T]:
-        """The concurrent values, oldest first."""
-        return [coded(self.key, self._codec.decode, stored) for stored in self._stored]
-
-    @property
-    def value(self) -> T | None:
-        """The one value, what the codec makes of several, or None."""
-        if len(self._stored) < 2:
-            return coded(self.key, self._codec.decode, self._stored[0]) if self._stored else None
-        if isinstance(self._codec, Merged):
-            return coded(self.key, self._codec.decode, *self._stored)
-        if not self._codec.resolve:
-            raise QuorateError("CONFLICT", f"the key has {len(self._stored)} siblings; give the codec a resolver, or use read", self.key)
-        resolved: T = coded(self.key, _resolved, self._codec.resolve, self.siblings)
-        return resolved
-
-    def _encode(self, value: T, writer: str) -> bytes:
-        """Of the value that replaces these."""
-        if isinstance(self._codec, Codec):
-            return encoded(self._codec, value)
-        entries = merged.join(self._codec.kind, self._stored)
-        return merged.encode(self._codec.kind, entries, self._codec.entries(value, merged.live(entries), writer))
+def _counter_total(sums: dict[str, str]) -> int:
+    return sum(map(int, sums.values()))
 
 
-def _age(sibling: dict[int, Any]) -> tuple[int, int, bytes]:
-    time = parse(sibling.get(3, b""))
-    return time.get(1, 0), time.get(2, 0), sibling[2]
+def _counter_entries(total: int, old: dict[str, str], writer: str) -> dict[str, str]:
+    of_others = sum(int(digits) for name, digits in old.items() if name != writer)
+    return old | {writer: str(operator.index(total) - of_others)}
 
 
-def _resolved(resolve: Callable[[list[T]], T], siblings: list[T]) -> T:
+#: Stores bytes as they are.
+BYTES: Codec[bytes] = Codec(_to_bytes, bytes)
+#: Stores a set of strings, whose concurrent additions and removals merge.
+SET: Merged[set[str]] = Merged(pb.MergedValue.KIND_SET, set, _set_entries)
+#: Stores a dict of strings, whose concurrent changes merge name by name.
+MAP: Merged[dict[str, str]] = Merged(pb.MergedValue.KIND_MAP, dict, _map_entries)
+#: Stores an integer, whose concurrent changes add up.
+COUNTER: Merged[int] = Merged(pb.MergedValue.KIND_COUNTER, _counter_total, _counter_entries)
+
+
+def encode(codec: Codec[T] | Merged[T], key: bytes, value: T, replaced: Sequence[bytes] = (), writer: str = "") -> bytes:
+    """Returns the stored form of `value`. That of a set, map or counter builds on the siblings that it replaces."""
+    try:
+        if isinstance(codec, Codec):
+            return _to_bytes(codec.encode(value))
+        entries = merged.join(codec.kind, replaced)
+        return merged.encode(codec.kind, entries, codec.entries(value, merged.live(entries), writer))
+    except Exception as cause:
+        raise _codec_failed(key, cause) from cause
+
+
+def decode(codec: Codec[T] | Merged[T], key: bytes, siblings: Sequence[bytes]) -> T:
+    """Returns the value of a key that has one or more siblings, which are given oldest first."""
+    try:
+        if len(siblings) == 1:
+            return codec.decode(siblings[0])
+        if isinstance(codec, Merged):
+            return codec.decode(*siblings)
+        if codec.resolve:
+            return _resolve(codec.resolve, [codec.decode(sibling) for sibling in siblings])
+    except Exception as cause:
+        raise _codec_failed(key, cause) from cause
+    raise QuorateError("CONFLICT", f"the key has {len(siblings)} siblings; give the codec a resolver, or use read", key_text(key))
+
+
+def _resolve(resolver: Callable[[list[T]], T], siblings: list[T]) -> T:
     may_be_none = any(sibling is None for sibling in siblings)
-    value = resolve(siblings)
+    value = resolver(siblings)
     if value is None and not may_be_none:
         raise TypeError("the resolver has returned None, so the key would look absent; return the value to keep")
     return value
 
 
-def encoded(codec: Codec[T], value: T) -> bytes:
-    """Copies a buffer that is not `bytes`, since the program may change it while the write waits."""
-    stored = codec.encode(value)
-    return stored if type(stored) is bytes else bytes(memoryview(stored))
-
-
-def coded(key: str, function: Callable[..., T], *arguments: object) -> T:
-    try:
-        return function(*arguments)
-    except Exception as cause:
-        raise QuorateError("CODEC_FAILED", f"the codec or resolver has failed: {cause!r}", key) from cause
-
-
-def survives(codec: Codec[T] | Merged[T], change: Change[T], stored: bytes) -> bool:
-    """Whether the result of a change stays as it is if the change is made again, or the key comes to hold it twice."""
-    if isinstance(codec, Merged) or not codec.resolve:
-        return False
-    try:
-        return codec.decode(stored) == codec.resolve([codec.decode(stored), codec.decode(stored)]) == change(codec.decode(stored))
-    except Exception:
-        return False
+def _codec_failed(key: bytes, cause: Exception) -> QuorateError:
+    return QuorateError("CODEC_FAILED", f"the codec or resolver has failed: {cause!r}", key_text(key))

@@ -1,52 +1,66 @@
+"""The exceptions of the SDK, and their translation from what nodes send."""
+
+from contextlib import suppress
 from typing import Any
 
-import grpc
+from google.protobuf.message import DecodeError
 
-from ._wire import parse
-
-# The table of docs/errors.md. A reason that is in neither list may have written, and is not retried.
-RETRYABLE = """CONNECT_FAILED CONNECTION_LOST DEADLINE NODE_DRAINING NODE_STARTING NOT_ENOUGH_REPLICAS_ALIVE OVERLOADED QUORUM_NOT_MET
-    RECORD_CORRUPT""".split()  # noqa: SIM905
-NOTHING_WRITTEN = """BUCKET_NOT_FOUND CLUSTER_MISMATCH CONTEXT_INVALID CONTEXT_REQUIRED KEY_EMPTY KEY_TOO_LARGE NODE_DRAINING
-    NODE_NOT_FOUND NODE_STARTING NOT_BUILT NOT_ENOUGH_REPLICAS_ALIVE OVERLOADED PRECONDITION_FAILED QUORUM_INVALID RECORD_CORRUPT
-    REQUEST_INVALID RIGHT_MISSING STORAGE_FULL TOKEN_UNKNOWN TOO_MANY_SIBLINGS VALUE_TOO_LARGE""".split()  # noqa: SIM905
+from . import _messages as pb
+from ._grpc import RpcError
+from ._retry import RETRYABLE
 
 
 class QuorateError(Exception):
-    """The failure of a call: `except QuorateError as error: print(error.reason, error.outcome_unknown)`."""
+    """The failure of a call.
+
+    Attributes:
+        reason: A name such as "OVERLOADED". docs/errors.md lists all of them.
+        key: The key of the call. Bytes that are not UTF-8 are decoded with `surrogateescape`.
+        details: The names and numbers that the node has added.
+        retryable: The same call may succeed later.
+        retry_after: The seconds that the node has asked the client to wait, or 0.
+        outcome_unknown: The write may have been applied, or may be applied later.
+    """
 
     def __init__(self, reason: str, message: str, key: str | None = None) -> None:
         super().__init__(reason, message)
-        self.reason = reason  #: For example "OVERLOADED"; docs/errors.md has all.
+        self.reason = reason
         self.key = key
-        self.details: dict[str, str] = {}  #: The numbers that the node gave.
-        self.retryable = reason in RETRYABLE  #: The same call may succeed later.
-        self.retry_after = 0.0  #: Seconds, if the node has named a delay.
-        self.outcome_unknown = False  #: The write may have been applied, or may be applied later.
+        self.details: dict[str, str] = {}
+        self.retryable = reason in RETRYABLE
+        self.retry_after = 0.0
+        self.outcome_unknown = False
 
     def __str__(self) -> str:
-        return f"{self.args[1]} ({self.reason}{'; the write may have been applied' if self.outcome_unknown else ''})"
+        caveat = "; the write may have been applied" if self.outcome_unknown else ""
+        return f"{self.args[1]} ({self.reason}{caveat})"
 
 
 class ManyKeysError(ExceptionGroup[Exception]):
-    """The failures of some keys: `except ManyKeysError as failed: found = failed.values`."""
+    """The failures of some keys in a call for many. The other keys have succeeded.
 
-    values: dict[str, Any]  #: What get_many has found of the other keys.
+    Attributes:
+        values: What `get_many` has found for the other keys.
+    """
+
+    values: dict[Any, Any]
 
 
-def status_error(address: str, status: bytes) -> QuorateError:
-    """Of a google.rpc.Status."""
-    fields = parse(status, 3)
-    details: dict[bytes, Any] = {packed[1].rpartition(b".")[2]: packed.get(2, b"") for packed in map(parse, fields[3])}
-    info, delay = parse(details.get(b"ErrorInfo", b""), 3), parse(parse(details.get(b"RetryInfo", b"")).get(1, b""))
-    error = QuorateError(info.get(1, b"UNKNOWN").decode(), f"{address}: {fields.get(2, b'').decode()}")
-    error.details = {pair[1].decode(): pair.get(2, b"").decode() for pair in map(parse, info[3])}
-    error.retry_after = delay.get(1, 0) + delay.get(2, 0) / 1e9
+def from_status(address: str, status: pb.Status) -> QuorateError:
+    """Translates the refusal of the node at `address`."""
+    details = {packed.type_url.rpartition("/")[2]: packed.value for packed in status.details}
+    info = pb.ErrorInfo.FromString(details.get("google.rpc.ErrorInfo", b""))
+    delay = pb.RetryInfo.FromString(details.get("google.rpc.RetryInfo", b"")).retry_delay
+
+    error = QuorateError(info.reason or "UNKNOWN", f"{address}: {status.message}")
+    error.details = dict(info.metadata)
+    error.retry_after = delay.seconds + delay.nanos / 1e9
     return error
 
 
-def grpc_error(address: str, cause: BaseException, fallback: str) -> QuorateError:
-    if not isinstance(cause, grpc.aio.AioRpcError):
-        return QuorateError(fallback, f"{address}: {cause}")
-    status = cause.trailing_metadata().get("grpc-status-details-bin")
-    return status_error(address, status) if isinstance(status, bytes) else QuorateError(fallback, f"{address}: {cause.details()}")
+def from_transport(address: str, cause: Exception, default_reason: str) -> QuorateError:
+    """Translates the end of a gRPC call or of its connection. `default_reason` applies if the node has named none."""
+    if isinstance(cause, RpcError) and cause.status:
+        with suppress(DecodeError):
+            return from_status(address, pb.Status.FromString(cause.status))
+    return QuorateError(default_reason, f"{address}: {str(cause) or type(cause).__name__}")

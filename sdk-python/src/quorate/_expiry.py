@@ -1,31 +1,37 @@
-"""The fields of WriteOptions that say when the value of a put expires."""
+"""Says when values expire."""
 
 import math
 import time
 from collections.abc import Sequence
 
-from . import _wire as wire
-from ._call import Call
-from ._errors import QuorateError
+from . import _messages as pb
 
 MAX_LIFE_SECONDS = 3650 * 86400
 
 
-def expiry_fields(put: Call, expiries: Sequence[bytes | None]) -> bytes:
-    """`expiries` has the Timestamp of each value that a read has shown, or None for a value that does not expire."""
-    ttl = put.options.get("ttl")
-    if ttl is not None and ttl <= 0:
-        raise put.failure(QuorateError("REQUEST_INVALID", f"ttl must be above 0, not {ttl}; nothing was written; omit it for the default"))
-    if not (put.options.get("keep_ttl") and expiries):
-        return b"" if ttl is None else wire.duration(9, max(1, round(1000 * ttl)))
-    if None in expiries:
-        return wire.data(12, b"")
-    latest = max((expiry for expiry in expiries if expiry is not None), key=_seconds)
-    # Only nodes that do not know kept_expiry use the time that is left.
-    seconds_left = min(max(math.ceil(_seconds(latest) - time.time()), 1), MAX_LIFE_SECONDS)
-    return wire.duration(9, 1000 * seconds_left) + wire.data(12, wire.data(1, latest))
+def duration(seconds: float) -> pb.Duration:
+    """Rounds to milliseconds, but never to zero."""
+    whole, millis = divmod(max(1, round(1000 * seconds)), 1000)
+    return pb.Duration(seconds=whole, nanos=millis * 1_000_000)
 
 
-def _seconds(timestamp: bytes) -> float:
-    fields = wire.parse(timestamp)
-    return float(fields.get(1, 0) + fields.get(2, 0) / 1e9)
+def latest_expiry(siblings: Sequence[pb.Sibling]) -> pb.Timestamp | None:
+    """Returns when the last sibling expires, or None if there is none or one never does."""
+    if not siblings or not all(sibling.HasField("expire_time") for sibling in siblings):
+        return None
+    return max((sibling.expire_time for sibling in siblings), key=_epoch_seconds)
+
+
+def keep_expiry(options: pb.WriteOptions, replaced: Sequence[pb.Sibling]) -> None:
+    """Makes a put take over the expiry of the values that it replaces."""
+    options.kept_expiry.SetInParent()
+    expiry = latest_expiry(replaced)
+    if expiry is not None:
+        options.kept_expiry.expire_time.CopyFrom(expiry)
+        # Nodes of releases without kept_expiry use the time that is left.
+        seconds_left = math.ceil(_epoch_seconds(expiry) - time.time())
+        options.expire_after.seconds = min(max(seconds_left, 1), MAX_LIFE_SECONDS)
+
+
+def _epoch_seconds(timestamp: pb.Timestamp) -> float:
+    return timestamp.seconds + timestamp.nanos / 1e9

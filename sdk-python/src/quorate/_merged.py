@@ -1,40 +1,73 @@
 """The stored form of sets, maps and counters, by the rules in merged_value.proto."""
 
 import time
+from collections.abc import Iterable
+from typing import NamedTuple, TypeAlias
 
-from . import _wire as wire
+from . import _messages as pb
 
-REMOVAL_BYTES = 4096
-#: For each name the stamp of its latest change, whether it has a value, and that value. The highest of these wins.
-Entries = dict[str, tuple[int, bool, str]]
-ABSENT = (0, False, "")
+MAX_REMOVAL_BYTES = 4096
+REMOVAL_OVERHEAD_BYTES = 16
+
+Kind: TypeAlias = "pb.MergedValue.Kind"
 
 
-def join(kind: int, siblings: list[bytes]) -> Entries:
-    entries: Entries = {}
-    for fields in (wire.parse(sibling, 2) for sibling in siblings):
-        if fields.get(1) != kind:
+class Entry(NamedTuple):
+    """The latest change of one name. The fields are ordered so that the greater of two entries wins a merge."""
+
+    stamp: int
+    present: bool
+    value: str
+
+
+_NEVER_WRITTEN = Entry(stamp=0, present=False, value="")
+
+
+def join(kind: Kind, siblings: Iterable[bytes]) -> dict[str, Entry]:
+    """Merges stored values name by name."""
+    entries: dict[str, Entry] = {}
+    for sibling in siblings:
+        message = pb.MergedValue.FromString(sibling)
+        if message.kind != kind:
             raise ValueError("the value is of another type")
-        for entry in map(wire.parse, fields[2]):
-            name = entry.get(1, b"").decode()
-            entries[name] = max(entries.get(name, ABSENT), (entry.get(2, 0), 3 in entry, entry.get(3, b"").decode()))
+        for stored in message.entries:
+            entry = Entry(stored.stamp, stored.HasField("value"), stored.value)
+            entries[stored.name] = max(entries.get(stored.name, _NEVER_WRITTEN), entry)
     return entries
 
 
-def live(entries: Entries) -> dict[str, str]:
-    return {name: value for name, (_, present, value) in sorted(entries.items()) if present}
+def live(entries: dict[str, Entry]) -> dict[str, str]:
+    """Returns the values of the names that have not been removed."""
+    return {name: entry.value for name, entry in sorted(entries.items()) if entry.present}
 
 
-def encode(kind: int, entries: Entries, wanted: dict[str, str]) -> bytes:
-    """Stamps what differs from the wanted entries, and drops the oldest removals."""
-    now, before, room = time.time_ns() // 1000, live(entries), REMOVAL_BYTES
-    changes = {name for name, _ in before.items() ^ wanted.items()}
-    entries = entries | {name: (max(now, entries.get(name, ABSENT)[0] + 1), name in wanted, wanted.get(name, "")) for name in changes}
-    for _, name in sorted((-stamp, name) for name, (stamp, present, _) in entries.items() if not present):
-        room -= 16 + len(name.encode())
-        if room < 0 and name not in changes:
-            del entries[name]
-    return wire.number(1, kind) + b"".join(
-        wire.data(2, wire.data(1, name.encode()) + wire.number(2, stamp) + (wire.data(3, value.encode()) if present else b""))
-        for name, (stamp, present, value) in sorted(entries.items())
-    )
+def encode(kind: Kind, entries: dict[str, Entry], wanted: dict[str, str]) -> bytes:
+    """Returns the stored form of `wanted`, with a new stamp for each name in which it differs from `entries`."""
+    for text in (*wanted.keys(), *wanted.values()):
+        if not isinstance(text, str):
+            raise TypeError(f"sets and maps hold strings, not {type(text).__name__}")
+
+    now_micros = time.time_ns() // 1000
+    changed = {name for name, _ in live(entries).items() ^ wanted.items()}
+    updated = dict(entries)
+    for name in changed:
+        stamp = max(now_micros, entries.get(name, _NEVER_WRITTEN).stamp + 1)
+        updated[name] = Entry(stamp, name in wanted, wanted.get(name, ""))
+    for name in _removals_beyond_limit(updated) - changed:
+        del updated[name]
+
+    message = pb.MergedValue(kind=kind)
+    for name, entry in sorted(updated.items()):
+        message.entries.add(name=name, stamp=entry.stamp, value=entry.value if entry.present else None)
+    return message.SerializeToString()
+
+
+def _removals_beyond_limit(entries: dict[str, Entry]) -> set[str]:
+    newest_first = sorted((-entry.stamp, name) for name, entry in entries.items() if not entry.present)
+    beyond = set()
+    used_bytes = 0
+    for _, name in newest_first:
+        used_bytes += REMOVAL_OVERHEAD_BYTES + len(name.encode())
+        if used_bytes > MAX_REMOVAL_BYTES:
+            beyond.add(name)
+    return beyond

@@ -1,44 +1,112 @@
-"""The options of calls, and the checks that keep any of them from being dropped silently."""
+"""The keywords of clients and calls, and the checks that keep any of them from being dropped silently."""
 
+import os
 import warnings
-from typing import Literal, TypedDict, TypeVar, cast
+from collections.abc import Mapping
+from typing import Any, Literal, TypedDict, cast
 
-LEVELS = {None: 0, "one": 1, "quorum": 2, "all": 3, "local_quorum": 4}
+from . import _messages as pb
+
 MAX_SECONDS = 10**9
-Keywords = TypeVar("Keywords")
+CONSISTENCIES = {
+    None: pb.CONSISTENCY_UNSPECIFIED,
+    "one": pb.CONSISTENCY_ONE,
+    "quorum": pb.CONSISTENCY_QUORUM,
+    "all": pb.CONSISTENCY_ALL,
+    "local_quorum": pb.CONSISTENCY_LOCAL_QUORUM,
+}
+_WRITE_OPTIONS = ("context", "if_absent", "if_current", "keep_ttl", "ttl")
+
+
+class Settings(TypedDict, total=False):
+    """The keywords of a client: `Client("n1:7400", ca="ca.crt", token=token)`.
+
+    Attributes:
+        ca: A file with the output of "kvctl cert show". It turns TLS on.
+        token: A token from "kvctl user add".
+        timeout: The seconds that a call may take with its retries. The default is 5.
+        datacenter: Calls prefer the nodes of this datacenter.
+        writer: This client's name in counters, which no other running client may have. The default is a random name.
+    """
+
+    ca: str | os.PathLike[str]
+    token: str
+    timeout: float
+    datacenter: str
+    writer: str
 
 
 class Options(TypedDict, total=False):
-    """The keywords of calls: `sessions.put("s1", session, ttl=1800, consistency="all")`. Reads use only the first two."""
+    """The keywords of a call: `sessions.put("s1", session, ttl=1800, consistency="all")`. Times are seconds.
 
-    consistency: Literal["one", "quorum", "all", "local_quorum"]  #: The last needs the client's datacenter if there are several.
-    timeout: float  #: Seconds, retries included; for each key or page, if there are several.
-    ttl: float  #: Seconds after which a written value expires; above 0.
-    keep_ttl: bool  #: The new value expires when the key's present value does. A ttl then applies only if the key has no value.
-    context: bytes  #: Of a read: put and delete replace exactly what that has seen.
-    if_absent: bool  #: Fail with PRECONDITION_FAILED if the key has a value. Of concurrent puts, at most one succeeds.
-    if_current: bool  #: Fail with PRECONDITION_FAILED if the key has a value that the context has not seen; no lock.
+    Attributes:
+        timeout: How long the call may take with its retries. It applies to each key or page, if there are several.
+        consistency: How many replicas must take part. With several datacenters, "local_quorum" needs the client's `datacenter`.
+        ttl: The written value expires after this time.
+        keep_ttl: The new value expires when the key's present value does. A `ttl` then applies only if the key has no value.
+        context: A put or delete replaces exactly what the call that returned this context has seen.
+        if_absent: The write fails with PRECONDITION_FAILED if the key has a value. Of concurrent puts, at most one succeeds.
+        if_current: The write fails with PRECONDITION_FAILED if the key has a value that the context has not seen. This is no lock.
+    """
+
+    timeout: float
+    consistency: Literal["one", "quorum", "all", "local_quorum"]
+    ttl: float
+    keep_ttl: bool
+    context: bytes
+    if_absent: bool
+    if_current: bool
 
 
-def checked(given: Options) -> Options:
-    options = without_none(given)
-    if options.keys() - Options.__optional_keys__ or options.get("consistency") not in LEVELS:
-        raise TypeError(f"cannot use {options}; the options are {sorted(Options.__optional_keys__)}, the levels {list(LEVELS)[1:]}")
+def checked_settings(given: Settings) -> Settings:
+    """Returns the settings that are not None, or raises TypeError or ValueError."""
+    if unknown := given.keys() - Settings.__optional_keys__:
+        raise TypeError(f"unknown settings {sorted(unknown)}; there are {sorted(Settings.__optional_keys__)}")
+    settings = _without_none(given)
+    _check_seconds("timeout", settings.get("timeout", 0))
+    return cast(Settings, settings)
+
+
+def checked_options(given: Options) -> Options:
+    """Returns the options that are not None, or raises TypeError or ValueError."""
+    options = _without_none(given)
     for name, value in options.items():
-        if name in ("timeout", "ttl") and isinstance(value, bool):
-            raise TypeError(f"{name} must be a number of seconds, not {value}")
-        if name in ("keep_ttl", "if_absent", "if_current") and value and value != 1:
-            raise TypeError(f"{name} must be True or False, not {value!r}")
-    if not abs(options.get("timeout", 0)) + abs(options.get("ttl", 0)) < MAX_SECONDS:
-        raise ValueError(f"timeout and ttl must be numbers below {MAX_SECONDS} seconds")
-    return options
+        match name:
+            case "timeout" | "ttl":
+                _check_seconds(name, value)
+            case "keep_ttl" | "if_absent" | "if_current":
+                check_flag(name, value)
+            case "consistency":
+                _check_choice(name, value, CONSISTENCIES)
+            case "context":
+                options[name] = bytes(memoryview(value))
+            case _:
+                raise TypeError(f"unknown option {name!r}; there are {sorted(Options.__optional_keys__)}")
+    return cast(Options, options)
 
 
 def warn_of_write_options(options: Options) -> None:
-    """This is no error, because a program may pass the same options to its reads and its writes."""
-    if unused := sorted(name for name, value in options.items() if value and name not in ("consistency", "timeout")):
+    """Warns that a read ignores some options. That is no error, because a program may pass the same options to all its calls."""
+    if unused := [name for name in _WRITE_OPTIONS if options.get(name)]:
         warnings.warn(f"a read ignores {', '.join(unused)}: it changes no expiry and checks no condition", stacklevel=4)
 
 
-def without_none(keywords: Keywords) -> Keywords:
-    return cast(Keywords, {name: value for name, value in cast(dict[str, object], keywords).items() if value is not None})
+def check_flag(name: str, value: object) -> None:
+    if value and value != 1:
+        raise TypeError(f"{name} must be True or False, not {value!r}")
+
+
+def _check_seconds(name: str, value: float) -> None:
+    if isinstance(value, bool) or not hasattr(value, "__float__"):
+        raise TypeError(f"{name} must be a number of seconds, not {value!r}")
+    if not abs(value) < MAX_SECONDS:  # This form also refuses NaN.
+        raise ValueError(f"{name} must be below {MAX_SECONDS} seconds, not {value}")
+
+
+def _check_choice(name: str, value: str, choices: Mapping[str | None, object]) -> None:
+    if value not in choices:
+        raise TypeError(f"{name} must be one of {[choice for choice in choices if choice]}, not {value!r}")
+
+
+def _without_none(keywords: Mapping[str, object]) -> dict[str, Any]:
+    return {name: value for name, value in keywords.items() if value is not None}

@@ -1,0 +1,65 @@
+"""How the client and the nodes prove who they are."""
+
+import ipaddress
+import ssl
+from pathlib import Path
+
+from ._grpc import split_address
+from ._options import Settings
+
+
+class Credentials:
+    """The token and the TLS files of a client. Unusable files fail here, and not at the first call."""
+
+    def __init__(self, settings: Settings) -> None:
+        self.token = checked_token(settings["token"]) if "token" in settings else None
+        self._authority = read_authority(Path(settings["ca"])) if "ca" in settings else None
+        self._tls = self._load_tls() if self._authority else None
+
+    def tls_for(self, address: str) -> ssl.SSLContext | None:
+        """Returns the TLS settings for a new connection. Raises ValueError if the connection would expose the token."""
+        if self._tls is None and self.token is not None and not _is_loopback(address):
+            raise ValueError("the token would travel in plaintext; give the client a ca")
+        return self._tls
+
+    def _load_tls(self) -> ssl.SSLContext:
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context.set_alpn_protocols(["h2"])
+        try:
+            context.load_verify_locations(cadata=self._authority)
+        except ssl.SSLError as error:
+            raise ValueError(f"the certificate in the ca file is damaged ({error}); save the output of 'kvctl cert show' again") from error
+        return context
+
+
+def checked_token(token: str) -> str:
+    """Returns the token without the white space that files add. No error shows the token."""
+    if not isinstance(token, str):
+        raise TypeError(f"a token must be a string, not {type(token).__name__}")
+    token = token.removeprefix("\ufeff").strip()
+    if not (token.isascii() and token.isprintable()):
+        raise ValueError("a token is one line of ASCII; give only the token that 'kvctl user add' has printed")
+    return token
+
+
+def read_authority(file: Path) -> str:
+    text = _read_pem(file)
+    if "-----BEGIN CERTIFICATE-----" not in text:
+        raise ValueError(f"{file} has no certificate in PEM; save the output of 'kvctl cert show' there")
+    return text
+
+
+def _read_pem(file: Path) -> str:
+    """Undoes what shells and editors do to a text: other encodings, other line ends, indentation and empty lines."""
+    raw = file.read_bytes()
+    text = raw.decode("utf-16" if raw[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig", "replace")
+    lines = (line.encode("ascii", "ignore").decode().strip() for line in text.splitlines())
+    return "".join(f"{line}\n" for line in lines if line)
+
+
+def _is_loopback(address: str) -> bool:
+    host, _ = split_address(address)
+    try:
+        return ipaddress.ip_address(host).is_loopback
+    except ValueError:
+        return host == "localhost"

@@ -1,0 +1,15 @@
+"""Converts between the keys that programs give and the bytes that nodes store."""
+
+Key = str
+BucketKey = tuple[str, bytes]
+
+
+def key_bytes(key: Key) -> bytes:
+    if isinstance(key, str):
+        return key.encode("utf-8", "surrogateescape")
+    raise TypeError(f"a key must be a string, not {type(key).__name__}")
+
+
+def key_text(key: bytes) -> str:
+    """Returns a text that `key_bytes` turns into the same bytes, even if they are not UTF-8."""
+    return key.decode("utf-8", "surrogateescape")

@@ -1,0 +1,183 @@
+"""One connection to a node, with the stream that carries gets, puts and deletes in batches."""
+
+import asyncio
+import functools
+import itertools
+import time
+from collections import deque
+from typing import Protocol
+
+from google.protobuf.message import DecodeError, Message
+
+from . import _grpc as grpc
+from . import _messages as pb
+from ._attempt import Attempt, Operation
+from ._credentials import Credentials
+from ._errors import QuorateError, from_status, from_transport
+from ._expiry import duration
+from ._tasks import Tasks
+
+CONNECT_TIMEOUT_SECONDS = 20
+MAX_BATCH_OPERATIONS = 1024
+MAX_BATCH_BYTES = 1 << 20
+
+_PIPELINE_METHOD = "/quorate.kv.v1.KvService/Pipeline"
+_UNARY_METHODS: dict[Operation, tuple[str, type[Message]]] = {
+    "scan": ("/quorate.kv.v1.KvService/Scan", pb.ScanResponse),
+    "topology": ("/quorate.kv.v1.TopologyService/GetTopology", pb.GetTopologyResponse),
+}
+
+
+class PipelineEvents(Protocol):
+    """What a pipeline tells its node."""
+
+    def on_greeting(self, pipeline: "Pipeline") -> None: ...
+
+    def on_answer(self, epoch: int) -> None: ...
+
+    def on_writable(self) -> None: ...
+
+
+class Pipeline:
+    """A pipeline takes attempts only after the node's greeting, so an attempt at an unreachable node is known to have written nothing."""
+
+    _connection: grpc.Connection
+    _stream: grpc.Stream
+    _connect_timeout: asyncio.Timeout
+
+    def __init__(self, address: str, credentials: Credentials, tasks: Tasks, events: PipelineEvents) -> None:
+        self.token = credentials.token
+        self._metadata = [] if self.token is None else [("authorization", f"Bearer {self.token}")]
+        self._address = address
+        self._credentials = credentials
+        self._tasks = tasks
+        self._events = events
+        self._boot = 0
+        self._cluster_id = ""
+        self._ids = itertools.count(1)
+        self._unanswered: dict[int, Attempt] = {}  # Flow control bounds their number.
+        self._unary_calls = 0
+        self._connected = False
+        self._retired = False
+
+    @property
+    def usable(self) -> bool:
+        return self._connection.accepts_calls and not self._stream.ended.done()
+
+    @property
+    def in_flight(self) -> int:
+        return len(self._unanswered) + self._unary_calls
+
+    async def run(self) -> Exception:
+        """Connects, lasts as long as the stream does, and returns why that has ended."""
+        # A finally block would also run when a forked process discards this coroutine, and would close the parent's connection.
+        try:
+            cause = await self._connect_and_serve()
+        except TimeoutError:
+            cause = TimeoutError(f"no node has answered within {CONNECT_TIMEOUT_SECONDS} s")
+        except Exception as error:
+            cause = error
+        except asyncio.CancelledError:
+            self._close(ConnectionError("the client has stopped"))
+            raise
+        self._close(cause)
+        return cause
+
+    def send(self, queue: deque[Attempt], cluster_id: str) -> None:
+        """Takes attempts from the queue until it is empty, or flow control stops the stream."""
+        while queue and not self._stream.unsent:
+            batch = self._next_batch(queue, cluster_id)
+            if batch.operations:
+                self._connection.send(self._stream, batch.SerializeToString())
+
+    def retire(self) -> None:
+        """Closes the connection as soon as the attempts under way have their answers."""
+        self._retired = True
+        self._close_if_retired()
+
+    async def _connect_and_serve(self) -> Exception:
+        async with asyncio.timeout(CONNECT_TIMEOUT_SECONDS) as self._connect_timeout:
+            self._connection = await grpc.connect(self._address, self._credentials.tls_for(self._address), self._events.on_writable)
+            self._connected = True
+            self._stream = self._connection.open(_PIPELINE_METHOD, self._metadata, self._receive)
+            return await self._stream.ended or ConnectionError("the node has ended the stream")
+
+    def _next_batch(self, queue: deque[Attempt], cluster_id: str) -> pb.PipelineRequest:
+        batch = pb.PipelineRequest()
+        operations = batch.operations
+        batch_bytes = 0
+        now = time.monotonic()
+        while queue and len(operations) < MAX_BATCH_OPERATIONS and batch_bytes < MAX_BATCH_BYTES:
+            attempt = queue.popleft()
+            if cluster_id and cluster_id != self._cluster_id:
+                attempt.end(QuorateError("CLUSTER_MISMATCH", f"{self._address} belongs to cluster {self._cluster_id}, not to {cluster_id}"))
+            elif attempt.only_boot not in (None, self._boot):
+                attempt.end(QuorateError("CONNECT_FAILED", f"{self._address} has restarted"))
+            if attempt.result is not None:
+                continue
+
+            attempt.boot = self._boot
+            if attempt.operation in _UNARY_METHODS:
+                self._unary_calls += 1
+                self._tasks.spawn(self._call_unary(attempt))
+            else:
+                operation_id = next(self._ids)
+                self._unanswered[operation_id] = attempt
+                timeout = _timeout(int(1000 * (attempt.deadline - now)))
+                operations.add(id=operation_id, timeout=timeout, **{attempt.operation: attempt.request})
+                batch_bytes += attempt.request_bytes
+        return batch
+
+    def _receive(self, message: bytes) -> None:
+        response = pb.PipelineResponse.FromString(message)
+        if response.HasField("greeting"):
+            self._connect_timeout.reschedule(None)
+            self._boot = response.greeting.boot
+            self._cluster_id = response.greeting.cluster_id
+            self._events.on_greeting(self)
+        self._events.on_answer(max(response.epoch, response.greeting.epoch))
+
+        for outcome in response.outcomes:
+            attempt = self._unanswered[outcome.id]
+            if outcome.HasField(attempt.operation):
+                attempt.end(getattr(outcome, attempt.operation))
+            else:
+                attempt.end(from_status(self._address, outcome.error))
+            del self._unanswered[outcome.id]
+        self._close_if_retired()
+
+    async def _call_unary(self, attempt: Attempt) -> None:
+        method, response_type = _UNARY_METHODS[attempt.operation]
+        request = attempt.request.SerializeToString()
+        try:
+            response = await self._connection.unary(method, self._metadata, request, attempt.deadline - time.monotonic())
+            attempt.end(response_type.FromString(response))
+            self._events.on_answer(epoch=0)
+        except TimeoutError:
+            attempt.end(QuorateError("DEADLINE", f"{self._address} has not answered in time"))
+        except (grpc.RpcError, DecodeError) as error:
+            attempt.end(from_transport(self._address, error, "CONNECTION_LOST"))
+        except asyncio.CancelledError:
+            attempt.end(QuorateError("CONNECTION_LOST", "the client has stopped"))
+            raise
+        self._unary_calls -= 1
+        self._close_if_retired()
+
+    def _close_if_retired(self) -> None:
+        if self._retired and not self.in_flight:
+            self._connection.close()
+
+    def _close(self, cause: Exception) -> None:
+        if self._connected:
+            self._connection.close()
+        end = from_transport(self._address, cause, "CONNECTION_LOST")
+        # A draining node answers every operation that it has begun. After any other end, a write may have been applied.
+        reason = "NODE_DRAINING" if end.reason == "NODE_DRAINING" else "CONNECTION_LOST"
+        for attempt in self._unanswered.values():
+            attempt.end(QuorateError(reason, f"the connection ended before the answer: {end.args[1]}"))
+        self._unanswered.clear()
+
+
+@functools.lru_cache(256)  # Most operations have nearly the whole default timeout left.
+def _timeout(millis: int) -> pb.Duration:
+    return duration(millis / 1000)

@@ -1,0 +1,64 @@
+"""Turns the options of a program into the requests of the API."""
+
+import os
+from collections.abc import Sequence
+
+from . import _messages as pb
+from ._call import DEFAULT_RETRIES, Call, Retries, Target
+from ._expiry import duration, keep_expiry
+from ._options import CONSISTENCIES
+
+REQUEST_ID_BYTES = 16
+
+
+def get_call(target: Target, retries: Retries = DEFAULT_RETRIES) -> Call[pb.GetResponse]:
+    request = pb.GetRequest(bucket=target.bucket, key=target.key)
+    if target.options or target.majority:
+        request.options.CopyFrom(read_options(target))
+    return Call("get", request, target, retries)
+
+
+def put_request(target: Target, value: bytes, context: bytes, replaced: Sequence[pb.Sibling] = ()) -> pb.PutRequest:
+    """Returns a request with a new id. With `keep_ttl`, it takes its expiry from the `replaced` siblings."""
+    options = _write_options(target)
+    ttl = _lifetime(target, "ttl", target.options["ttl"]) if "ttl" in target.options else None
+    if target.options.get("keep_ttl") and replaced:
+        keep_expiry(options, replaced)
+    elif ttl is not None:
+        options.expire_after.CopyFrom(ttl)
+    return pb.PutRequest(bucket=target.bucket, key=target.key, value=value, context=context, options=options)
+
+
+def delete_request(target: Target, context: bytes) -> pb.DeleteRequest:
+    """Returns a request with a new id."""
+    return pb.DeleteRequest(bucket=target.bucket, key=target.key, context=context, options=_write_options(target))
+
+
+def read_options(target: Target) -> pb.ReadOptions:
+    return pb.ReadOptions(consistency=_consistency(target), mode=_mode(target))
+
+
+def _write_options(target: Target) -> pb.WriteOptions:
+    return pb.WriteOptions(
+        consistency=_consistency(target),
+        mode=_mode(target),
+        if_absent=bool(target.options.get("if_absent")),
+        if_current=bool(target.options.get("if_current")),
+        request_id=os.urandom(REQUEST_ID_BYTES),
+        attempt=1,
+    )
+
+
+def _consistency(target: Target) -> pb.Consistency:
+    name = target.options.get("consistency")
+    return pb.CONSISTENCY_QUORUM if target.majority and name in (None, "one") else CONSISTENCIES[name]
+
+
+def _mode(target: Target) -> pb.Mode:
+    return pb.MODE_STRICT if target.majority else pb.MODE_UNSPECIFIED
+
+
+def _lifetime(target: Target, name: str, seconds: float) -> pb.Duration:
+    if seconds <= 0:
+        raise target.error("REQUEST_INVALID", f"{name} must be above 0, not {seconds}; nothing was written; omit it for the default")
+    return duration(seconds)

@@ -1,0 +1,45 @@
+"""Chooses the node for an attempt."""
+
+import itertools
+from collections.abc import Callable, Collection, Sequence
+
+from ._attempt import Alarms
+from ._node import Node
+from ._state import ProcessState
+from ._tasks import Tasks
+
+_BEST_RANK = (False, 0, False)
+
+
+class Router:
+    """The nodes that a client uses in one event loop."""
+
+    def __init__(self, state: ProcessState, tasks: Tasks, refresh_ring: Callable[[Node | None], None]) -> None:
+        self.state = state
+        self.alarms = Alarms()
+        self._tasks = tasks
+        self._refresh_ring = refresh_ring
+        self._nodes: dict[str, Node] = {}
+
+    def choose(self, bucket: str, key: bytes, tried: Sequence[Node], unreachable: Collection[Node], *, local_only: bool) -> Node | None:
+        """Prefers nodes that are well, then those tried least often, then those in the client's datacenter, and then the key's owners."""
+        ring = self.state.ring
+        ranks = {}
+        for address in itertools.chain(ring.owners(bucket, key), ring.addresses):
+            node = self._nodes.get(address) or self._add(address)
+            remote = address not in ring.local
+            rank = (node.troubled, tried.count(node), remote)
+            if rank == _BEST_RANK:
+                return node
+            if node.troubled:
+                node.probe()
+            if node not in unreachable and not (remote and local_only):
+                ranks[node] = rank
+        return min(ranks, key=lambda node: ranks[node], default=None)
+
+    def _add(self, address: str) -> Node:
+        # A node that has left the ring needs no closing, since it ends its stream when it stops.
+        for departed in self._nodes.keys() - self.state.ring.addresses:
+            del self._nodes[departed]
+        node = self._nodes[address] = Node(address, self.state, self._tasks, self._refresh_ring)
+        return node

@@ -1,0 +1,115 @@
+"""Reads a value, changes it with the program's function, and writes it back."""
+
+import enum
+import functools
+import inspect
+from collections.abc import Callable
+from typing import Generic, NamedTuple, cast
+
+from . import _messages as pb
+from ._call import IDEMPOTENT, PERSISTENT, Call, Retries, Target
+from ._codecs import Codec, Merged, T, decode, encode
+from ._errors import QuorateError
+from ._requests import delete_request, get_call, put_request
+from ._results import oldest_first
+from ._session import Session
+from ._writes import WriteRequest, WriteResponse, write, write_call
+
+MAX_ROUNDS = 5
+_CURED_BY_READING_AGAIN = ("TOO_MANY_SIBLINGS", "CONTEXT_INVALID", "PRECONDITION_FAILED")
+
+
+class Deletion(enum.Enum):
+    DELETE = "delete"
+
+
+#: The function of an update returns this to delete the key. None would be too easy to return: `lambda cart: cart.add("book")` does.
+DELETE = Deletion.DELETE
+Change = Callable[[T | None], T | Deletion]
+
+
+class Updated(NamedTuple, Generic[T]):
+    value: T | None
+    response: WriteResponse | pb.GetResponse  #: This is the answer to the read if there was nothing to delete.
+
+
+class Update(Generic[T]):
+    """One update, in as many rounds of a read and a write as it needs. The caller holds the key's lane."""
+
+    def __init__(self, session: Session, target: Target, codec: Codec[T] | Merged[T]) -> None:
+        self._session = session
+        self._target = target
+        self._codec = codec
+        self._last_write: Call[WriteResponse] | None = None
+
+    async def run(self, change: Change[T]) -> Updated[T]:
+        unsettled: QuorateError | None = None
+        rounds = 1
+        while True:
+            self._last_write = None
+            try:
+                seen = await self._session.run(get_call(self._target, PERSISTENT))
+                if not seen.partial or rounds == MAX_ROUNDS:
+                    return await self._replace(seen, change)
+                # The function should see all siblings, so this round only merges those that fit into one answer.
+                await self._replace(seen, _unchanged)
+            except QuorateError as error:
+                if self._must_start_over():
+                    unsettled = unsettled or error
+                    continue
+                if error.outcome_unknown or error.reason not in _CURED_BY_READING_AGAIN or rounds == MAX_ROUNDS:
+                    raise (unsettled or error) from error.__cause__
+            rounds += 1
+
+    def _must_start_over(self) -> bool:
+        return self._last_write is not None and self._last_write.start_over
+
+    async def _replace(self, seen: pb.GetResponse, change: Change[T]) -> Updated[T]:
+        target = self._target
+        siblings = oldest_first(seen.siblings)
+        value = _apply(change, decode(self._codec, target.key, siblings) if siblings else None)
+        if isinstance(value, Deletion):
+            if not siblings:
+                return Updated(None, seen)
+            return Updated(None, await self._write(delete_request(target, seen.context), IDEMPOTENT))
+
+        stored = encode(self._codec, target.key, value, siblings, self._session.state.writer)
+        request = put_request(target, stored, seen.context, seen.siblings)
+        return Updated(value, await self._write(request, self._retries(change, stored)))
+
+    def _retries(self, change: Change[T], stored: bytes) -> Retries:
+        codec = self._codec
+        if isinstance(codec, Merged):
+            return IDEMPOTENT
+        return Retries(persistent=True, can_start_over=functools.cache(lambda: _is_harmless_twice(codec, change, stored)))
+
+    async def _write(self, request: WriteRequest, retries: Retries) -> WriteResponse:
+        self._last_write = write_call(self._target, request, retries)
+        return await write(self._session, self._last_write)
+
+
+def _apply(change: Change[T], current: T | None) -> T | Deletion:
+    value = change(current)
+    if value is None:
+        raise TypeError("the function of an update has returned None; return the new value, or quorate.DELETE")
+    if inspect.isawaitable(value):
+        if inspect.iscoroutine(value):
+            value.close()
+        raise TypeError("the function of an update must not be async; nothing was written; await what it needs before the update")
+    return value
+
+
+def _unchanged(value: T | None) -> T:
+    return cast(T, value)
+
+
+def _is_harmless_twice(codec: Codec[T], change: Change[T], stored: bytes) -> bool:
+    """Whether the result of a change stays as it is if the change is made again, or if the key comes to hold it twice."""
+    if not codec.resolve:
+        return False
+    # Each use gets its own copy, because the resolver and the change may modify their arguments.
+    copy = functools.partial(codec.decode, stored)
+    try:
+        return copy() == codec.resolve([copy(), copy()]) == change(copy())
+    except Exception:
+        return False
