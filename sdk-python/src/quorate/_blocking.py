@@ -17,7 +17,7 @@ from ._update import Change
 class Client:
     """The connections to a cluster. Make one for the whole program, with the addresses of some nodes and the keywords of `Settings`.
 
-    It connects at its first call. Threads may share it.
+    It connects at its first call. Threads and greenlets may share it, and a forked process opens connections of its own.
 
     Example:
         with Client("n1:7400", "n2:7400") as client:

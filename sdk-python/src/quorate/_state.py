@@ -1,6 +1,5 @@
 """The parts of a client that do not depend on an event loop."""
 
-import secrets
 from collections import Counter
 from collections.abc import Sequence
 
@@ -8,9 +7,11 @@ from . import _messages as pb
 from ._credentials import Credentials
 from ._lanes import Lanes
 from ._options import Settings
+from ._process import this_process
 from ._recent import RecentKeys
 from ._retry import RetryBudget
 from ._ring import Ring
+from ._writer import Writer
 
 DEFAULT_TIMEOUT_SECONDS = 5.0
 
@@ -25,6 +26,7 @@ class ClientState:
         self.writer = settings.get("writer")
         self.credentials = Credentials(settings)
         self.counters: Counter[str] = Counter()
+        self.made_in = this_process()
         self.closed = False
 
 
@@ -37,4 +39,4 @@ class ProcessState:
         self.budget = RetryBudget()
         self.lanes = Lanes()
         self.contexts = RecentKeys[bytes](client.counters, "contexts_forgotten")
-        self.writer = client.writer or secrets.token_urlsafe(9)
+        self.writer = Writer(client.writer, client.counters, inherited=client.made_in != this_process())

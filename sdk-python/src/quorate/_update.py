@@ -8,7 +8,7 @@ from typing import Generic, NamedTuple, cast
 
 from . import _messages as pb
 from ._call import IDEMPOTENT, PERSISTENT, Call, Retries, Target
-from ._codecs import Codec, Merged, T, decode, encode
+from ._codecs import COUNTER, Codec, Merged, T, decode, encode
 from ._errors import QuorateError
 from ._requests import delete_request, get_call, put_request
 from ._results import oldest_first
@@ -73,8 +73,13 @@ class Update(Generic[T]):
                 return Updated(None, seen)
             return Updated(None, await self._write(delete_request(target, seen.context), IDEMPOTENT))
 
-        stored = encode(self._codec, target.key, value, siblings, self._session.state.writer)
+        writer = self._session.state.writer
+        if self._codec is COUNTER:
+            writer.check(target.bucket_key, siblings)
+        stored = encode(self._codec, target.key, value, siblings, writer.name)
         request = put_request(target, stored, seen.context, seen.siblings)
+        if self._codec is COUNTER and writer.watched:
+            return Updated(value, await self._write_watching_the_writer(request, siblings))
         return Updated(value, await self._write(request, self._retries(change, stored)))
 
     def _retries(self, change: Change[T], stored: bytes) -> Retries:
@@ -86,6 +91,16 @@ class Update(Generic[T]):
     async def _write(self, request: WriteRequest, retries: Retries) -> WriteResponse:
         self._last_write = write_call(self._target, request, retries)
         return await write(self._session, self._last_write)
+
+    async def _write_watching_the_writer(self, request: pb.PutRequest, read: list[bytes]) -> WriteResponse:
+        """Asks for the siblings of the write, which show whether another client has used the writer's name at the same time."""
+        writer = self._session.state.writer
+        writer.record(self._target.bucket_key, read, request.value)
+        request.options.return_siblings = True
+        # The context of this answer covers siblings that were not merged, so no later write may carry it.
+        response = await self._session.run(write_call(self._target, request, IDEMPOTENT))
+        writer.check(self._target.bucket_key, oldest_first(response.siblings))
+        return response
 
 
 def _apply(change: Change[T], current: T | None) -> T | Deletion:
