@@ -3,6 +3,7 @@
 import asyncio
 import json
 import sys
+import time
 from collections.abc import Callable
 from typing import Any
 
@@ -11,8 +12,9 @@ import quorate
 BLOCKING = "--blocking" in sys.argv
 HEX = quorate.Codec[str](lambda text: quorate.BYTES.encode(bytes.fromhex(text)), lambda stored: quorate.BYTES.decode(stored).hex())
 CODECS: dict[str, Any] = {"json": quorate.json_codec(), "latest": quorate.json_codec(quorate.latest), "hex": HEX}
-CODECS |= {"set": quorate.SET, "map": quorate.MAP, "counter": quorate.COUNTER}
+CODECS |= {"text": quorate.TEXT, "set": quorate.SET, "map": quorate.MAP, "counter": quorate.COUNTER}
 clients: dict[str, Any] = {}
+heard: dict[str, list[quorate.CallEvent]] = {}
 
 
 def change_of(step: dict[str, Any]) -> Callable[[Any], Any]:
@@ -28,8 +30,9 @@ def change_of(step: dict[str, Any]) -> Callable[[Any], Any]:
 
 
 def options_of(step: dict[str, Any]) -> dict[str, Any]:
-    options: dict[str, Any] = {name: step[name] / 1000 for name in ("timeout", "ttl") if name in step}
-    names = {"consistency": "consistency", "ifAbsent": "if_absent", "ifCurrent": "if_current", "keepTtl": "keep_ttl"}
+    options: dict[str, Any] = {name: step[name] / 1000 for name in ("timeout", "ttl", "touch") if name in step}
+    options |= {name: step[name] for name in ("consistency", "r", "w", "mode") if name in step}
+    names = {"ifAbsent": "if_absent", "ifCurrent": "if_current", "keepTtl": "keep_ttl"}
     options |= {own: step[name] for name, own in names.items() if name in step}
     return options | ({"context": bytes.fromhex(step["context"])} if "context" in step else {})
 
@@ -49,38 +52,83 @@ async def race(step: dict[str, Any]) -> dict[str, Any]:
     return {"outcomes": await asyncio.gather(*(put(client, step["key"]) for client in step["clients"]))}
 
 
+def key_of(step: dict[str, Any], field: str = "key") -> str | bytes:
+    return bytes.fromhex(step[field]) if step.get("binaryKeys") else step[field]
+
+
+def describe(report: quorate.Report) -> dict[str, Any]:
+    return {name: getattr(report, name) for name in ("required", "acknowledgements", "strict", "overwrote")}
+
+
+def connect(step: dict[str, Any]) -> None:
+    settings = {name: step[name] for name in ("ca", "token", "certificate", "writer", "datacenter") if name in step}
+    if "listener" in step:
+        heard[step["client"]] = []
+        settings["listener"] = heard[step["client"]].append
+    clients[step["client"]] = (quorate.Client if BLOCKING else quorate.AsyncClient)(*step["seeds"], **settings)
+
+
+async def update(bucket: Any, step: dict[str, Any]) -> dict[str, Any]:
+    calls = (call(bucket.update, key_of(step), change_of(step), **options_of(step)) for _ in range(step.get("times", 1)))
+    updates = list(map(asyncio.create_task, calls))
+    if "rotateTo" in step:
+        await asyncio.wait(updates, return_when=asyncio.FIRST_COMPLETED)
+        clients[step["client"]].rotate_token(step["rotateTo"])
+    return {"value": (await asyncio.gather(*updates))[0]}
+
+
+async def scan(bucket: Any, step: dict[str, Any]) -> dict[str, Any]:
+    shape = {"keys_only": step.get("keysOnly", False), "page_size": step.get("pageSize"), "resume_after": step.get("resume")}
+    cursor = bucket.scan(key_of(step, "prefix"), **shape, **options_of(step))
+    entries = []
+    while len(entries) != step.get("limit") and (entry := next(cursor, None) if BLOCKING else await anext(cursor, None)):
+        entries.append(entry)
+    keys = [entry.key_bytes.hex() if step.get("binaryKeys") else entry.key for entry in entries]
+    result = {"keys": keys, "count": len(entries), "position": cursor.position}
+    if not step.get("keysOnly"):
+        result["values"] = {key: entry.value for key, entry in zip(keys, entries, strict=True)}
+    return result
+
+
 async def perform(step: dict[str, Any]) -> dict[str, Any]:
     if step["op"] == "connect":
-        settings = {name: step[name] for name in ("ca", "token", "writer", "datacenter") if name in step}
-        clients[step["client"]] = (quorate.Client if BLOCKING else quorate.AsyncClient)(*step["seeds"], **settings)
+        connect(step)
         return {}
-    client, key, options = clients[step["client"]], step.get("key"), options_of(step)
+    client, options = clients[step["client"]], options_of(step)
     bucket = client.bucket(step["bucket"], CODECS[step["codec"]])
     match step["op"]:
         case "close":
             await call(client.close)
+        case "rotateToken":
+            client.rotate_token(step["token"])
+        case "heard":
+            events = heard[step["client"]]
+            calls = [f"{event.operation} {event.bucket} {event.key} {event.error.reason if event.error else 'OK'}" for event in events]
+            return {"calls": calls, "attempts": events[-1].attempts if events else 0}
         case "get":
-            return {"value": await call(bucket.get, key, **options)}
+            return {"value": await call(bucket.get, key_of(step), **options)}
         case "read":
-            seen = await call(bucket.read, key, **options)
-            return {"siblings": seen.siblings, "context": seen.context.hex()}
+            seen = await call(bucket.read, key_of(step), **options)
+            expires_in = seen.expires_at and round(1000 * (seen.expires_at.timestamp() - time.time()))
+            return {"siblings": seen.siblings, "context": seen.context.hex(), "expiresIn": expires_in} | describe(seen.report)
         case "put":
-            await call(bucket.put, key, step["value"], **options)
+            written = await call(bucket.put, key_of(step), step["value"], **options)
+            return {"written": written.context.hex()} | describe(written.report)
+        case "delete":
+            written = await call(bucket.delete, key_of(step), **options)
+            return {"written": written.context.hex()} | describe(written.report)
         case "race":
             return await race(step)
-        case "delete":
-            await call(bucket.delete, key, **options)
         case "update":
-            values = await asyncio.gather(*(call(bucket.update, key, change_of(step), **options) for _ in range(step.get("times", 1))))
-            return {"value": values[0]}
+            return await update(bucket, step)
         case "getMany":
             return {"values": await call(bucket.get_many, step["keys"], **options)}
         case "putMany":
             await call(bucket.put_many, step["values"], **options)
+        case "deleteMany":
+            await call(bucket.delete_many, step["keys"], **options)
         case "scan":
-            scan = bucket.scan(step["prefix"], **options)
-            entries = list(scan) if BLOCKING else [entry async for entry in scan]
-            return {"values": {entry.key: entry.value for entry in entries}, "count": len(entries)}
+            return await scan(bucket, step)
     return {}
 
 

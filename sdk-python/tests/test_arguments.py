@@ -1,6 +1,7 @@
 """Options and values take effect or fail loudly."""
 
 import array
+import dataclasses
 import math
 import time
 from collections.abc import Awaitable
@@ -9,6 +10,7 @@ from typing import Any
 from fake_node import NodeTestCase
 
 import quorate
+from quorate import _messages as pb
 
 
 class ArgumentsTest(NodeTestCase):
@@ -81,3 +83,32 @@ class ArgumentsTest(NodeTestCase):
             await self.bucket.put("key", 2, keep_ttl=True)
             options = self.node.writes[-1].options
             self.assertEqual((options.expire_after.seconds, options.kept_expiry.expire_time.seconds), (seconds_left, expiry))
+
+    async def test_touch_is_refused_where_it_cannot_apply(self) -> None:
+        await self.assert_refused(self.bucket.update("key", lambda _: 1, touch=60), "option of reads")
+        await self.assert_refused(self.bucket.put("key", 1, touch=60), "option of reads")
+        await self.assert_refused(self.bucket.get("key", touch=0), "above 0")
+        self.assertRaisesRegex(quorate.QuorateError, "extends no expiry", self.bucket.scan, touch=60)
+
+    async def test_a_counter_refuses_weaker_quorums(self) -> None:
+        for options in ({"r": 1}, {"w": 1}, {"mode": "sloppy"}):
+            await self.assert_refused(self.client.bucket("default", quorate.COUNTER).update("key", lambda _: 1, **options), "majorities")
+
+    async def test_quorums_are_checked(self) -> None:
+        await self.assert_refused(self.bucket.put("key", 1, w=0), "from 1", ValueError)
+        await self.assert_refused(self.bucket.put("key", 1, w="all"), "whole number", TypeError)
+        await self.assert_refused(self.bucket.put("key", 1, mode="lax"), "sloppy", TypeError)
+
+    async def test_one_key_is_not_deleted_letter_by_letter(self) -> None:
+        await self.assert_refused(self.bucket.delete_many("key"), "list of keys", TypeError)
+
+    async def test_a_text_and_its_bytes_are_one_key(self) -> None:
+        await self.bucket.put("é", 1)
+        await self.bucket.put("é".encode(), 2)
+        self.assertTrue(self.node.writes[1].options.carried)
+        self.assertEqual(await self.bucket.get_many(["é", b"\xc3\xa9", b"\xe9"]), {"é": 2, b"\xc3\xa9": 2})
+
+    async def test_a_report_has_all_fields_of_the_api(self) -> None:
+        report = (await self.bucket.put("key", 1, if_absent=True)).report
+        self.assertTrue(report.alone)
+        self.assertEqual(set(dataclasses.asdict(report)), set(pb.Report.DESCRIPTOR.fields_by_name))

@@ -10,10 +10,12 @@ import pkgutil
 
 from ._aio import AsyncBucket, AsyncClient
 from ._blocking import Bucket, Client
-from ._codecs import BYTES, COUNTER, MAP, SET, Codec, json_codec, latest
+from ._codecs import BYTES, COUNTER, JSON, MAP, SET, TEXT, Codec, json_codec, latest, text_codec
 from ._errors import ManyKeysError, QuorateError
+from ._listener import CallEvent
 from ._options import Options, Settings
-from ._results import Versioned
+from ._results import Report, Versioned, WriteResult
+from ._scan import AsyncScan, Scan
 from ._update import DELETE
 
 __version__ = "0.1.0"
@@ -21,20 +23,28 @@ __all__ = [
     "BYTES",
     "COUNTER",
     "DELETE",
+    "JSON",
     "MAP",
     "SET",
+    "TEXT",
     "AsyncBucket",
     "AsyncClient",
+    "AsyncScan",
     "Bucket",
+    "CallEvent",
     "Client",
     "Codec",
     "ManyKeysError",
     "Options",
     "QuorateError",
+    "Report",
+    "Scan",
     "Settings",
     "Versioned",
+    "WriteResult",
     "json_codec",
     "latest",
+    "text_codec",
 ]
 
 # A program may keep its own generated stubs in a folder quorate/kv/v1, which this package would otherwise hide.

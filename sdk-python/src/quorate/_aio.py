@@ -9,11 +9,13 @@ from . import _writes as writes
 from ._call import Target
 from ._codecs import COUNTER, Codec, Merged, T, decode, encode
 from ._creation import create
+from ._credentials import checked_token
 from ._keys import Key, key_bytes, key_text
 from ._many import K, for_each_key
-from ._options import Options, Settings, checked_options, checked_settings, warn_of_write_options
+from ._options import Options, Settings, check_count, check_flag, checked_options, checked_settings, warn_of_write_options
+from ._position import Position, parse_position
 from ._requests import get_call, read_options
-from ._results import Versioned, oldest_first
+from ._results import Versioned, WriteResult, oldest_first, to_report
 from ._scan import AsyncScan, Cursor
 from ._sessions import Sessions
 from ._state import ClientState
@@ -41,6 +43,10 @@ class AsyncClient:
         if not isinstance(name, str):
             raise TypeError(f'the name of a bucket must be a string, such as "default", not {name!r}')
         return AsyncBucket(self._sessions, name, codec)
+
+    def rotate_token(self, token: str) -> None:
+        """Makes later calls use this token, like `Client.rotate_token`. It returns at once, and is not awaited."""
+        self._state.credentials.token = checked_token(token)
 
     async def close(self) -> None:
         """Closes the connections. Calls under way, and all later ones, fail with CLIENT_CLOSED."""
@@ -71,9 +77,9 @@ class AsyncBucket(Generic[T]):
         """Returns all that a key holds, and the context with which a write replaces that."""
         target = self._read_target(key, options)
         seen = await self._sessions.current().run(get_call(target))
-        return Versioned(self._codec, key_text(target.key), seen.siblings, seen.context, seen.partial)
+        return Versioned(self._codec, key_text(target.key), seen.siblings, seen.context, seen.partial, to_report(seen.report))
 
-    async def put(self, key: Key, value: T, **options: Unpack[Options]) -> None:
+    async def put(self, key: Key, value: T, **options: Unpack[Options]) -> WriteResult:
         """Stores a value. Without a context, it replaces every write of the key that was acknowledged before."""
         target = self._write_target(key, options)
         if isinstance(self._codec, Merged):
@@ -83,20 +89,22 @@ class AsyncBucket(Generic[T]):
         session = self._sessions.current()
         async with session.lane("put", target):
             if target.options.get("if_absent"):
-                await create(session, target, stored)
+                response = await create(session, target, stored)
             else:
-                await writes.put(session, target, stored)
+                response = await writes.put(session, target, stored)
+        return WriteResult(response.context, to_report(response.report))
 
-    async def delete(self, key: Key, **options: Unpack[Options]) -> None:
+    async def delete(self, key: Key, **options: Unpack[Options]) -> WriteResult:
         """Removes what a put would replace."""
         target = self._write_target(key, options)
         _refuse_empty_context(target)
         session = self._sessions.current()
         async with session.lane("delete", target):
             if isinstance(self._codec, Merged) and "context" not in target.options:
-                await Update(session, target, self._codec).run(lambda _: DELETE)
+                _, response = await Update(session, target, self._codec).run(lambda _: DELETE)
             else:
-                await writes.delete(session, target)
+                response = await writes.delete(session, target)
+        return WriteResult(response.context, to_report(response.report))
 
     async def update(self, key: Key, change: Change[T], **options: Unpack[Options]) -> T | None:
         """Reads, changes and writes a value, and returns the new one. `change` must not be async.
@@ -126,11 +134,31 @@ class AsyncBucket(Generic[T]):
         """Writes keys concurrently, and not as a transaction. Raises ManyKeysError if any fail."""
         await for_each_key(values, lambda key: self.put(key, values[key], **options), {})
 
-    def scan(self, prefix: Key = "", **options: Unpack[Options]) -> AsyncScan[T]:
+    async def delete_many(self, keys: Iterable[Key], **options: Unpack[Options]) -> None:
+        """Deletes keys concurrently, and not as a transaction. Raises ManyKeysError if any fail."""
+        await for_each_key(keys, lambda key: self.delete(key, **options), {})
+
+    def scan(
+        self,
+        prefix: Key = "",
+        *,
+        keys_only: bool = False,
+        page_size: int | None = None,
+        resume_after: str | None = None,
+        **options: Unpack[Options],
+    ) -> AsyncScan[T]:
         """Lists the keys that begin with `prefix`: `async for entry in carts.scan("eu/")`."""
         target = self._read_target(prefix, options)
-        request = pb.ScanRequest(bucket=self._name, prefix=target.key, options=read_options(target))
-        return AsyncScan(Cursor(self._sessions, self._codec, request, lambda: self._target(prefix, options)))
+        if "touch" in target.options or target.options.get("mode") == "sloppy":
+            raise target.error("REQUEST_INVALID", "a scan is always strict, and extends no expiry; omit mode and touch")
+        check_flag("keys_only", keys_only)
+        if page_size is not None:
+            check_count("page_size", page_size)
+        start = Position() if resume_after is None else parse_position(resume_after)
+        request = pb.ScanRequest(
+            bucket=self._name, prefix=target.key, keys_only=bool(keys_only), page_size=page_size, options=read_options(target)
+        )
+        return AsyncScan(Cursor(self._sessions, self._codec, request, lambda: self._target(prefix, options), start))
 
     def _target(self, key: Key, options: Options) -> Target:
         """Checks the arguments of a call, and starts its timeout."""
@@ -139,6 +167,8 @@ class AsyncBucket(Generic[T]):
         deadline = time.monotonic() + options.get("timeout", self._sessions.client.timeout)
         # The writer of a counter must see its own last write, or it would overwrite its sum with an older one.
         target = Target(self._name, key_bytes(key), deadline, options, majority=self._codec is COUNTER)
+        if target.majority and ("r" in options or "w" in options or options.get("mode") == "sloppy"):
+            raise target.error("REQUEST_INVALID", "a counter needs strict majorities; nothing was sent; use consistency, not r, w or mode")
         return target
 
     def _read_target(self, key: Key, options: Options) -> Target:
@@ -149,6 +179,8 @@ class AsyncBucket(Generic[T]):
 
     def _write_target(self, key: Key, options: Options) -> Target:
         target = self._target(key, options)
+        if "touch" in target.options:
+            raise target.error("REQUEST_INVALID", "touch is an option of reads; nothing was written; give a write a ttl")
         return target
 
 

@@ -2,14 +2,17 @@
 
 import asyncio
 import functools
-from collections.abc import Coroutine
+from collections.abc import Callable, Coroutine
 from contextlib import suppress
+from contextvars import ContextVar
 from typing import Any, TypeVar
 
 from ._process import PerProcess
 from ._threads import new_signal, start_thread, unpatched
 
 T = TypeVar("T")
+
+_deferred: ContextVar[list[Callable[[], None]]] = ContextVar("quorate_deferred")
 
 
 class _EventLoop(asyncio.SelectorEventLoop):
@@ -88,10 +91,12 @@ def run(work: Coroutine[Any, Any, T]) -> T:
         work.close()
         raise
     finished = new_signal()
+    deferred: list[Callable[[], None]] = []
     task: asyncio.Task[T]
 
     def start() -> None:
         nonlocal task
+        _deferred.set(deferred)
         task = loop.create_task(work)
         task.add_done_callback(lambda _: finished.set())
 
@@ -101,4 +106,11 @@ def run(work: Coroutine[Any, Any, T]) -> T:
     except BaseException:
         loop.call_soon_threadsafe(lambda: task.cancel())
         raise
+    for action in deferred:
+        action()
     return task.result()
+
+
+def defer_to_caller(action: Callable[[], None]) -> None:
+    """Lets a coroutine that `run` has started leave an action to the waiting thread, which performs it before `run` returns."""
+    _deferred.get().append(action)

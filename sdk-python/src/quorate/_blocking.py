@@ -7,9 +7,10 @@ from . import _background as background
 from ._aio import AsyncBucket, AsyncClient
 from ._codecs import Codec, Merged, T
 from ._keys import Key
+from ._listener import notify
 from ._many import K, distinct_keys
-from ._options import Options, Settings
-from ._results import Versioned
+from ._options import Options, Settings, checked_settings
+from ._results import Versioned, WriteResult
 from ._scan import Scan
 from ._update import Change
 
@@ -28,12 +29,23 @@ class Client:
     """
 
     def __init__(self, *seeds: str, **settings: Unpack[Settings]) -> None:
+        if (listener := checked_settings(settings).get("listener")) is not None:
+            # In the calling thread or greenlet, the listener sees that caller's state, and delays no other call.
+            settings["listener"] = lambda event: background.defer_to_caller(lambda: notify(listener, event))
         self._client = AsyncClient(*seeds, **settings)
         self.counters = self._client.counters
 
     def bucket(self, name: str, codec: Codec[T] | Merged[T]) -> "Bucket[T]":
         """Returns the bucket "default", or one from "kvctl bucket create", with values in the format of `codec`."""
         return Bucket(self._client.bucket(name, codec))
+
+    def rotate_token(self, token: str) -> None:
+        """Makes later calls use this token, without disturbing those under way.
+
+        Add the new token with "kvctl user token" first, then call this, and then revoke the old one. If a node does not know the new
+        token yet, the client logs a warning and uses its earlier connection to that node for as long as it lasts.
+        """
+        self._client.rotate_token(token)
 
     def close(self) -> None:
         """Closes the connections of this process. Calls under way, and all later ones, fail with CLIENT_CLOSED."""
@@ -65,14 +77,14 @@ class Bucket(Generic[T]):
         """
         return background.run(self._bucket.read(key, **options))
 
-    def put(self, key: Key, value: T, **options: Unpack[Options]) -> None:
+    def put(self, key: Key, value: T, **options: Unpack[Options]) -> WriteResult:
         """Stores a value. Without a context, it replaces every write of the key that was acknowledged before.
 
         The key's expiry is replaced too, unless `keep_ttl` is set. docs/sdks.md has the exact terms, and those of `if_absent`.
         """
         return background.run(self._bucket.put(key, value, **options))
 
-    def delete(self, key: Key, **options: Unpack[Options]) -> None:
+    def delete(self, key: Key, **options: Unpack[Options]) -> WriteResult:
         """Removes what a put would replace. For a set, map or counter, it reads the key and removes what it finds, if anything."""
         return background.run(self._bucket.delete(key, **options))
 
@@ -100,11 +112,26 @@ class Bucket(Generic[T]):
         """Writes keys concurrently, and not as a transaction. Raises ManyKeysError if any fail."""
         background.run(self._bucket.put_many(values, **options))
 
-    def scan(self, prefix: Key = "", **options: Unpack[Options]) -> Scan[T]:
+    def delete_many(self, keys: Iterable[Key], **options: Unpack[Options]) -> None:
+        """Deletes keys concurrently, and not as a transaction. Raises ManyKeysError if any fail."""
+        background.run(self._bucket.delete_many(distinct_keys(keys), **options))
+
+    def scan(
+        self,
+        prefix: Key = "",
+        *,
+        keys_only: bool = False,
+        page_size: int | None = None,
+        resume_after: str | None = None,
+        **options: Unpack[Options],
+    ) -> Scan[T]:
         """Lists each key that begins with `prefix` once, in the order of the hashes. A scan is no snapshot.
+
+        With `keys_only`, nodes send no values. `page_size` lowers the limit of 1000 keys in one answer. `resume_after` takes the
+        `position` of an earlier scan with the same bucket, prefix and `keys_only`.
 
         Example:
             for entry in carts.scan("eu/"):
                 print(entry.key, entry.value)
         """
-        return self._bucket.scan(prefix, **options).blocking()
+        return self._bucket.scan(prefix, keys_only=keys_only, page_size=page_size, resume_after=resume_after, **options).blocking()

@@ -50,6 +50,11 @@ def latest(oldest_first: list[T]) -> T:
     return oldest_first[-1]
 
 
+def text_codec(resolve: Callable[[list[str]], str] | None = None) -> Codec[str]:
+    """Returns a codec that stores strings as UTF-8: `client.bucket("notes", text_codec(latest))`."""
+    return Codec(str.encode, bytes.decode, resolve)
+
+
 def json_codec(resolve: Callable[[list[Any]], Any] | None = None) -> Codec[Any]:
     """Returns a codec that stores values as JSON: `client.bucket("profiles", json_codec(latest))`."""
     return Codec(_to_json, json.loads, resolve)
@@ -95,6 +100,10 @@ def _counter_entries(total: int, old: dict[str, str], writer: str) -> dict[str, 
 
 #: Stores bytes as they are.
 BYTES: Codec[bytes] = Codec(_to_bytes, bytes)
+#: Stores strings as UTF-8. `text_codec` adds a resolver.
+TEXT = text_codec()
+#: Stores values as JSON. `json_codec` adds a resolver.
+JSON = json_codec()
 #: Stores a set of strings, whose concurrent additions and removals merge.
 SET: Merged[set[str]] = Merged(pb.MergedValue.KIND_SET, set, _set_entries)
 #: Stores a dict of strings, whose concurrent changes merge name by name.

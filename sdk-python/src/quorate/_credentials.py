@@ -1,11 +1,15 @@
 """How the client and the nodes prove who they are."""
 
 import ipaddress
+import logging
 import ssl
+import tempfile
 from pathlib import Path
 
 from ._grpc import split_address
 from ._options import Settings
+
+_log = logging.getLogger("quorate")
 
 
 class Credentials:
@@ -14,12 +18,23 @@ class Credentials:
     def __init__(self, settings: Settings) -> None:
         self.token = checked_token(settings["token"]) if "token" in settings else None
         self._authority = read_authority(Path(settings["ca"])) if "ca" in settings else None
+        if "private_key" in settings and "certificate" not in settings:
+            raise ValueError("a private_key needs its certificate; give the client both")
+        if "certificate" in settings and "ca" not in settings:
+            raise ValueError("a certificate needs TLS; give the client a ca, which is a file with the output of 'kvctl cert show'")
+        identity = (settings.get("certificate"), settings.get("private_key"))
+        self._identity_files = [Path(file).absolute() for file in identity if file is not None]
         self._tls = self._load_tls() if self._authority else None
 
     def tls_for(self, address: str) -> ssl.SSLContext | None:
         """Returns the TLS settings for a new connection. Raises ValueError if the connection would expose the token."""
         if self._tls is None and self.token is not None and not _is_loopback(address):
             raise ValueError("the token would travel in plaintext; give the client a ca")
+        if self._identity_files:
+            try:
+                self._tls = self._load_tls()
+            except (OSError, ValueError) as error:
+                _log.warning("the client goes on with the certificate that it read earlier: %s", error)
         return self._tls
 
     def _load_tls(self) -> ssl.SSLContext:
@@ -29,6 +44,8 @@ class Credentials:
             context.load_verify_locations(cadata=self._authority)
         except ssl.SSLError as error:
             raise ValueError(f"the certificate in the ca file is damaged ({error}); save the output of 'kvctl cert show' again") from error
+        if self._identity_files:
+            _load_identity(context, self._identity_files)
         return context
 
 
@@ -55,6 +72,25 @@ def _read_pem(file: Path) -> str:
     text = raw.decode("utf-16" if raw[:2] in (b"\xff\xfe", b"\xfe\xff") else "utf-8-sig", "replace")
     lines = (line.encode("ascii", "ignore").decode().strip() for line in text.splitlines())
     return "".join(f"{line}\n" for line in lines if line)
+
+
+def _load_identity(context: ssl.SSLContext, files: list[Path]) -> None:
+    """Loads a certificate and its key, from one file or two. The empty password keeps OpenSSL from prompting for one."""
+    text = "".join(map(_read_pem, files))
+    try:
+        try:
+            context.load_cert_chain(files[0], files[-1], password="")
+        except ssl.SSLError:
+            # Python loads keys only from files, so the cleaned text passes through a folder that only this user can read.
+            with tempfile.TemporaryDirectory() as folder:
+                cleaned = Path(folder, "client.pem")
+                cleaned.write_text(text, "ascii")
+                context.load_cert_chain(cleaned, password="")
+    except ssl.SSLError as error:
+        names = " and ".join(map(str, files))
+        raise ValueError(
+            f"{names} must hold a certificate and its unencrypted key in PEM; use the output of 'kvctl cert client'"
+        ) from error
 
 
 def _is_loopback(address: str) -> bool:

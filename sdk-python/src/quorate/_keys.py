@@ -1,13 +1,15 @@
 """Converts between the keys that programs give and the bytes that nodes store."""
 
-Key = str
+Key = str | bytes
 BucketKey = tuple[str, bytes]
 
 
 def key_bytes(key: Key) -> bytes:
     if isinstance(key, str):
         return key.encode("utf-8", "surrogateescape")
-    raise TypeError(f"a key must be a string, not {type(key).__name__}")
+    if isinstance(key, bytes | bytearray | memoryview):
+        return bytes(key)
+    raise TypeError(f"a key must be a string or bytes, not {type(key).__name__}")
 
 
 def key_text(key: bytes) -> str:

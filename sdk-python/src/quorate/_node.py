@@ -1,6 +1,7 @@
 """The client's view of one node: whether it is well, and which attempts wait for its connection."""
 
 import asyncio
+import logging
 import time
 from collections import deque
 from collections.abc import Callable
@@ -14,9 +15,12 @@ from ._tasks import Tasks
 
 MAX_QUEUED = 4096
 PROBE_INTERVAL_SECONDS = 1.0
+RENEW_INTERVAL_SECONDS = 1.0
 GATHER_SECONDS = 0.001
 MAX_GATHERS = 3
 FEW_OPERATIONS = 16
+
+_log = logging.getLogger("quorate")
 
 
 class Node:
@@ -39,6 +43,8 @@ class Node:
         self._opening: Pipeline | None = None
         self._flush_scheduled = False
         self._probe_at = 0.0
+        self._refused_token: str | None = None
+        self._renew_at = 0.0
 
     def send(self, attempt: Attempt) -> None:
         """Queues an attempt. Those of one turn of the event loop share a message."""
@@ -65,8 +71,14 @@ class Node:
             self.send(Attempt("topology", request, request.ByteSize(), self._probe_at))
 
     def on_greeting(self, pipeline: Pipeline) -> None:
+        if self._current:
+            self._current.retire()
         self._current = pipeline
         self._opening = None
+        self._refused_token = None
+        if pipeline.token != self._credentials.token:
+            self._schedule_flush()
+            return
         # Sending at once empties the queue, which would otherwise reconnect forever to a node that greets and hangs up.
         pipeline.send(self._queue, self._state.ring.cluster_id)
 
@@ -100,6 +112,13 @@ class Node:
             self._current = None
         if self._current is None:
             self._open()
+        elif self._current.token != self._credentials.token:
+            if self._credentials.token != self._refused_token:
+                self._open()
+                return None
+            # The node may not have heard of the new token yet, so the earlier one serves while the client keeps trying.
+            if time.monotonic() >= self._renew_at:
+                self._open()
         return self._current
 
     def _open(self) -> None:
@@ -119,13 +138,24 @@ class Node:
 
         if pipeline is self._opening:
             self._opening = None
-            self._fail_queued(cause)
+            self._on_open_failed(pipeline, cause)
         elif pipeline is self._current:
             self._current = None
         if self._current is None:
             self.avoid()
             self._refresh_ring(None)
         self._schedule_flush()
+
+    def _on_open_failed(self, pipeline: Pipeline, cause: Exception) -> None:
+        if pipeline.token != self._credentials.token:
+            return  # The queued attempts get another connection, with the token that has been set meanwhile.
+        if self._current is None:
+            self._fail_queued(cause)
+            return
+        if self._refused_token != pipeline.token:
+            _log.warning("%s has not accepted the new token, so the client uses the earlier one until it does: %s", self.address, cause)
+        self._refused_token = pipeline.token
+        self._renew_at = time.monotonic() + RENEW_INTERVAL_SECONDS
 
     def _fail_queued(self, cause: Exception) -> None:
         while self._queue:

@@ -1,13 +1,16 @@
 """The keywords of clients and calls, and the checks that keep any of them from being dropped silently."""
 
+import inspect
 import os
 import warnings
 from collections.abc import Mapping
 from typing import Any, Literal, TypedDict, cast
 
 from . import _messages as pb
+from ._listener import Listener
 
 MAX_SECONDS = 10**9
+MAX_COUNT = 2**31 - 1
 CONSISTENCIES = {
     None: pb.CONSISTENCY_UNSPECIFIED,
     "one": pb.CONSISTENCY_ONE,
@@ -15,6 +18,7 @@ CONSISTENCIES = {
     "all": pb.CONSISTENCY_ALL,
     "local_quorum": pb.CONSISTENCY_LOCAL_QUORUM,
 }
+MODES = {None: pb.MODE_UNSPECIFIED, "strict": pb.MODE_STRICT, "sloppy": pb.MODE_SLOPPY}
 _WRITE_OPTIONS = ("context", "if_absent", "if_current", "keep_ttl", "ttl")
 
 
@@ -24,6 +28,9 @@ class Settings(TypedDict, total=False):
     Attributes:
         ca: A file with the output of "kvctl cert show". It turns TLS on.
         token: A token from "kvctl user add".
+        certificate: A file with the output of "kvctl cert client", in place of a token. Each new connection reads it again.
+        private_key: A file with the certificate's key, if that is stored apart.
+        listener: A function that gets a `CallEvent` for each get, put and delete that ends.
         timeout: The seconds that a call may take with its retries. The default is 5.
         datacenter: Calls prefer the nodes of this datacenter.
         writer: This client's name in counters, which no other running client may have. The default is a random name.
@@ -31,6 +38,9 @@ class Settings(TypedDict, total=False):
 
     ca: str | os.PathLike[str]
     token: str
+    certificate: str | os.PathLike[str]
+    private_key: str | os.PathLike[str]
+    listener: Listener
     timeout: float
     datacenter: str
     writer: str
@@ -42,6 +52,10 @@ class Options(TypedDict, total=False):
     Attributes:
         timeout: How long the call may take with its retries. It applies to each key or page, if there are several.
         consistency: How many replicas must take part. With several datacenters, "local_quorum" needs the client's `datacenter`.
+        r: How many replicas must answer a read. It overrides `consistency`.
+        w: How many replicas must store a write. It overrides `consistency`.
+        mode: With "strict", only the owners of the key count towards R and W. With "sloppy", fallback nodes count too.
+        touch: A read extends the life of an expiring value to this time from now.
         ttl: The written value expires after this time.
         keep_ttl: The new value expires when the key's present value does. A `ttl` then applies only if the key has no value.
         context: A put or delete replaces exactly what the call that returned this context has seen.
@@ -51,6 +65,10 @@ class Options(TypedDict, total=False):
 
     timeout: float
     consistency: Literal["one", "quorum", "all", "local_quorum"]
+    r: int
+    w: int
+    mode: Literal["strict", "sloppy"]
+    touch: float
     ttl: float
     keep_ttl: bool
     context: bytes
@@ -64,6 +82,8 @@ def checked_settings(given: Settings) -> Settings:
         raise TypeError(f"unknown settings {sorted(unknown)}; there are {sorted(Settings.__optional_keys__)}")
     settings = _without_none(given)
     _check_seconds("timeout", settings.get("timeout", 0))
+    if "listener" in settings and (not callable(settings["listener"]) or inspect.iscoroutinefunction(settings["listener"])):
+        raise TypeError("the listener must be a function that takes a CallEvent, and must not be async")
     return cast(Settings, settings)
 
 
@@ -72,12 +92,16 @@ def checked_options(given: Options) -> Options:
     options = _without_none(given)
     for name, value in options.items():
         match name:
-            case "timeout" | "ttl":
+            case "timeout" | "ttl" | "touch":
                 _check_seconds(name, value)
             case "keep_ttl" | "if_absent" | "if_current":
                 check_flag(name, value)
             case "consistency":
                 _check_choice(name, value, CONSISTENCIES)
+            case "mode":
+                _check_choice(name, value, MODES)
+            case "r" | "w":
+                check_count(name, value)
             case "context":
                 options[name] = bytes(memoryview(value))
             case _:
@@ -88,12 +112,19 @@ def checked_options(given: Options) -> Options:
 def warn_of_write_options(options: Options) -> None:
     """Warns that a read ignores some options. That is no error, because a program may pass the same options to all its calls."""
     if unused := [name for name in _WRITE_OPTIONS if options.get(name)]:
-        warnings.warn(f"a read ignores {', '.join(unused)}: it changes no expiry and checks no condition", stacklevel=4)
+        warnings.warn(f"a read ignores {', '.join(unused)}: it checks no condition, and only touch changes an expiry", stacklevel=4)
 
 
 def check_flag(name: str, value: object) -> None:
     if value and value != 1:
         raise TypeError(f"{name} must be True or False, not {value!r}")
+
+
+def check_count(name: str, value: object) -> None:
+    if isinstance(value, bool) or not isinstance(value, int):
+        raise TypeError(f"{name} must be a whole number, not {value!r}")
+    if not 1 <= value <= MAX_COUNT:
+        raise ValueError(f"{name} must be from 1 to {MAX_COUNT}, not {value}")
 
 
 def _check_seconds(name: str, value: float) -> None:

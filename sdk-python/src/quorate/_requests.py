@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from . import _messages as pb
 from ._call import DEFAULT_RETRIES, Call, Retries, Target
 from ._expiry import duration, keep_expiry
-from ._options import CONSISTENCIES
+from ._options import CONSISTENCIES, MODES
 
 REQUEST_ID_BYTES = 16
 
@@ -15,6 +15,8 @@ def get_call(target: Target, retries: Retries = DEFAULT_RETRIES) -> Call[pb.GetR
     request = pb.GetRequest(bucket=target.bucket, key=target.key)
     if target.options or target.majority:
         request.options.CopyFrom(read_options(target))
+    if "touch" in target.options:
+        request.touch.CopyFrom(_lifetime(target, "touch", target.options["touch"]))
     return Call("get", request, target, retries)
 
 
@@ -35,13 +37,14 @@ def delete_request(target: Target, context: bytes) -> pb.DeleteRequest:
 
 
 def read_options(target: Target) -> pb.ReadOptions:
-    return pb.ReadOptions(consistency=_consistency(target), mode=_mode(target))
+    return pb.ReadOptions(consistency=_consistency(target), mode=_mode(target), r=target.options.get("r"))
 
 
 def _write_options(target: Target) -> pb.WriteOptions:
     return pb.WriteOptions(
         consistency=_consistency(target),
         mode=_mode(target),
+        w=target.options.get("w"),
         if_absent=bool(target.options.get("if_absent")),
         if_current=bool(target.options.get("if_current")),
         request_id=os.urandom(REQUEST_ID_BYTES),
@@ -55,7 +58,7 @@ def _consistency(target: Target) -> pb.Consistency:
 
 
 def _mode(target: Target) -> pb.Mode:
-    return pb.MODE_STRICT if target.majority else pb.MODE_UNSPECIFIED
+    return pb.MODE_STRICT if target.majority else MODES[target.options.get("mode")]
 
 
 def _lifetime(target: Target, name: str, seconds: float) -> pb.Duration:

@@ -1,11 +1,56 @@
 """What reads and writes return. These objects copy what they need, because a protobuf message keeps its whole batch in memory."""
 
 from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import UTC, datetime, timedelta
 from typing import Generic
 
 from . import _messages as pb
 from ._codecs import Codec, Merged, T, decode
+from ._errors import QuorateError
+from ._expiry import latest_expiry
 from ._keys import key_bytes
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Report:
+    """Which replicas took part in a read or write.
+
+    Attributes:
+        coordinator: The node that coordinated the call, such as "n2".
+        required: R or W of the call.
+        acknowledgements: How many replicas had answered the read, or stored the write durably, when the coordinator replied.
+        nodes: The names of those replicas.
+        primaries: How many of them own the key.
+        fallbacks: How many of them stood in for an unreachable owner.
+        hinted: The unreachable owners for which another node keeps the write.
+        strict: As many owners as required took part. Only then does R + W > N guarantee that reads see writes.
+        alone: A majority of the owners stored this conditional write, and none of them held another value.
+        contested: An owner held another value beside this conditional write.
+        overwrote: This plain write replaced every write that a majority of the owners had acknowledged before it began.
+        rewritten: The coordinator made this plain write a second time, to replace a value that only other owners held.
+    """
+
+    coordinator: str
+    required: int
+    acknowledgements: int
+    nodes: tuple[str, ...]
+    primaries: int
+    fallbacks: int
+    hinted: tuple[str, ...]
+    strict: bool
+    alone: bool
+    contested: bool
+    overwrote: bool
+    rewritten: bool
+
+
+@dataclass(frozen=True, slots=True)
+class WriteResult:
+    """A put or delete that has reached its quorum. A later write with its `context` replaces it, and keeps what others wrote since."""
+
+    context: bytes
+    report: Report
 
 
 class Versioned(Generic[T]):
@@ -16,15 +61,26 @@ class Versioned(Generic[T]):
         key_bytes: The key as it is stored.
         context: A write with this context replaces exactly these siblings.
         partial: The key has more siblings than one answer can carry. An update merges all of them.
+        report: Which replicas have answered. The entries of a scan have None.
     """
 
-    def __init__(self, codec: Codec[T] | Merged[T], key: str, siblings: Sequence[pb.Sibling], context: bytes, partial: bool) -> None:
+    def __init__(
+        self,
+        codec: Codec[T] | Merged[T],
+        key: str,
+        siblings: Sequence[pb.Sibling],
+        context: bytes,
+        partial: bool,
+        report: Report | None = None,
+    ) -> None:
         self.key = key
         self.key_bytes = key_bytes(key)
         self.context = context
         self.partial = partial
+        self.report = report
         self._codec = codec
         self._stored = oldest_first(siblings)
+        self._expires_at = _to_datetime(latest_expiry(siblings))
 
     @property
     def value(self) -> T | None:
@@ -35,6 +91,53 @@ class Versioned(Generic[T]):
     def siblings(self) -> list[T]:
         """The concurrent values, oldest first."""
         return [decode(self._codec, self.key_bytes, [stored]) for stored in self._stored]
+
+    @property
+    def expires_at(self) -> datetime | None:
+        """When the last of the values expires, in UTC. It is None if one of them never does, or if the key is absent."""
+        return self._expires_at
+
+
+class KeyOnly(Versioned[T]):
+    """An entry of a scan with `keys_only`. Asking for its value fails, since None would mean that the key is absent."""
+
+    @property
+    def value(self) -> T | None:
+        raise self._not_read()
+
+    @property
+    def siblings(self) -> list[T]:
+        raise self._not_read()
+
+    @property
+    def expires_at(self) -> datetime | None:
+        raise self._not_read()
+
+    def _not_read(self) -> QuorateError:
+        return QuorateError("REQUEST_INVALID", "a scan with keys_only reads no values; scan without it, or read this key", self.key)
+
+
+def to_report(report: pb.Report) -> Report:
+    return Report(
+        coordinator=report.coordinator,
+        required=report.required,
+        acknowledgements=report.acknowledgements,
+        nodes=tuple(report.nodes),
+        primaries=report.primaries,
+        fallbacks=report.fallbacks,
+        hinted=tuple(report.hinted),
+        strict=report.strict,
+        alone=report.alone,
+        contested=report.contested,
+        overwrote=report.overwrote,
+        rewritten=report.rewritten,
+    )
+
+
+def _to_datetime(time: pb.Timestamp | None) -> datetime | None:
+    if time is None:
+        return None
+    return datetime.fromtimestamp(time.seconds, UTC) + timedelta(microseconds=time.nanos // 1000)
 
 
 def oldest_first(siblings: Sequence[pb.Sibling]) -> list[bytes]:

@@ -1,5 +1,6 @@
 """Lists the keys of a bucket page by page."""
 
+import itertools
 from collections import deque
 from collections.abc import AsyncIterator, Callable, Iterator
 from typing import Generic
@@ -8,22 +9,37 @@ from . import _background as background
 from . import _messages as pb
 from ._call import Call, Target
 from ._codecs import Codec, Merged, T
+from ._hash import key_hash
 from ._keys import key_text
-from ._results import Versioned
+from ._node import Node
+from ._position import LastKey, Position, format_position
+from ._results import KeyOnly, Versioned
+from ._session import Session
 from ._sessions import Sessions
 
 
 class Cursor(Generic[T]):
     """Holds one page. If reading the next one fails, nothing changes, so the scan can go on."""
 
-    def __init__(self, sessions: Sessions, codec: Codec[T] | Merged[T], request: pb.ScanRequest, new_target: Callable[[], Target]) -> None:
+    def __init__(
+        self, sessions: Sessions, codec: Codec[T] | Merged[T], request: pb.ScanRequest, new_target: Callable[[], Target], start: Position
+    ) -> None:
         self._sessions = sessions
         self._codec = codec
         self._request = request
         self._new_target = new_target
         self._entries: deque[pb.ScanResponse.Entry] = deque()
         self._closed = False
-        self._next_page_token: bytes | None = b""
+        self._next_page_token = start.page_token
+        self._resumed_after = start.last_key
+        self._last_given: bytes | None = None
+        self._place_of: Callable[[bytes], LastKey] | None = None
+
+    @property
+    def position(self) -> str:
+        page_token = self._request.page_token if self._entries else self._next_page_token
+        last_key = self._place_of(self._last_given) if self._place_of and self._last_given else self._resumed_after
+        return format_position(Position(page_token, last_key))
 
     @property
     def needs_page(self) -> bool:
@@ -34,7 +50,9 @@ class Cursor(Generic[T]):
         self._request.page_token = self._next_page_token or b""
         call: Call[pb.ScanResponse] = Call("scan", self._request, self._new_target())
         page = await session.run(call)
-        self._entries = deque(page.entries)
+        place_of = self._place_of = self._place_of or await self._key_order(session, call.target, call.tried[-1])
+        after = self._resumed_after
+        self._entries = deque(itertools.dropwhile(lambda entry: after is not None and place_of(entry.key) <= after, page.entries))
         self._next_page_token = page.next_page_token or None
 
     def take(self) -> Versioned[T] | None:
@@ -42,10 +60,28 @@ class Cursor(Generic[T]):
         if self._closed or not self._entries:
             return None
         entry = self._entries.popleft()
+        self._last_given = entry.key
+        if self._request.keys_only:
+            return KeyOnly(self._codec, key_text(entry.key), (), b"", partial=False)
         return Versioned(self._codec, key_text(entry.key), entry.siblings, entry.context, entry.partial)
 
     def close(self) -> None:
         self._closed = True
+
+    async def _key_order(self, session: Session, target: Target, node: Node) -> Callable[[bytes], LastKey]:
+        """Checks the ring with the node that has served the first page, since a bucket that was made anew has other hashes."""
+        known = session.state.ring
+        await session.fetch_ring(target.deadline, node, known.epoch if target.bucket in known.buckets else 0)
+        ring = session.state.ring
+        if target.bucket not in ring.buckets:
+            error = target.error("BUCKET_NOT_FOUND", f"the bucket {target.bucket!r} was created or dropped as its scan began; try again")
+            error.retryable = True
+            raise error
+        bucket_id = ring.buckets[target.bucket].bucket_id
+        if self._resumed_after and self._resumed_after.bucket_id != bucket_id:
+            message = f"the position is for the bucket with id {self._resumed_after.bucket_id}, but {target.bucket!r} has id {bucket_id}"
+            raise target.error("REQUEST_INVALID", f"{message}; scan without resume_after")
+        return lambda key: LastKey(bucket_id, key_hash(ring.hash_seed, bucket_id, key))
 
 
 class Scan(Iterator[Versioned[T]]):
@@ -53,6 +89,11 @@ class Scan(Iterator[Versioned[T]]):
 
     def __init__(self, cursor: Cursor[T]) -> None:
         self._cursor = cursor
+
+    @property
+    def position(self) -> str:
+        """The place after the last entry that was given. With it as `resume_after`, any client continues this scan."""
+        return self._cursor.position
 
     def __next__(self) -> Versioned[T]:
         while self._cursor.needs_page:
@@ -71,6 +112,11 @@ class AsyncScan(AsyncIterator[Versioned[T]]):
 
     def __init__(self, cursor: Cursor[T]) -> None:
         self._cursor = cursor
+
+    @property
+    def position(self) -> str:
+        """The place after the last entry that was given. With it as `resume_after`, any client continues this scan."""
+        return self._cursor.position
 
     async def __anext__(self) -> Versioned[T]:
         while self._cursor.needs_page:

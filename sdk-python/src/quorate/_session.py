@@ -10,6 +10,7 @@ from ._call import Call, Response, Target
 from ._errors import QuorateError
 from ._keys import key_text
 from ._lanes import Lanes
+from ._listener import CallEvent, notify
 from ._node import Node
 from ._ring import Ring
 from ._router import Router
@@ -18,7 +19,7 @@ from ._tasks import Tasks
 
 MAX_REQUEST_BYTES = 2 << 20
 REFRESH_PAUSE_SECONDS = 0.25
-_LEVEL_3_OPTIONS = ("ttl", "if_current")
+_LEVEL_3_OPTIONS = ("ttl", "touch", "if_current")
 
 
 class Session:
@@ -33,6 +34,7 @@ class Session:
 
     async def run(self, call: Call[Response]) -> Response:
         """Returns the response, or raises QuorateError."""
+        began = time.monotonic()
         target = call.target
         try:
             # A node ends the stream of a message that is too large, which would fail all the other calls on it.
@@ -46,14 +48,18 @@ class Session:
             response = await call.run(self._router)
         except QuorateError as error:
             error.key = key_text(target.key)
+            self._report(call.operation, target, began, len(call.tried), error)
             raise
+        self._report(call.operation, target, began, len(call.tried), None)
         return response
 
     def lane(self, operation: Operation, target: Target) -> AbstractAsyncContextManager[None]:
         """Waits for this client's earlier writes of the key, and holds back its later ones."""
+        began = time.monotonic()
 
         def too_late() -> QuorateError:
             error = target.error("DEADLINE", f"this client's earlier writes of the key took all the time; the {operation} was not sent")
+            self._report(operation, target, began, 0, error)
             return error
 
         return self.state.lanes.hold(target.bucket_key, target.deadline, too_late)
@@ -83,3 +89,19 @@ class Session:
             await asyncio.sleep(REFRESH_PAUSE_SECONDS)
         finally:
             self._refreshing = False
+
+    def _report(self, operation: Operation, target: Target, began: float, attempts: int, error: QuorateError | None) -> None:
+        listener = self.state.client.listener
+        if listener is None or operation == "scan":
+            return
+        duration = time.monotonic() - began
+        event = CallEvent(
+            operation=operation,
+            bucket=target.bucket,
+            key=key_text(target.key),
+            started_at=time.time() - duration,
+            duration=duration,
+            attempts=attempts,
+            error=error,
+        )
+        notify(listener, event)

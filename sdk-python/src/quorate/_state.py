@@ -24,6 +24,7 @@ class ClientState:
         self.timeout = settings.get("timeout", DEFAULT_TIMEOUT_SECONDS)
         self.datacenter = settings.get("datacenter")
         self.writer = settings.get("writer")
+        self.listener = settings.get("listener")
         self.credentials = Credentials(settings)
         self.counters: Counter[str] = Counter()
         self.made_in = this_process()
