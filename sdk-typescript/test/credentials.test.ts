@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Client } from '../src/index.js';
-import { connected, type FakeNode } from './fake-node.js';
+import { connected, FakeNode } from './fake-node.js';
 
 const tokens = (node: FakeNode) => node.writes.map(({ authorization }) => authorization.replace('Bearer ', ''));
 
@@ -76,4 +76,10 @@ void test('a client certificate needs TLS and a key that belongs to it', (contex
   assert.throws(() => new Client([], { ca: certificate, certificateKey }), /needs certificate/);
   assert.throws(() => new Client([], { ca: certificate, certificate }), /has no private key/);
   assert.throws(() => new Client([], { ca: certificate, certificate, certificateKey }), /cannot be used with/);
+});
+
+void test('a rotation needs TLS unless the seeds are known to be on loopback', async (context) => {
+  // The client does not recognise this spelling of the fake node's address.
+  const seed = (await new FakeNode().listen(context)).replace('127.0.0.1', '[::ffff:127.0.0.1]');
+  assert.throws(() => new Client(seed).rotateToken('new'), /plaintext/);
 });
