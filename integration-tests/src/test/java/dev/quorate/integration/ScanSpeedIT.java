@@ -9,9 +9,11 @@ import dev.quorate.sdk.QuorateClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -28,6 +30,7 @@ final class ScanSpeedIT {
     private static final int KEYS = Integer.getInteger("keys", 5_000);
     private static final int FEW_KEYS = 3;
     private static final int ROUNDS = 3;
+    private static final int WRITES_AT_ONCE = 100;
     private static final String VALUE = "v".repeat(100);
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -41,24 +44,33 @@ final class ScanSpeedIT {
                         .requestTimeout(Trial.TIMEOUT)
                         .build()) {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
-            for (int key = 0; key < FEW_KEYS; key++) {
-                bucket.put("few" + key, VALUE);
-            }
+            write(bucket, 0, FEW_KEYS);
+            // The nodes of a new cluster answer no reads until they have compared their slots.
+            await().atMost(PATIENCE).until(() -> sum(cluster, "recovering_slots") == 0);
             report("nearly empty", bucket, FEW_KEYS);
             assertThat(delaySeconds(cluster))
                     .as("delay of a nearly empty cluster")
                     .isLessThan(0.01);
 
-            Filling.write(TEST, cluster, KEYS, VALUE);
+            write(bucket, FEW_KEYS, FEW_KEYS + KEYS);
             report("idle", bucket, FEW_KEYS + KEYS);
             awaitAScanWithoutDelay(cluster, bucket);
 
-            var reads = timer.scheduleWithFixedDelay(() -> bucket.get("few0"), 0, 10, TimeUnit.MILLISECONDS);
+            var reads = timer.scheduleWithFixedDelay(() -> bucket.get("k0"), 0, 10, TimeUnit.MILLISECONDS);
             report("beside a light client", bucket, FEW_KEYS + KEYS);
             awaitAScanWithoutDelay(cluster, bucket);
             assertThat(reads.cancel(false)).as("the client ran to the end").isTrue();
         } finally {
             timer.shutdownNow();
+        }
+    }
+
+    private static void write(Bucket<String> bucket, int first, int endExclusive) {
+        for (int from = first; from < endExclusive; from += WRITES_AT_ONCE) {
+            CompletableFuture.allOf(IntStream.range(from, Math.min(from + WRITES_AT_ONCE, endExclusive))
+                            .mapToObj(key -> bucket.putAsync("k" + key, VALUE))
+                            .toArray(CompletableFuture<?>[]::new))
+                    .join();
         }
     }
 
@@ -81,9 +93,11 @@ final class ScanSpeedIT {
     }
 
     private static double delaySeconds(Cluster cluster) {
-        return cluster.nodes().stream()
-                .mapToDouble(node -> node.metric("throttle_scan_delay_seconds_total")
-                        + node.metric("throttle_scan_read_delay_seconds_total"))
-                .sum();
+        return sum(cluster, "throttle_scan_delay_seconds_total")
+                + sum(cluster, "throttle_scan_read_delay_seconds_total");
+    }
+
+    private static double sum(Cluster cluster, String metric) {
+        return cluster.nodes().stream().mapToDouble(node -> node.metric(metric)).sum();
     }
 }
