@@ -108,6 +108,12 @@ abstract class Call<A> extends Exchange implements Runnable {
     List<QuorateException.Attempt> attempts = List.of();
     List<Node> tried = List.of();
 
+    /** The nodes that the call has left only because they were slow. */
+    private List<Node> slow = List.of();
+
+    /** How often the call has connected to a gateway again. */
+    int gatewayReconnects;
+
     /** The failure to report when the call ends in failure with nothing possibly applied. */
     @Nullable
     Failure mostTelling;
@@ -309,6 +315,20 @@ abstract class Call<A> extends Exchange implements Runnable {
             tried = new ArrayList<>(3);
         }
         tried.add(failed);
+    }
+
+    final void addSlow(Node left) {
+        if (slow.isEmpty()) {
+            slow = new ArrayList<>(3);
+        }
+        slow.add(left);
+    }
+
+    /** Lets the call try the slow nodes again, and returns whether there are any. */
+    final boolean readmitSlowNodes() {
+        boolean any = !slow.isEmpty() && tried.removeAll(slow);
+        slow = List.of();
+        return any;
     }
 
     RequestListener.Operation operation() {

@@ -30,12 +30,18 @@ final class Cluster implements NodeConnection.Watcher {
         /** A node is back; each of these calls wants to know its boot. */
         void nodeReturned(List<Call<?>> waiting);
 
+        /** A gateway has greeted from another datacenter, and is about to get the calls that wait for it. */
+        void gatewayIsFar(Node gateway);
+
         /** A node could not be reached again. */
         void nodeDidNotReturn(List<Call<?>> waiting, Failure failure);
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(QuorateClient.class);
     static final long UPKEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** Behind a gateway the members may stay out of reach for good, so the client tries them less often. */
+    private static final int UPKEEPS_PER_TRY_BEHIND_GATEWAY = 10;
 
     // Costs are nanoseconds of latency times calls in flight, far below one tier: a better tier always wins.
     private static final double TIER = 1e15;
@@ -51,6 +57,7 @@ final class Cluster implements NodeConnection.Watcher {
     private final ClientLoop loop;
     private final Listener listener;
     private final Nodes nodes;
+    private final Gateways gateways;
     private final RingFetcher fetcher;
 
     private volatile @Nullable Ring ring;
@@ -62,6 +69,7 @@ final class Cluster implements NodeConnection.Watcher {
     private List<String> datacenters = List.of();
     private final Seeds seeds;
     private long connectionsLost;
+    private long upkeeps;
     private boolean closed;
 
     Cluster(ClientSettings settings, ClientLoop loop, Listener listener) {
@@ -70,6 +78,7 @@ final class Cluster implements NodeConnection.Watcher {
         this.listener = listener;
         this.clusterId = settings.destination().clusterId();
         nodes = new Nodes(settings, loop, this, this::ring);
+        gateways = new Gateways(settings, nodes);
         fetcher = new RingFetcher(settings, loop, this, nodes);
         seeds = new Seeds(
                 settings,
@@ -119,6 +128,10 @@ final class Cluster implements NodeConnection.Watcher {
         return nodes;
     }
 
+    Gateways gateways() {
+        return gateways;
+    }
+
     RingFetcher fetcher() {
         return fetcher;
     }
@@ -143,30 +156,39 @@ final class Cluster implements NodeConnection.Watcher {
             return;
         }
         long nowNanos = System.nanoTime();
-        boolean anyReady = false;
-        boolean anyDown = false;
-        for (Node member : members) {
-            NodeConnection connection = member.connection;
+        List<Node> inUse = nodesInUse();
+        boolean anyReady = inUse.stream().anyMatch(Node::isConnected);
+        boolean triesMembers =
+                ++upkeeps % UPKEEPS_PER_TRY_BEHIND_GATEWAY == 0 || !anyReady || !gateways.areTheOnlyWay();
+        for (Node node : inUse) {
+            NodeConnection connection = node.connection;
             connection.upkeep(nowNanos);
-            anyReady |= connection.state() == NodeConnection.State.READY;
-            anyDown |= member.isLost();
-            if (connection.state() == NodeConnection.State.DOWN) {
+            if (connection.state() == NodeConnection.State.DOWN && (triesMembers || gateways.contains(connection))) {
                 connection.connect();
             }
         }
         nodes.presentToken();
         if (anyReady) {
-            nodes.closeAllBut(members);
+            nodes.closeAllBut(inUse);
         }
-        fetcher.upkeep(nowNanos, anyReady, anyDown);
+        fetcher.upkeep(nowNanos, anyReady, hasLostMember());
     }
 
-    /** A member that can be asked for the ring; null if there is none. */
+    /** The members, and the gateways too while no member is connected. */
+    private List<Node> nodesInUse() {
+        List<Node> inUse = new ArrayList<>(List.of(members));
+        if (inUse.stream().noneMatch(Node::isConnected)) {
+            inUse.addAll(gateways.open());
+        }
+        return inUse;
+    }
+
+    /** A node that can be asked for the ring; null if there is none. */
     @Nullable
-    Node readyMember() {
-        for (Node member : members) {
-            if (member.connection.state() == NodeConnection.State.READY && !member.suspect) {
-                return member;
+    Node readyNode() {
+        for (Node node : nodesInUse()) {
+            if (node.isConnected() && !node.suspect) {
+                return node;
             }
         }
         return null;
@@ -180,7 +202,7 @@ final class Cluster implements NodeConnection.Watcher {
 
     /**
      * The cheapest owner that is up, rarely one that has just begun; else an owner not connected yet; else any node that is up, at the cost of a hop; else, as a
-     * last resort, any remaining node. Null when the call has tried all.
+     * last resort, any remaining node. While no member is connected, it may be one of the {@link Gateways}. Null when the call has tried all.
      */
     @Nullable
     Node choose(Call<?> call, Ring known) {
@@ -190,7 +212,7 @@ final class Cluster implements NodeConnection.Watcher {
             long nowNanos = System.nanoTime();
             for (int place = 0; place < call.owners(); place++) {
                 Node owner = members[known.owner(call.position(), place)];
-                if (mayTry(call, owner)) {
+                if (owner.mayServe(call)) {
                     double cost = tierOfOwner(owner, nowNanos) + cost(owner);
                     if (cost < bestCost) {
                         best = owner;
@@ -203,7 +225,7 @@ final class Cluster implements NodeConnection.Watcher {
             }
         }
         for (Node member : members) {
-            if (member != best && mayTry(call, member)) {
+            if (member != best && member.mayServe(call)) {
                 double cost = tierOfOther(member) + cost(member);
                 if (cost < bestCost) {
                     best = member;
@@ -211,11 +233,7 @@ final class Cluster implements NodeConnection.Watcher {
                 }
             }
         }
-        return best;
-    }
-
-    private static boolean mayTry(Call<?> call, Node node) {
-        return !call.tried.contains(node) && !(node.far && call.isLocalQuorum());
+        return gateways.chooseOr(best, call);
     }
 
     private static double cost(Node node) {
@@ -256,7 +274,7 @@ final class Cluster implements NodeConnection.Watcher {
 
     boolean triedAll(Call<?> call) {
         for (Node member : members) {
-            if (mayTry(call, member)) {
+            if (member.mayServe(call)) {
                 return false;
             }
         }
@@ -285,6 +303,11 @@ final class Cluster implements NodeConnection.Watcher {
                 : otherCluster(greetedClusterId, clusterId);
     }
 
+    @Override
+    public boolean isGateway(NodeConnection connection) {
+        return gateways.contains(connection);
+    }
+
     static String otherCluster(String answering, String wanted) {
         return "the node belongs to cluster %s, this client to %s".formatted(answering, wanted);
     }
@@ -298,6 +321,10 @@ final class Cluster implements NodeConnection.Watcher {
         Nodes.cleared(node);
         node.objection = "";
         node.greeted(connection.boot(), System.nanoTime());
+        gateways.connectionChanged(node);
+        if (node.far && isGateway(connection)) {
+            listener.gatewayIsFar(node);
+        }
         epochReported(connection, connection.epoch());
         listener.nodeReturned(node.takeAwaitingReturn());
     }
@@ -320,6 +347,7 @@ final class Cluster implements NodeConnection.Watcher {
         if (node == null) {
             return;
         }
+        gateways.connectionChanged(node);
         if (failure.kind() == Failure.Kind.LOST || failure.kind() == Failure.Kind.ANSWERED) {
             connectionsLost++;
             LOG.info("lost the connection to {}: {}", node, failure.text());
@@ -428,7 +456,8 @@ final class Cluster implements NodeConnection.Watcher {
         List<Node> before = List.of(members);
         members = next;
         ring = newer;
-        nodes.closeAllBut(members);
+        gateways.membersChanged(List.of(next));
+        nodes.closeAllBut(nodesInUse());
         if (known == null) {
             LOG.info("cluster {}: {} nodes, ring epoch {}", clusterId, next.length, newer.epoch());
         } else {

@@ -236,6 +236,10 @@ final class Engine implements Cluster.Listener {
             return;
         }
         Node node = cluster.choose(call, known);
+        if (node == null && call.readmitSlowNodes()) {
+            call.rounds = Math.min(MAX_ROUNDS, call.rounds + 1);
+            node = cluster.choose(call, known);
+        }
         if (node != null && !call.topologyRefreshed && (missingLevel != null || call.needsPresentTopology())) {
             topologyCheck.refreshFor(call, node);
         } else if (node != null) {
@@ -243,6 +247,7 @@ final class Engine implements Cluster.Listener {
         } else {
             if (call.mostTelling == null || call.mostTelling.kind() == Failure.Kind.NOT_CONNECTED) {
                 cluster.nodes().strangers().forEach(call::addFailure);
+                cluster.gateways().tooFarFor(call).forEach(call::addFailure);
             }
             fail(call, call.failure());
         }
@@ -255,7 +260,12 @@ final class Engine implements Cluster.Listener {
         call.stage = Call.Stage.NODE;
         call.node = node;
         call.attemptStartNanos = System.nanoTime();
-        call.overdueAtNanos = call.attemptStartNanos + attemptTimeoutNanos(call);
+        long patienceNanos = attemptTimeoutNanos(call);
+        if (!node.isConnected()) {
+            // An address that drops packets must not use up a short deadline.
+            patienceNanos = Math.min(patienceNanos, (call.deadlineNanos - call.attemptStartNanos) / 2);
+        }
+        call.overdueAtNanos = call.attemptStartNanos + patienceNanos;
         node.connection.send(call);
     }
 
@@ -362,7 +372,7 @@ final class Engine implements Cluster.Listener {
             fail(call, call.failure());
             return;
         }
-        if (decision.next() == RetryPolicy.Next.OTHER_NODE && node != null) {
+        if (decision.next() == RetryPolicy.Next.OTHER_NODE && node != null && !cluster.gateways().grantRetry(call, node, failure)) {
             call.addTried(node);
             if (failure.kind() == Failure.Kind.ANSWERED && cluster.triedAll(call)) {
                 call.tried.clear(); // everybody answered: the same nodes again, after the delay
@@ -467,6 +477,7 @@ final class Engine implements Cluster.Listener {
             return;
         }
         node.connection.giveUp(call, nowNanos);
+        call.addSlow(node);
         String text = (sent ? "no answer within %s ms" : "no connection within %s ms")
                 .formatted((nowNanos - call.attemptStartNanos) / 1_000_000);
         if (sent && call.isWrite() && call.uncertain == null) {
@@ -531,6 +542,16 @@ final class Engine implements Cluster.Listener {
     @Override
     public void nodeReturned(List<Call<?>> waiting) {
         waiting.forEach(this::sendToSameBoot);
+    }
+
+    @Override
+    public void gatewayIsFar(Node gateway) {
+        for (Call<?> call : live.copy()) {
+            if (call.stage == Call.Stage.NODE && call.node == gateway && call.isLocalQuorum() && !call.wasSent()) {
+                gateway.connection.forget(call);
+                dispatch(call);
+            }
+        }
     }
 
     @Override

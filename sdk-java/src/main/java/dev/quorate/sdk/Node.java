@@ -73,6 +73,23 @@ final class Node {
         return suspect || avoidUntilNanos != 0;
     }
 
+    boolean isConnected() {
+        return connection.state() == NodeConnection.State.READY;
+    }
+
+    /** Whether a node of the client's cluster has ever answered at this address. */
+    boolean hasAnswered() {
+        return connection.lastReceivedNanos() != 0 && objection.isEmpty();
+    }
+
+    boolean isTooFarFor(Call<?> call) {
+        return far && call.isLocalQuorum();
+    }
+
+    boolean mayServe(Call<?> call) {
+        return !call.tried.contains(this) && !isTooFarFor(call);
+    }
+
     /** Neither up nor likely to be soon. */
     boolean isInTrouble() {
         return isToBeAvoided() || isLost();

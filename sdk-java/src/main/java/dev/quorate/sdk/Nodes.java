@@ -69,6 +69,12 @@ final class Nodes {
         return nodes.get(connection.address());
     }
 
+    /** Unlike {@link #at}, this opens no connection. */
+    @Nullable
+    Node find(String address) {
+        return nodes.get(address);
+    }
+
     /** Replaces the streams that were opened with an earlier token. */
     void presentToken() {
         nodes.values().forEach(node -> node.connection.presentToken());
@@ -106,7 +112,8 @@ final class Nodes {
                     @Override
                     public void failed(NodeConnection from, Failure failure) {
                         node.probing = false;
-                        if (node.suspect && !closed) {
+                        // A lost node needs no probes: its next greeting clears it.
+                        if (node.suspect && !node.isLost() && !closed) {
                             var unused = loop.schedule(() -> probe(node), Cluster.UPKEEP_NANOS);
                         }
                     }
@@ -142,9 +149,8 @@ final class Nodes {
     }
 
     /** Closes the connections of seeds and former members, once no call can need them. */
-    void closeAllBut(Node[] members) {
+    void closeAllBut(List<Node> current) {
         long nowNanos = System.nanoTime();
-        List<Node> current = List.of(members);
         nodes.values().removeIf(node -> {
             if (current.contains(node)) {
                 node.formerSinceNanos = 0;

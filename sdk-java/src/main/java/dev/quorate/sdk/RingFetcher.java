@@ -47,7 +47,7 @@ final class RingFetcher {
         closed = true;
     }
 
-    void upkeep(long nowNanos, boolean anyMemberReady, boolean anyMemberLost) {
+    void upkeep(long nowNanos, boolean anyNodeReady, boolean anyMemberLost) {
         if (underWay > 0) {
             return;
         }
@@ -57,8 +57,8 @@ final class RingFetcher {
                 refreshAnywhere(); // nodes announce a new epoch on open streams; this is for the case that none is open
             }
         } else if (nowNanos - lastFetchNanos >= searchNanos) {
-            searchNanos = Math.min(2 * searchNanos, anyMemberReady ? REFRESH_NANOS : SEEDS_AGAIN_NANOS);
-            if (anyMemberReady) {
+            searchNanos = Math.min(2 * searchNanos, anyNodeReady ? REFRESH_NANOS : SEEDS_AGAIN_NANOS);
+            if (anyNodeReady) {
                 refreshAnywhere();
             } else {
                 // Every member has moved or died: the seeds may know where they are now.
@@ -100,9 +100,9 @@ final class RingFetcher {
     }
 
     void refreshAnywhere() {
-        Node member = cluster.readyMember();
-        if (member != null) {
-            refresh(member);
+        Node node = cluster.readyNode();
+        if (node != null) {
+            refresh(node);
         }
     }
 

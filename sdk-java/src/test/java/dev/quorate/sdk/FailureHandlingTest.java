@@ -350,6 +350,42 @@ class FailureHandlingTest {
     }
 
     @Test
+    void aReadReturnsToSlowNodesWhenTheLastNodeFails() throws Exception {
+        try (FakeCluster cluster = new FakeCluster(4);
+                QuorateClient client =
+                        cluster.builder().attemptTimeout(Duration.ofMillis(500)).build()) {
+            Bucket<String> bucket = client.bucket("default", Codec.utf8());
+            bucket.put("k", "v");
+            AtomicInteger reads = new AtomicInteger();
+            cluster.nodes.forEach(node -> node.reaction = request -> switch (reads.incrementAndGet()) {
+                case 1, 2, 3 -> new FakeNode.Reaction.Silence();
+                case 4 -> new FakeNode.Reaction.Break();
+                default -> new FakeNode.Reaction.Serve();
+            });
+
+            assertThat(bucket.get("k").value()).isEqualTo("v");
+        }
+    }
+
+    @Test
+    void aReadWaitsUntilItsDeadlineForTheGreetingOfANodeThatIsBack() throws Exception {
+        try (FakeCluster cluster = new FakeCluster(1);
+                QuorateClient client = cluster.client()) {
+            FakeNode node = cluster.nodes.get(0);
+            Bucket<String> bucket = client.bucket("default", Codec.utf8());
+            bucket.put("k", "v");
+            node.kill();
+            await().until(() -> failure(() -> bucket.get("k")).reason() == Reason.CONNECT_FAILED);
+            node.greets = false;
+            node.restart(true);
+            await().pollInterval(Duration.ofMillis(5)).until(() -> node.openStreams() > 0);
+
+            ReadOptions oneSecond = ReadOptions.DEFAULT.withTimeout(Duration.ofSeconds(1));
+            assertThat(failure(() -> bucket.get("k", oneSecond)).reason()).isEqualTo(Reason.DEADLINE);
+        }
+    }
+
+    @Test
     void aBlackHoleAmongTheSeedsDelaysNobody() throws Exception {
         try (ServerSocket blackHole = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
                 FakeCluster cluster = new FakeCluster(1);

@@ -153,7 +153,7 @@ final class FakeCluster implements AutoCloseable {
         for (FakeNode node : nodes) {
             topology.addNodes(Topology.Node.newBuilder()
                     .setId(node.id)
-                    .setClientAddress(node.address())
+                    .setClientAddress(node.advertised == null ? node.address() : node.advertised)
                     .setDatacenter(west.contains(node.id) ? "west" : "east"));
         }
         for (String address : strangeMembers) {

@@ -106,6 +106,12 @@ final class FakeNode {
     final AtomicInteger topologiesAsked = new AtomicInteger();
     volatile long boot = 1;
     volatile Function<Received, Reaction> reaction = request -> new Reaction.Serve();
+    /** Its address in the ring; null for the one at which it listens. */
+    volatile String advertised;
+
+    /** Another id, as when a proxy passes a new stream to another node; null for its own. */
+    volatile String greetsAsNode;
+
     volatile boolean greets = true;
     volatile boolean readsRequests = true;
     /** Of more siblings a read gives as many and calls its answer partial. */
@@ -273,6 +279,10 @@ final class FakeNode {
 
     String address() {
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    }
+
+    int port() {
+        return port;
     }
 
     long count(String kind) {
@@ -527,7 +537,7 @@ final class FakeNode {
                         responses,
                         PipelineResponse.newBuilder()
                                 .setGreeting(PipelineResponse.Greeting.newBuilder()
-                                        .setNode(id)
+                                        .setNode(greetsAsNode == null ? id : greetsAsNode)
                                         .setBoot(boot)
                                         .setLoops(loops)
                                         .setLoop(loop)

@@ -110,7 +110,7 @@ final class LoopStreams {
         if (wanted == null || !isInUse(stream)) {
             return;
         }
-        if (greeting.getBoot() != connection.boot() || greeting.getLoop() != wanted.loop) {
+        if (!connection.isFromSameProcess(greeting) || greeting.getLoop() != wanted.loop) {
             giveUp(nowNanos);
         } else if (--ungreeted == 0) {
             pauseNanos = PAUSE_NANOS;

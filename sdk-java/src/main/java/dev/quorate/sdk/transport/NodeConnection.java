@@ -28,6 +28,11 @@ public final class NodeConnection {
         @Nullable
         String objection(NodeConnection connection, String clusterId);
 
+        /** Whether each stream to this address may end at another node, as behind a load balancer. */
+        default boolean isGateway(NodeConnection connection) {
+            return false;
+        }
+
         void ready(NodeConnection connection);
 
         /** The node uses the ring of this epoch now; called repeatedly. */
@@ -217,7 +222,10 @@ public final class NodeConnection {
 
     private void successorGreeted(PipelineStream greeted, PipelineResponse.Greeting message) {
         PipelineStream old = stream;
-        if (old == null || message.getBoot() != boot()) {
+        boolean sameProcess = isFromSameProcess(message);
+        boolean usable =
+                sameProcess || (watcher.isGateway(this) && watcher.objection(this, message.getClusterId()) == null);
+        if (old == null || !usable) {
             down(Failure.local(Failure.Kind.LOST, node(), address, boot(), "another process answers there now", null));
             return;
         }
@@ -227,7 +235,15 @@ public final class NodeConnection {
         greeting = message;
         loopStreams.retire();
         old.finish();
+        if (!sameProcess) {
+            watcher.ready(this);
+        }
         scheduleFlush();
+    }
+
+    /** The boot alone does not tell, because two nodes may have the same one. */
+    boolean isFromSameProcess(PipelineResponse.Greeting other) {
+        return other.getBoot() == boot() && other.getNode().equals(node());
     }
 
     /** A new token takes a moment to reach all nodes: the client presents it again at each upkeep. */
@@ -564,7 +580,8 @@ public final class NodeConnection {
                     if (stream != opened || state != State.CONNECTING) {
                         return;
                     }
-                    if (System.nanoTime() - endNanos >= 0) {
+                    // A node that has accepted the connection is back, however long its greeting takes.
+                    if (System.nanoTime() - endNanos >= 0 && channel.getState(false) != ConnectivityState.READY) {
                         endSecondTry(opened);
                     } else {
                         channel.resetConnectBackoff();

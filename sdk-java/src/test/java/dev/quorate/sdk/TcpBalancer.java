@@ -1,0 +1,69 @@
+package dev.quorate.sdk;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/** Passes each connection to the next of its nodes, without health checks. While it has no nodes, it accepts connections and stays silent. */
+final class TcpBalancer implements AutoCloseable {
+    private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+    private volatile List<FakeNode> nodes;
+
+    TcpBalancer(List<FakeNode> nodes) throws IOException {
+        this.nodes = nodes;
+        var unused = threads.submit(this::acceptUntilClosed);
+    }
+
+    String address() {
+        return "127.0.0.1:" + listener.getLocalPort();
+    }
+
+    /** Breaks the present connections. */
+    void switchTo(List<FakeNode> others) throws IOException {
+        nodes = others;
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+    }
+
+    private Void acceptUntilClosed() throws IOException {
+        for (int turn = 0; ; turn++) {
+            Socket client = listener.accept();
+            sockets.add(client);
+            List<FakeNode> targets = nodes;
+            if (!targets.isEmpty()) {
+                FakeNode target = targets.get(turn % targets.size());
+                var unused = threads.submit(() -> forward(client, target));
+            }
+        }
+    }
+
+    private long forward(Socket client, FakeNode target) throws IOException {
+        try (client;
+                Socket node = new Socket("127.0.0.1", target.port())) {
+            var unused = threads.submit(() -> copy(client, node));
+            return copy(node, client);
+        }
+    }
+
+    private static long copy(Socket from, Socket to) throws IOException {
+        try (to) {
+            to.setTcpNoDelay(true);
+            return from.getInputStream().transferTo(to.getOutputStream());
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        listener.close();
+        switchTo(List.of());
+        threads.shutdown();
+    }
+}
