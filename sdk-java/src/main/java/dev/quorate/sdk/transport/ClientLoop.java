@@ -1,8 +1,8 @@
 package dev.quorate.sdk.transport;
 
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
-import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.SingleThreadEventExecutor;
 import java.util.concurrent.Executor;
@@ -20,11 +20,12 @@ public final class ClientLoop implements Executor {
     private static final long QUIET_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long QUIET_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    private final MultiThreadIoEventLoopGroup group;
+    private final EventLoopGroup group;
     private final EventLoop loop;
 
+    @SuppressWarnings("deprecation") // Its successor needs Netty 4.2, which older versions of gRPC do not bundle.
     public ClientLoop(String name) {
-        group = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
+        group = new NioEventLoopGroup(1, new DefaultThreadFactory(name, true));
         loop = group.next();
     }
 

@@ -1,11 +1,11 @@
 package dev.quorate.sdk.transport;
 
+import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import io.grpc.ProxiedSocketAddress;
 import io.grpc.ProxyDetector;
-import io.grpc.StatusOr;
 import io.grpc.SynchronizationContext;
 import io.grpc.netty.shaded.io.netty.util.NetUtil;
 import java.io.IOException;
@@ -83,7 +83,7 @@ final class NodeNameResolver extends NameResolver {
 
     private final Executor blocking;
     private final SynchronizationContext channelContext;
-    private @Nullable Listener2 listener;
+    private @Nullable Listener listener;
     private boolean lookingUp;
 
     private NodeNameResolver(
@@ -145,11 +145,10 @@ final class NodeNameResolver extends NameResolver {
     }
 
     private void tell(List<EquivalentAddressGroup> found) {
-        Listener2 told = listener;
+        Listener told = listener;
         if (told != null) {
-            told.onResult(ResolutionResult.newBuilder()
-                    .setAddressesOrError(StatusOr.fromValue(found))
-                    .build());
+            // Unlike the setters of ResolutionResult, this method is current in all supported versions of gRPC.
+            told.onAddresses(found, Attributes.EMPTY);
         }
     }
 
