@@ -44,7 +44,10 @@
     <protobuf.version>4.36.2</protobuf.version>
     <!-- The oldest that programs may use beside the SDK; OwnProjectIT does. sdk-java/README.md names them. -->
     <protobuf.oldest>3.25.9</protobuf.oldest>
-    <grpc.oldest>1.83.0</grpc.oldest>
+    <grpc.oldest>1.60.0</grpc.oldest>
+    <!-- OwnProjectIT also uses the SDK beside the libraries that this version manages. -->
+    <spring-boot.version>4.2.0</spring-boot.version>
+    <jackson.version>3.3.0</jackson.version>
     <common-protos.version>2.64.1</common-protos.version>
     <gson.version>2.14.0</gson.version>
     <errorprone-annotations.version>2.50.0</errorprone-annotations.version>
@@ -134,6 +137,7 @@
       <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>${errorprone-annotations.version}</version></dependency>
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
       <dependency><groupId>io.grpc</groupId><artifactId>grpc-testing</artifactId><version>${grpc-testing.version}</version></dependency>
+      <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson.version}</version></dependency>
       <dependency><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId><version>${lmdbjava.version}</version></dependency>
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd-jni.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>

@@ -44,6 +44,8 @@
       <scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
+    <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -61,6 +63,7 @@
             <repository>${maven.multiModuleProjectDirectory}</repository>
             <grpc.oldest>${grpc.oldest}</grpc.oldest>
             <protobuf.oldest>${protobuf.oldest}</protobuf.oldest>
+            <spring-boot.version>${spring-boot.version}</spring-boot.version>
             <local.repository>${settings.localRepository}</local.repository>
             <protoc>${settings.localRepository}/com/google/protobuf/protoc/${protobuf.version}</protoc>
           </systemPropertyVariables>

@@ -10,19 +10,26 @@ import dev.quorate.sdk.Consistency;
 import dev.quorate.sdk.Context;
 import dev.quorate.sdk.MergedBucket;
 import dev.quorate.sdk.MergedType;
+import dev.quorate.sdk.Mode;
 import dev.quorate.sdk.Outcome;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.ReadOptions;
+import dev.quorate.sdk.Report;
+import dev.quorate.sdk.RequestListener;
 import dev.quorate.sdk.Resolver;
+import dev.quorate.sdk.Scan;
 import dev.quorate.sdk.ScanEntry;
 import dev.quorate.sdk.ScanOptions;
+import dev.quorate.sdk.ScanToken;
 import dev.quorate.sdk.Sibling;
 import dev.quorate.sdk.Versioned;
 import dev.quorate.sdk.WriteOptions;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -44,12 +51,33 @@ import org.jspecify.annotations.Nullable;
 final class JavaDriver implements SdkDriver {
     private static final Gson GSON = new GsonBuilder().serializeNulls().create();
     private static final HexFormat HEX = HexFormat.of();
-    private static final Codec<String> JSON = Codec.of(
-            text -> GSON.toJson(text).getBytes(StandardCharsets.UTF_8),
-            bytes -> GSON.fromJson(new String(bytes, StandardCharsets.UTF_8), String.class));
+    private static final Codec<String> JSON = Codec.json(String.class);
 
     private final Map<String, QuorateClient.Builder> builders = new HashMap<>();
     private final Map<String, QuorateClient> clients = new HashMap<>();
+    private final Map<String, Recording> listeners = new HashMap<>();
+
+    private static final class Recording implements RequestListener {
+        private final List<String> calls = new ArrayList<>();
+        private int lastAttempts;
+
+        @Override
+        public synchronized void completed(
+                Request request, Duration latency, int attempts, @Nullable QuorateException failure) {
+            String operation = request.operation().name().toLowerCase(Locale.ROOT);
+            calls.add(String.join(
+                    " ",
+                    operation,
+                    request.bucket(),
+                    request.key(),
+                    failure == null ? "OK" : failure.reason().name()));
+            lastAttempts = attempts;
+        }
+
+        synchronized Map<String, ?> heard() {
+            return Map.of("calls", List.copyOf(calls), "attempts", lastAttempts);
+        }
+    }
 
     private record Step(JsonObject fields) {
         Optional<JsonElement> optional(String name) {
@@ -75,14 +103,51 @@ final class JavaDriver implements SdkDriver {
                     .orElse(null);
         }
 
+        Optional<Integer> number(String name) {
+            return optional(name).map(JsonElement::getAsInt);
+        }
+
+        byte[] bytes(String name) {
+            return fields.has("binaryKeys")
+                    ? HEX.parseHex(text(name))
+                    : text(name).getBytes(StandardCharsets.UTF_8);
+        }
+
+        String keyOf(ScanEntry<?> entry) {
+            return fields.has("binaryKeys") ? HEX.formatHex(entry.keyBytes()) : entry.key();
+        }
+
+        String constant(String name) {
+            return fields.has(name) ? text(name).toUpperCase(Locale.ROOT) : "DEFAULT";
+        }
+
         ReadOptions reading() {
-            return ReadOptions.DEFAULT.withConsistency(writing().consistency()).withTimeout(millis("timeout"));
+            return number("r")
+                    .map(ReadOptions.DEFAULT::withR)
+                    .orElse(ReadOptions.DEFAULT)
+                    .withConsistency(Consistency.valueOf(constant("consistency")))
+                    .withMode(Mode.valueOf(constant("mode")))
+                    .withTouch(millis("touch"))
+                    .withTimeout(millis("timeout"));
+        }
+
+        ScanOptions scanning() {
+            ScanOptions options = number("r")
+                    .map(ScanOptions.DEFAULT::withR)
+                    .orElse(ScanOptions.DEFAULT)
+                    .withPrefix(bytes("prefix"))
+                    .withKeysOnly(fields.has("keysOnly"))
+                    .withResumeAfter(fields.has("resume") ? ScanToken.parse(text("resume")) : ScanToken.START)
+                    .withTimeout(millis("timeout"));
+            return number("pageSize").map(options::withPageSize).orElse(options);
         }
 
         WriteOptions writing() {
-            String level = fields.has("consistency") ? text("consistency") : "default";
-            return WriteOptions.DEFAULT
-                    .withConsistency(Consistency.valueOf(level.toUpperCase(Locale.ROOT)))
+            return number("w")
+                    .map(WriteOptions.DEFAULT::withW)
+                    .orElse(WriteOptions.DEFAULT)
+                    .withConsistency(Consistency.valueOf(constant("consistency")))
+                    .withMode(Mode.valueOf(constant("mode")))
                     .withTimeout(millis("timeout"))
                     .withExpireAfter(millis("ttl"))
                     .withKeepTtl(fields.has("keepTtl"))
@@ -114,21 +179,29 @@ final class JavaDriver implements SdkDriver {
     }
 
     private Map<String, ?> perform(Step step) {
-        if (step.text("op").equals("connect")) {
-            return connect(step);
-        }
-        if (step.text("op").equals("race")) {
-            return race(step);
-        }
-        QuorateClient client = client(step.text("client"));
-        if (step.text("op").equals("close")) {
-            client.close();
-            return Map.of();
-        }
+        String client = step.text("client");
+        return switch (step.text("op")) {
+            case "connect" -> connect(step);
+            case "race" -> race(step);
+            case "heard" -> listeners.get(client).heard();
+            case "rotateToken" -> {
+                client(client).rotateToken(step.text("token"));
+                yield Map.of();
+            }
+            case "close" -> {
+                client(client).close();
+                yield Map.of();
+            }
+            default -> perform(step, client(client));
+        };
+    }
+
+    private Map<String, ?> perform(Step step, QuorateClient client) {
         String name = step.text("bucket");
         return switch (step.text("codec")) {
             case "json" -> perform(step, client.bucket(name, JSON));
             case "latest" -> perform(step, client.bucket(name, JSON, Resolver.latest()));
+            case "text" -> perform(step, client.bucket(name, Codec.utf8()));
             case "hex" -> perform(step, client.bucket(name, Codec.<String>of(HEX::parseHex, HEX::formatHex)));
             case "set" ->
                 perform(step, client.bucket(name, MergedType.set()), items -> {
@@ -158,7 +231,7 @@ final class JavaDriver implements SdkDriver {
     }
 
     private Map<String, ?> race(Step step) {
-        byte[] key = step.text("key").getBytes(StandardCharsets.UTF_8);
+        byte[] key = step.bytes("key");
         List<CompletableFuture<Versioned<String>>> puts = step.texts("clients").stream()
                 .map(name -> client(name).bucket(step.text("bucket"), JSON).putIfAbsentAsync(key, name, step.writing()))
                 .toList();
@@ -182,13 +255,22 @@ final class JavaDriver implements SdkDriver {
         step.optional("token").ifPresent(token -> builder.token(token.getAsString()));
         step.optional("writer").ifPresent(writer -> builder.writer(writer.getAsString()));
         step.optional("datacenter").ifPresent(name -> builder.datacenter(name.getAsString()));
+        step.optional("certificate").ifPresent(file -> builder.certificate(Path.of(file.getAsString())));
+        if (step.fields.has("listener")) {
+            Recording recording = new Recording();
+            listeners.put(step.text("client"), recording);
+            builder.listener(recording);
+        }
         builders.put(step.text("client"), builder);
         Optional.ofNullable(clients.remove(step.text("client"))).ifPresent(QuorateClient::close);
         return Map.of();
     }
 
-    private static Map<String, ?> perform(Step step, Bucket<String> bucket) {
-        String key = step.text("key");
+    private Map<String, ?> perform(Step step, Bucket<String> bucket) {
+        if (step.text("op").equals("scan")) {
+            return scan(step, bucket.scan(step.scanning()));
+        }
+        byte[] key = step.bytes("key");
         boolean hasContext = step.fields.has("context");
         return switch (step.text("op")) {
             case "get" -> value(bucket.get(key, step.reading()).valueOrNull());
@@ -199,7 +281,7 @@ final class JavaDriver implements SdkDriver {
             case "update" ->
                 atOnce(
                         step,
-                        () -> bucket.update(key, old -> changed(step, old), step.writing())
+                        () -> bucket.update(key, old -> changed(step, old), step.reading(), step.writing())
                                 .valueOrNull());
             case "getMany" -> many(bucket.multiGet(step.texts("keys"), step.reading()));
             case "putMany" -> {
@@ -210,22 +292,17 @@ final class JavaDriver implements SdkDriver {
                         .forEach((each, value) -> values.put(each, value.getAsString()));
                 yield many(bucket.multiPut(values, step.writing()));
             }
-            default -> {
-                ScanOptions options =
-                        ScanOptions.DEFAULT.withPrefix(step.text("prefix")).withTimeout(step.millis("timeout"));
-                yield scanned(bucket.scan(options).stream()
-                        .collect(Collectors.toMap(
-                                ScanEntry::key, entry -> entry.versioned().value())));
-            }
+            case "deleteMany" -> many(bucket.multiDelete(step.texts("keys"), step.writing()));
+            default -> throw new UnsupportedOperationException(step.text("op"));
         };
     }
 
-    private static <T> Map<String, ?> perform(Step step, MergedBucket<T> bucket, UnaryOperator<T> change) {
-        String key = step.text("key");
+    private <T> Map<String, ?> perform(Step step, MergedBucket<T> bucket, UnaryOperator<T> change) {
+        byte[] key = step.bytes("key");
         return switch (step.text("op")) {
             case "get" -> value(bucket.get(key, step.reading()).orElse(null));
             case "update" -> atOnce(step, () -> bucket.update(key, change, step.writing()));
-            case "getMany" -> Map.of("values", bucket.multiGet(step.texts("keys")));
+            case "getMany" -> Map.of("values", bucket.multiGet(step.texts("keys"), step.reading()));
             case "scan" ->
                 scanned(bucket.scan(step.text("prefix"))
                         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
@@ -236,7 +313,7 @@ final class JavaDriver implements SdkDriver {
         };
     }
 
-    private static Versioned<String> put(Step step, Bucket<String> bucket, String key) {
+    private static Versioned<String> put(Step step, Bucket<String> bucket, byte[] key) {
         if (step.fields.has("context")) {
             return bucket.put(key, step.seen(), step.writing());
         }
@@ -256,15 +333,46 @@ final class JavaDriver implements SdkDriver {
                 .sorted(Comparator.comparing(Sibling::updateTime))
                 .map(Sibling::value)
                 .toList();
-        return Map.of(
-                "siblings", siblings, "context", HEX.formatHex(seen.context().toBytes()));
+        Map<String, Object> result = fieldsOf(seen.report());
+        result.put("siblings", siblings);
+        result.put("context", HEX.formatHex(seen.context().toBytes()));
+        result.put(
+                "expiresIn",
+                seen.expiresAt()
+                        .map(end -> Duration.between(Instant.now(), end).toMillis())
+                        .orElse(null));
+        return result;
     }
 
-    private static Map<String, ?> atOnce(Step step, Supplier<@Nullable Object> update) {
-        int times = step.optional("times").map(JsonElement::getAsInt).orElse(1);
+    private static Map<String, ?> scan(Step step, Scan<String> scan) {
+        List<ScanEntry<String>> entries = scan.stream()
+                .limit(step.number("limit").orElse(Integer.MAX_VALUE))
+                .toList();
+        Map<String, Object> result = new HashMap<>();
+        result.put("keys", entries.stream().map(step::keyOf).toList());
+        result.put("count", entries.size());
+        result.put("position", scan.token().toString());
+        if (!step.fields.has("keysOnly")) {
+            result.put(
+                    "values",
+                    entries.stream()
+                            .collect(Collectors.toMap(
+                                    step::keyOf, entry -> entry.versioned().value())));
+        }
+        return result;
+    }
+
+    private Map<String, ?> atOnce(Step step, Supplier<@Nullable Object> update) {
+        QuorateClient client = client(step.text("client"));
+        int times = step.number("times").orElse(1);
         return IntStream.range(0, times)
                 .parallel()
-                .mapToObj(each -> value(update.get()))
+                .mapToObj(each -> {
+                    if (each == times / 3 && step.fields.has("rotateTo")) {
+                        client.rotateToken(step.text("rotateTo"));
+                    }
+                    return value(update.get());
+                })
                 .toList()
                 .get(0);
     }
@@ -279,15 +387,25 @@ final class JavaDriver implements SdkDriver {
     }
 
     private static Map<String, ?> scanned(Map<String, ?> values) {
-        return Map.of("values", values, "count", values.size());
+        return Map.of("values", values, "keys", values.keySet(), "count", values.size());
     }
 
     private static Map<String, ?> value(@Nullable Object value) {
         return Collections.singletonMap("value", value);
     }
 
-    private static Map<String, ?> done(Versioned<String> unused) {
-        return Map.of();
+    private static Map<String, ?> done(Versioned<String> written) {
+        Map<String, Object> result = fieldsOf(written.report());
+        result.put("written", HEX.formatHex(written.context().toBytes()));
+        return result;
+    }
+
+    private static Map<String, Object> fieldsOf(Report report) {
+        return new HashMap<>(Map.of(
+                "required", report.required(),
+                "acknowledgements", report.acknowledgements(),
+                "strict", report.strict(),
+                "overwrote", report.overwrote()));
     }
 
     @Override

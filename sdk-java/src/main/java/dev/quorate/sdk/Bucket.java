@@ -2,7 +2,9 @@ package dev.quorate.sdk;
 
 import static java.util.Objects.requireNonNull;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -138,7 +141,7 @@ public final class Bucket<T> {
         return putIfAbsent(utf8(key), value, options);
     }
 
-    /** @param options its conditions and {@code returnSiblings} are ignored */
+    /** @param options its {@code ifCurrent} and {@code returnSiblings} cannot apply to a new key; the client logs a warning the first time that one is set */
     public Versioned<T> putIfAbsent(byte[] key, T value, WriteOptions options) {
         CompletableFuture<Versioned<T>> created = created(key, value, options, true);
         long withdrawalNanos = engine.timeoutNanos(options.timeout());
@@ -371,9 +374,21 @@ public final class Bucket<T> {
     }
 
     public Map<String, Outcome<T>> multiGet(Collection<String> keys, ReadOptions options) {
-        requireNonNull(keys, "keys").forEach(key -> Utf8.check("a key of keys", requireNonNull(key, "a key of keys")));
+        return readAll(keys, key -> Utf8.encode("a key of keys", key), options);
+    }
+
+    /** As {@link #multiGet}, for keys of any bytes. A key is what remains in its buffer, whose position does not move. */
+    public Map<ByteBuffer, Outcome<T>> multiGetBinary(Collection<ByteBuffer> keys, ReadOptions options) {
+        return readAll(keys, Bucket::remaining, options);
+    }
+
+    private <K> Map<K, Outcome<T>> readAll(Collection<K> keys, Function<K, byte[]> encoding, ReadOptions options) {
         requireNonNull(options, "options");
-        return outcomes(keys, (key, wait) -> read(utf8(key), options, wait), options.timeout(), false);
+        return outcomes(
+                encoded("keys", keys, encoding),
+                (key, bytes, wait) -> read(bytes, options, wait),
+                options.timeout(),
+                false);
     }
 
     /** Writes each key by itself, as {@code put(key, value)}. Not a transaction. */
@@ -382,18 +397,64 @@ public final class Bucket<T> {
     }
 
     public Map<String, Outcome<T>> multiPut(Map<String, T> values, WriteOptions options) {
-        // A copy: other threads may change the map meanwhile, and a value that is gone would delete.
-        Map<String, T> checked = new LinkedHashMap<>(requireNonNull(values, "values"));
-        checked.forEach((key, value) -> {
-            Utf8.check("a key of values", requireNonNull(key, "a key of values"));
-            requireNonNull(value, "a value of values"); // before anything is written; null would delete
-        });
+        return putAll(values, key -> Utf8.encode("a key of values", key), options);
+    }
+
+    /** As {@link #multiPut}, with keys as in {@link #multiGetBinary}. */
+    public Map<ByteBuffer, Outcome<T>> multiPutBinary(Map<ByteBuffer, T> values, WriteOptions options) {
+        return putAll(values, Bucket::remaining, options);
+    }
+
+    private <K> Map<K, Outcome<T>> putAll(Map<K, T> values, Function<K, byte[]> encoding, WriteOptions options) {
         requireNonNull(options, "options");
+        // A copy: other threads may change the map meanwhile, and a value that is gone would delete.
+        Map<K, T> checked = new LinkedHashMap<>(requireNonNull(values, "values"));
+        checked.values().forEach(value -> requireNonNull(value, "a value of values"));
         return outcomes(
-                checked.keySet(),
-                (key, wait) -> write(utf8(key), checked.get(key), null, options, wait),
+                encoded("values", checked.keySet(), encoding),
+                (key, bytes, wait) -> write(bytes, checked.get(key), null, options, wait),
                 options.timeout(),
                 true);
+    }
+
+    /** Deletes each key by itself, as {@code delete(key)} does. It is not a transaction. */
+    public Map<String, Outcome<T>> multiDelete(Collection<String> keys) {
+        return multiDelete(keys, WriteOptions.DEFAULT);
+    }
+
+    public Map<String, Outcome<T>> multiDelete(Collection<String> keys, WriteOptions options) {
+        return deleteAll(keys, key -> Utf8.encode("a key of keys", key), options);
+    }
+
+    /** As {@link #multiDelete}, with keys as in {@link #multiGetBinary}. */
+    public Map<ByteBuffer, Outcome<T>> multiDeleteBinary(Collection<ByteBuffer> keys, WriteOptions options) {
+        return deleteAll(keys, Bucket::remaining, options);
+    }
+
+    private <K> Map<K, Outcome<T>> deleteAll(Collection<K> keys, Function<K, byte[]> encoding, WriteOptions options) {
+        requireNonNull(options, "options");
+        return outcomes(
+                encoded("keys", keys, encoding),
+                (key, bytes, wait) -> write(bytes, null, null, options, wait),
+                options.timeout(),
+                true);
+    }
+
+    /** Encodes all keys before any is sent, so that an invalid one stops the whole call. */
+    private static <K> List<Map.Entry<K, byte[]>> encoded(
+            String parameter, Collection<K> keys, Function<K, byte[]> encoding) {
+        List<Map.Entry<K, byte[]>> encoded = new ArrayList<>();
+        String eachKey = "a key of " + parameter;
+        for (K key : requireNonNull(keys, parameter)) {
+            encoded.add(Map.entry(requireNonNull(key, eachKey), encoding.apply(key)));
+        }
+        return encoded;
+    }
+
+    private static byte[] remaining(ByteBuffer key) {
+        byte[] bytes = new byte[key.remaining()];
+        key.get(key.position(), bytes);
+        return bytes;
     }
 
     /** All keys with their values; see {@link Scan}. Sends nothing until the first key is asked for. */
@@ -407,31 +468,36 @@ public final class Bucket<T> {
 
     /** The owners of a key in preference order, as this client knows the ring: {@code n1 host:port}. Empty before the first answer. */
     public List<String> owners(String key) {
-        return engine.owners(shape.bucket(), utf8(key));
+        return owners(utf8(key));
+    }
+
+    public List<String> owners(byte[] key) {
+        return engine.owners(shape.bucket(), requireNonNull(key, "key"));
     }
 
     /** Starts the call of a key, and may wait for room. */
-    private interface KeyCall<T> {
-        CompletableFuture<Versioned<T>> startNanos(String key, boolean wait);
+    private interface KeyCall<K, T> {
+        CompletableFuture<Versioned<T>> start(K key, byte[] bytes, boolean wait);
     }
 
-    private Map<String, Outcome<T>> outcomes(
-            Collection<String> keys, KeyCall<T> call, @Nullable Duration timeout, boolean mayHaveWritten) {
+    private <K> Map<K, Outcome<T>> outcomes(
+            List<Map.Entry<K, byte[]>> keys, KeyCall<K, T> call, @Nullable Duration timeout, boolean mayHaveWritten) {
         waiting.refuseLoopThread();
-        Map<String, CompletableFuture<Versioned<T>>> pending = new LinkedHashMap<>();
+        Map<K, CompletableFuture<Versioned<T>>> pending = new LinkedHashMap<>();
         // Where one has waited in vain for room and no other call has started meanwhile, the client is stuck: ten
         // thousand others must not wait one after the other.
         boolean wait = true;
-        for (String key : keys) {
-            if (!pending.containsKey(key)) {
-                long requestsBefore = engine.requests();
-                CompletableFuture<Versioned<T>> started = call.startNanos(key, wait);
-                pending.put(key, started);
-                wait &= !waiting.isOverloaded(started) || engine.requests() != requestsBefore;
+        for (Map.Entry<K, byte[]> key : keys) {
+            if (pending.containsKey(key.getKey())) {
+                continue;
             }
+            long requestsBefore = engine.requests();
+            CompletableFuture<Versioned<T>> started = call.start(key.getKey(), key.getValue(), wait);
+            pending.put(key.getKey(), started);
+            wait &= !waiting.isOverloaded(started) || engine.requests() != requestsBefore;
         }
         long giveUpAtNanos = waiting.giveUpAtNanos(timeout);
-        Map<String, Outcome<T>> outcomes = new LinkedHashMap<>();
+        Map<K, Outcome<T>> outcomes = new LinkedHashMap<>();
         pending.forEach((key, future) -> {
             try {
                 outcomes.put(key, new Outcome.Ok<>(waiting.await(future, giveUpAtNanos, mayHaveWritten)));

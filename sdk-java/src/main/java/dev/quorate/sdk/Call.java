@@ -53,6 +53,10 @@ abstract class Call<A> extends Exchange implements Runnable {
     final long startNanos;
     final long deadlineNanos;
 
+    /** Is set when the call is submitted; null if no listener hears of it. */
+    @Nullable
+    RequestListener listener;
+
     Stage stage = Stage.NEW;
     int liveIndex = -1;
 

@@ -1,6 +1,7 @@
 package dev.quorate.sdk;
 
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -9,21 +10,38 @@ import org.slf4j.LoggerFactory;
 final class CallObserver {
     private static final Logger LOG = LoggerFactory.getLogger(QuorateClient.class);
 
-    private final @Nullable RequestListener listener;
+    private final @Nullable RequestListener configured;
 
-    CallObserver(@Nullable RequestListener listener) {
-        this.listener = listener;
+    CallObserver(@Nullable RequestListener configured) {
+        this.configured = configured;
+    }
+
+    /** Runs on the thread that starts the call, unlike the other methods. */
+    @Nullable
+    RequestListener listenerForCall() {
+        if (configured == null) {
+            return null;
+        }
+        try {
+            // Mocks and dynamic proxies return null from methods that they do not know.
+            return Objects.requireNonNullElse(configured.forCall(), configured);
+        } catch (RuntimeException | Error thrown) {
+            LOG.warn("a request listener threw", thrown);
+            return configured;
+        }
     }
 
     void attemptFailed(Call<?> call, QuorateException.Attempt attempt) {
         call.addAttempt(attempt);
-        if (listener != null && call.isObserved()) {
+        RequestListener listener = call.listener;
+        if (listener != null) {
             tell(() -> listener.attemptFailed(request(call), attempt));
         }
     }
 
     void ended(Call<?> call, @Nullable QuorateException failure) {
-        if (listener != null && call.isObserved()) {
+        RequestListener listener = call.listener;
+        if (listener != null) {
             Duration took = Duration.ofNanos(System.nanoTime() - call.startNanos);
             tell(() -> listener.completed(request(call), took, call.attemptsMade, failure));
         }

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 /**
  * Turns values into stored bytes and back. Must be thread-safe; may throw anything, which surfaces as
  * {@link QuorateException.Reason#CODEC_FAILED} where the value is used. Libraries plug in by {@link #of}: for Jackson
- * {@code Codec.of(mapper::writeValueAsBytes, bytes -> mapper.readValue(bytes, Cart.class))} with the checked exceptions wrapped, for
+ * {@code Codec.of(mapper::writeValueAsBytes, bytes -> mapper.readValue(bytes, Cart.class))}, for
  * protobuf {@code Codec.of(Cart::toByteArray, Cart.parser()::parseFrom)}.
  */
 public interface Codec<T> {
@@ -27,6 +27,24 @@ public interface Codec<T> {
     /** Text. Bytes that are not UTF-8, and strings with half a surrogate pair, are an error rather than question marks. */
     static Codec<String> utf8() {
         return of(text -> Utf8.encode("the text", text), Codec::strictUtf8);
+    }
+
+    /**
+     * JSON, written and read by Jackson 3, which the program adds to its own dependencies. Unknown properties are ignored, and missing ones are null or zero. For a
+     * generic type or a mapper of your own, use {@link #of}.
+     *
+     * @throws IllegalStateException if {@code tools.jackson.core:jackson-databind} is not on the class path
+     */
+    static <T> Codec<T> json(Class<T> type) {
+        requireNonNull(type, "type");
+        try {
+            return JacksonCodecs.of(type);
+        } catch (NoClassDefFoundError missing) {
+            throw new IllegalStateException(
+                    "Codec.json needs Jackson 3: add the dependency tools.jackson.core:jackson-databind,"
+                            + " or pass another JSON library to Codec.of",
+                    missing);
+        }
     }
 
     /** A codec of two functions. */

@@ -21,6 +21,7 @@ final class Creation<T> {
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
     private final Engine engine;
+    private final @Nullable RequestListener listener;
     private final ValueShape<T> shape;
     private final WriteOptions options;
 
@@ -29,7 +30,15 @@ final class Creation<T> {
 
     Creation(Engine engine, ValueShape<T> shape, byte[] key, T value, WriteOptions options, long startNanos) {
         this.engine = engine;
+        this.listener = engine.listenerForCall();
         this.shape = shape;
+        if (options.ifCurrent()) {
+            engine.warnOnce(
+                    "putIfAbsent ignores ifCurrent, and writes only if the key is absent; to replace a value that you have read, call putIfCurrent");
+        }
+        if (options.returnSiblings()) {
+            engine.warnOnce("putIfAbsent ignores returnSiblings, because it succeeds only if there are none");
+        }
         // With returnSiblings the answer's context would cover the other writer's value, and the withdrawal delete it.
         this.options = options.withIfCurrent(false).withIfAbsent(false).withReturnSiblings(false);
         this.put = new WriteCall<>(
@@ -89,7 +98,7 @@ final class Creation<T> {
                 .withConsistency(put.isLocalQuorum() ? Consistency.LOCAL_QUORUM : Consistency.QUORUM)
                 .withMode(Mode.STRICT);
         ReadCall<T> read = new ReadCall<>(engine, shape, put.keyBytes, majority, System.nanoTime(), put.deadlineNanos);
-        engine.submitAdmitted(read);
+        engine.submitAdmitted(read, listener);
         return read.result;
     }
 
@@ -118,7 +127,7 @@ final class Creation<T> {
         if (options.carryContext()) {
             write.lane = lane;
         }
-        engine.submitAdmitted(write);
+        engine.submitAdmitted(write, listener);
         return write.result;
     }
 

@@ -12,11 +12,14 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The inside of a client: starts calls, and carries out what {@link RetryPolicy} decides. Confined to the client's loop,
@@ -38,6 +41,7 @@ final class Engine implements Cluster.Listener {
 
     private final long requestIdHigh;
     private final AtomicLong requestIdLow;
+    private final Set<String> warnings = ConcurrentHashMap.newKeySet();
 
     private volatile boolean closed;
     private long requests;
@@ -99,12 +103,13 @@ final class Engine implements Cluster.Listener {
     /** Starts the call if the client's bounds allow it, else its future has failed; {@code wait} as in {@link Admission#admit}. */
     void submit(Call<?> call, int keyAndValueBytes, boolean wait) {
         if (admission.admit(call, keyAndValueBytes, wait)) {
-            submitAdmitted(call);
+            submitAdmitted(call, call.isObserved() ? listenerForCall() : null);
         }
     }
 
     /** Starts a call that runs on the admission of another. */
-    void submitAdmitted(Call<?> call) {
+    void submitAdmitted(Call<?> call, @Nullable RequestListener listener) {
+        call.listener = listener;
         try {
             loop.execute(call);
         } catch (RejectedExecutionException closedLoop) {
@@ -113,8 +118,20 @@ final class Engine implements Cluster.Listener {
         }
     }
 
+    @Nullable
+    RequestListener listenerForCall() {
+        return observer.listenerForCall();
+    }
+
     List<String> owners(String bucket, byte[] key) {
         return cluster.owners(bucket, key);
+    }
+
+    /** @param warning a constant, since the client remembers each one */
+    void warnOnce(String warning) {
+        if (warnings.add(warning)) {
+            LoggerFactory.getLogger(QuorateClient.class).warn(warning);
+        }
     }
 
     boolean isLoopThread() {
@@ -372,7 +389,9 @@ final class Engine implements Cluster.Listener {
             fail(call, call.failure());
             return;
         }
-        if (decision.next() == RetryPolicy.Next.OTHER_NODE && node != null && !cluster.gateways().grantRetry(call, node, failure)) {
+        if (decision.next() == RetryPolicy.Next.OTHER_NODE
+                && node != null
+                && !cluster.gateways().grantRetry(call, node, failure)) {
             call.addTried(node);
             if (failure.kind() == Failure.Kind.ANSWERED && cluster.triedAll(call)) {
                 call.tried.clear(); // everybody answered: the same nodes again, after the delay

@@ -3,6 +3,7 @@ package dev.quorate.sdk;
 import static java.util.Objects.requireNonNull;
 
 import dev.quorate.proto.kv.v1.MergedValue;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
@@ -43,6 +44,10 @@ public final class MergedBucket<T> {
     }
 
     public Optional<T> get(String key, ReadOptions options) {
+        return get(Bucket.utf8(key), options);
+    }
+
+    public Optional<T> get(byte[] key, ReadOptions options) {
         return stored.get(key, options).toOptional().map(this::view);
     }
 
@@ -56,12 +61,16 @@ public final class MergedBucket<T> {
 
     /** @param options their consistency, mode and timeout are those of the read too */
     public T update(String key, UnaryOperator<@Nullable T> change, WriteOptions options) {
+        return update(Bucket.utf8(key), change, options);
+    }
+
+    public T update(byte[] key, UnaryOperator<@Nullable T> change, WriteOptions options) {
         requireNonNull(key, "key");
         requireNonNull(change, "change");
         WriteOptions writing = exact(requireNonNull(options, "options")).withAllowDuplicates(true);
         ReadOptions reading = Options.readingLike(writing);
         UnaryOperator<@Nullable MergedValue> step = old -> changed(old == null ? empty : old, change);
-        return view(stored.update(Bucket.utf8(key), step, reading, writing).orElse(empty));
+        return view(stored.update(key, step, reading, writing).orElse(empty));
     }
 
     /** The writer of a counter must see its own last write, so it needs strict quorums. */
@@ -84,16 +93,32 @@ public final class MergedBucket<T> {
         update(key, old -> null);
     }
 
+    public void delete(byte[] key) {
+        update(key, old -> null, WriteOptions.DEFAULT);
+    }
+
     /**
      * Reads the keys at the same time, and leaves out absent ones.
      *
      * @throws QuorateException of the first key that has failed
      */
     public Map<String, T> multiGet(Collection<String> keys) {
-        Map<String, T> values = new LinkedHashMap<>();
-        stored.multiGet(keys)
-                .forEach((key, outcome) ->
-                        outcome.orElseThrow().toOptional().ifPresent(value -> values.put(key, view(value))));
+        return multiGet(keys, ReadOptions.DEFAULT);
+    }
+
+    public Map<String, T> multiGet(Collection<String> keys, ReadOptions options) {
+        return views(stored.multiGet(keys, options));
+    }
+
+    /** As {@link #multiGet}, with keys as in {@link Bucket#multiGetBinary}. */
+    public Map<ByteBuffer, T> multiGetBinary(Collection<ByteBuffer> keys, ReadOptions options) {
+        return views(stored.multiGetBinary(keys, options));
+    }
+
+    private <K> Map<K, T> views(Map<K, Outcome<MergedValue>> outcomes) {
+        Map<K, T> values = new LinkedHashMap<>();
+        outcomes.forEach(
+                (key, outcome) -> outcome.orElseThrow().toOptional().ifPresent(value -> values.put(key, view(value))));
         return values;
     }
 
@@ -101,6 +126,11 @@ public final class MergedBucket<T> {
     public Stream<Map.Entry<String, T>> scan(String prefix) {
         return stored.scan(ScanOptions.DEFAULT.withPrefix(prefix)).stream()
                 .map(entry -> Map.entry(entry.key(), view(entry.versioned().value())));
+    }
+
+    public Stream<Map.Entry<byte[], T>> scan(byte[] prefix) {
+        return stored.scan(ScanOptions.DEFAULT.withPrefix(prefix)).stream()
+                .map(entry -> Map.entry(entry.keyBytes(), view(entry.versioned().value())));
     }
 
     private @Nullable MergedValue changed(MergedValue old, UnaryOperator<@Nullable T> change) {

@@ -6,10 +6,18 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hooks for metrics and tracing. Called on the client's one event loop: return at once and never block. What a listener throws is logged
+ * Hooks for metrics and tracing. The client reports on its only thread, so a listener must never block. What a listener throws is logged
  * and dropped, since the request did not cause it. The pages of a scan are not reported.
  */
 public interface RequestListener {
+    /**
+     * Runs on the program's thread when a call starts, and returns the listener for that call, which for an update includes its reads and writes. Override it
+     * to capture state of that thread, such as the current span.
+     */
+    default RequestListener forCall() {
+        return this;
+    }
+
     /** A call ended, retries included. */
     default void completed(Request request, Duration latency, int attempts, @Nullable QuorateException failure) {}
 

@@ -17,6 +17,7 @@ final class Update<T> {
     private static final int MAX_ROUNDS = 5;
 
     private final Engine engine;
+    private final @Nullable RequestListener listener;
     private final ValueShape<T> shape;
     private final byte[] key;
     private final UnaryOperator<@Nullable T> change;
@@ -46,6 +47,7 @@ final class Update<T> {
             WriteOptions writing,
             Executor changeRunsOn) {
         this.engine = engine;
+        this.listener = engine.listenerForCall();
         this.shape = shape;
         this.key = key;
         this.change = change;
@@ -76,7 +78,7 @@ final class Update<T> {
                 : Math.min(leftNanos, reading.timeout().toNanos());
         ReadCall<T> read = new ReadCall<>(engine, shape, key, reading, nowNanos, nowNanos + readNanos);
         read.persistent = true;
-        engine.submitAdmitted(read);
+        engine.submitAdmitted(read, listener);
         return read.result
                 .thenApplyAsync(seen -> change(number, seen), changeRunsOn)
                 .thenCompose(changed -> write(changed, lane))
@@ -127,7 +129,7 @@ final class Update<T> {
             write.goOnAfter(before);
         }
         lastWrite = write;
-        engine.submitAdmitted(write);
+        engine.submitAdmitted(write, listener);
         return write.result;
     }
 

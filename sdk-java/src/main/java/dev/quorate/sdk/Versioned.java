@@ -156,6 +156,17 @@ public final class Versioned<T> {
         return decoded;
     }
 
+    /**
+     * When the last of the values expires. It is empty if there is no value or one never expires, and in the answer to a write without {@code returnSiblings}.
+     * No codec runs.
+     */
+    public Optional<Instant> expiresAt() {
+        var values = stored.stream().filter(sibling -> sibling.hasValue()).toList();
+        return values.stream().allMatch(value -> value.hasExpireTime())
+                ? values.stream().map(value -> instant(value.getExpireTime())).max(Comparator.naturalOrder())
+                : Optional.empty();
+    }
+
     /** What a write with this has seen. */
     public Context context() {
         return context;

@@ -121,6 +121,7 @@ final class WriteCall<T> extends Call<Versioned<T>> {
                 engine.dispatch(this);
             }
         });
+        read.listener = listener;
         engine.start(read);
     }
 

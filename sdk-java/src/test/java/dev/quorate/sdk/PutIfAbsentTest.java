@@ -3,6 +3,9 @@ package dev.quorate.sdk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.google.rpc.Code;
 import dev.quorate.sdk.FakeNode.Reaction;
 import dev.quorate.sdk.QuorateException.Reason;
@@ -11,6 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 class PutIfAbsentTest {
     private final FakeCluster cluster = new FakeCluster(1);
@@ -35,6 +39,25 @@ class PutIfAbsentTest {
         assertThat(bucket.putIfAbsent("k", "mine").report().alone()).isTrue();
         assertThat(node.received).extracting(FakeNode.Received::kind).containsExactly("put", "delete", "put");
         assertThat(node.store.values("k")).containsExactly("mine");
+    }
+
+    @Test
+    void warnsOnceThatIfCurrentDoesNotApply() {
+        Logger log = (Logger) LoggerFactory.getLogger(QuorateClient.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        log.addAppender(lines);
+        try {
+            bucket.putIfAbsent("one", "v", WriteOptions.DEFAULT.withIfCurrent(true));
+            bucket.putIfAbsent("two", "v", WriteOptions.DEFAULT.withIfCurrent(true));
+        } finally {
+            log.detachAppender(lines);
+        }
+
+        assertThat(lines.list)
+                .filteredOn(line -> line.getMessage().contains("ignores ifCurrent"))
+                .hasSize(1);
+        assertThat(node.received).hasSize(2).allMatch(FakeNode.Received::ifAbsent);
     }
 
     @Test
