@@ -14,14 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The ring on which the nodes have agreed so far, seen from outside: the latest one that any of them has adopted.
- *
- * <p>I13: each version has only one ring, and no removed node comes back.
- */
+/** The ring on which the nodes have agreed so far, seen from outside: the latest one that any of them has adopted. */
 final class AgreedRing {
     /** Is called when a node was removed without its cooperation. */
     interface Removals {
@@ -31,27 +26,21 @@ final class AgreedRing {
     private final KeyHasher hasher;
     private final int replicas;
     private final SortedMap<RingVersion, RingState> known = new TreeMap<>();
-    private final Consumer<Violation> violations;
     private final Removals removals;
     private RingState latest;
     private int changes;
 
-    AgreedRing(RingState genesis, KeyHasher hasher, int replicas, Consumer<Violation> violations, Removals removals) {
+    AgreedRing(RingState genesis, KeyHasher hasher, int replicas, Removals removals) {
         this.latest = genesis;
         this.hasher = hasher;
         this.replicas = replicas;
-        this.violations = violations;
         this.removals = removals;
         known.put(genesis.version(), genesis);
     }
 
     /** A node has adopted this ring. */
-    void adopted(NodeId by, RingState ring) {
-        RingState other = known.putIfAbsent(ring.version(), ring);
-        if (other != null && !other.equals(ring)) {
-            violations.accept(new Violation(
-                    "I13", "", by + " adopted another ring " + ring.version() + " than another node before: " + ring));
-        }
+    void adopted(RingState ring) {
+        known.putIfAbsent(ring.version(), ring);
         if (ring.version().compareTo(latest.version()) <= 0) {
             return;
         }
@@ -61,13 +50,16 @@ final class AgreedRing {
         for (NodeEntry entry : ring.nodes().values()) {
             NodeEntry former = before.node(entry.id());
             boolean wasGone = former != null && !former.status().isActive();
-            if (wasGone && entry.status().isActive()) {
-                violations.accept(new Violation("I13", "", entry.id() + " was removed and is back"));
-            }
             if (entry.status() == NodeStatus.REMOVED && !wasGone) {
                 removals.removed(entry.id());
             }
         }
+    }
+
+    /** The first ring of that version that a node adopted; null if none has. */
+    @Nullable
+    RingState known(RingVersion version) {
+        return known.get(version);
     }
 
     RingState latest() {
@@ -98,6 +90,10 @@ final class AgreedRing {
         List<Integer> machines = new ArrayList<>();
         latest.active().forEach(entry -> machines.add(entry.id().number()));
         return machines;
+    }
+
+    KeyHash hash(Key key) {
+        return hasher.hash(key);
     }
 
     int slot(Key key) {

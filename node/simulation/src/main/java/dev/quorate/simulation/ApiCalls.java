@@ -11,27 +11,64 @@ import dev.quorate.core.runtime.Watched;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the requests of clients to random nodes of a cluster. A callback runs only if the request is answered. */
-record ApiCalls(SimWorld world, SimMetrics metrics, SimRandom random) {
+final class ApiCalls {
     static final Duration TIMEOUT = Duration.ofMillis(500);
 
-    ApiCalls(SimWorld world, SimMetrics metrics) {
-        this(world, metrics, world.random("calls", 0));
+    private final SimWorld world;
+    private final SimMetrics metrics;
+    private final SimRandom random;
+    private final Set<String> unanswered = new TreeSet<>();
+    private long operations;
+
+    ApiCalls(Fleet fleet) {
+        this.world = fleet.world();
+        this.metrics = fleet.metrics();
+        this.random = world.random("calls", 0);
     }
 
-    void get(
-            ObservedCluster cluster, String bucket, String key, @Nullable Duration touch, Consumer<ClientAnswer> then) {
+    SimWorld world() {
+        return world;
+    }
+
+    /** The number of requests of all workloads, without retries. */
+    long operations() {
+        return operations;
+    }
+
+    void countOperation() {
+        operations++;
+    }
+
+    /** Sends a read that a healed cluster must answer before {@link #awaitReadsAtRest} ends. */
+    void getAtRest(SimCluster cluster, String bucket, String key, Consumer<ClientAnswer> then) {
+        String place = bucket + "/" + key + " in " + cluster;
+        unanswered.add(place);
+        get(cluster, bucket, key, null, answer -> {
+            unanswered.remove(place);
+            then.accept(answer);
+        });
+    }
+
+    void awaitReadsAtRest(Findings findings) {
+        world.pass(TIMEOUT.toNanos());
+        unanswered.forEach(place -> findings.violated(Violation.AVAILABILITY, place, "is not read after healing"));
+    }
+
+    void get(SimCluster cluster, String bucket, String key, @Nullable Duration touch, Consumer<ClientAnswer> then) {
         ClientGet get = new ClientGet(
                 bucket, Bytes.utf8(key), Consistency.DEFAULT, OptionalInt.empty(), OptionalInt.empty(), null, touch);
         call(cluster, router -> router.get(get, TIMEOUT), then);
     }
 
-    void write(ObservedCluster cluster, ClientWrite write, Consumer<ClientAnswer> then) {
+    void write(SimCluster cluster, ClientWrite write, Consumer<ClientAnswer> then) {
         call(cluster, router -> router.write(write, TIMEOUT), then);
     }
 
@@ -60,12 +97,13 @@ record ApiCalls(SimWorld world, SimMetrics metrics, SimRandom random) {
                 expireAfter);
     }
 
-    <A> void call(ObservedCluster cluster, Function<Router, CompletionStage<Result<A>>> operation, Consumer<A> then) {
-        List<? extends CoreProcess> serving = cluster.serving();
+    <A> void call(SimCluster cluster, Function<Router, CompletionStage<Result<A>>> operation, Consumer<A> then) {
+        countOperation();
+        List<SimProcess> serving = cluster.serving();
         if (serving.isEmpty()) {
             return;
         }
-        CoreProcess process = random.pick(serving);
+        SimProcess process = random.pick(serving);
         process.loop()
                 .run(() -> Watched.whenComplete(
                         operation.apply(process.core().router()), process.loop(), (result, failure) -> {
@@ -81,6 +119,6 @@ record ApiCalls(SimWorld world, SimMetrics metrics, SimRandom random) {
 
     /** Counts a situation that a sweep of seeds must have met. */
     void met(String situation) {
-        metrics.counter("sim_" + situation + "_total", situation).increment();
+        metrics.met(situation);
     }
 }

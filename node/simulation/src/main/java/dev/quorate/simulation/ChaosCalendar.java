@@ -12,16 +12,12 @@ final class ChaosCalendar {
         this.world = world;
     }
 
-    void at(long nanos, Runnable step) {
-        world.at(nanos, SimWorld.WORLD_LANE, SimWorld.EventKind.FAULT, () -> {
+    void after(long delayNanos, Runnable step) {
+        world.after(delayNanos, SimWorld.WORLD_LANE, SimWorld.EventKind.FAULT, () -> {
             if (!healed) {
                 step.run();
             }
         });
-    }
-
-    void after(long delayNanos, Runnable step) {
-        at(world.now() + delayNanos, step);
     }
 
     /** Schedules the end of the fault that begins now. */

@@ -9,6 +9,8 @@ package dev.quorate.simulation;
  * @param otherNode the machine asked with the first one's answer, or if the first one fails
  * @param attempts at most this many; each after the first is marked as a retry
  * @param pick for random choices among the client's known contexts
+ * @param readIn the number of the cluster that gets the operation's read
+ * @param writeIn the number of the cluster that gets its write
  */
 public record ClientOp(
         int number,
@@ -24,7 +26,14 @@ public record ClientOp(
         Retry retry,
         boolean returnSiblings,
         long timeoutNanos,
-        int pick) {
+        int pick,
+        int readIn,
+        int writeIn) {
+    /** Never true for the probes after the faults, whose pick is 0. */
+    boolean isLocalQuorum(Deployment deployment) {
+        return pick % 100 >= 100 - deployment.localPercent();
+    }
+
     /** What the client does. */
     public enum Action {
         GET,
@@ -43,7 +52,11 @@ public record ClientOp(
         PUT_AGAIN,
         /** With the context of the last answer that the client received for the key, to a read or a write. */
         SESSION_PUT,
-        SESSION_DELETE
+        SESSION_DELETE;
+
+        boolean deletes() {
+            return this == READ_AND_DELETE || this == BLIND_DELETE || this == STALE_DELETE || this == SESSION_DELETE;
+        }
     }
 
     /** (h) What the client does when it does not know whether a write was applied. */

@@ -13,18 +13,24 @@ import java.util.List;
  */
 public record Deployment(
         List<Integer> datacenters, int level, int formerRelease, int localPercent, Lifecycle lifecycle) {
-    /** How much of a {@link LifecycleWorkload} runs beside the plan's clients. */
+    /** Whether records end and are collected during a run. */
     public enum Lifecycle {
         /** Collection takes its real time, so no run lasts until then. */
         NONE,
-        /** Tombstones are collected within seconds, also those of the plan's clients, and conditional writes race. */
+        /** Tombstones are collected within seconds. */
         COLLECTING,
         /** Values expire as well. The clocks are nearly right, whatever the setup says. */
         EXPIRING
     }
 
+    /** The limit for the offset of each clock, where values expire. */
+    static final long SKEW_MILLIS = 500;
+
     /** One datacenter and one release, at the first level. */
     static final Deployment PLAIN = new Deployment(List.of(), Feature.FIRST_LEVEL, 0, 0, Lifecycle.NONE);
+
+    /** One datacenter and one release, at the latest level, with collection and expiry. */
+    static final Deployment WITH_EXPIRY = new Deployment(List.of(), Feature.LATEST_LEVEL, 0, 0, Lifecycle.EXPIRING);
 
     public Deployment {
         datacenters = List.copyOf(datacenters);
@@ -50,10 +56,5 @@ public record Deployment(
     /** The highest level that the machine's first release supports. */
     int firstSupportedLevel(int machine) {
         return (formerRelease >> (machine - 1) & 1) == 1 ? level : Feature.LATEST_LEVEL;
-    }
-
-    /** Never for the checks after the faults, whose pick is 0. */
-    boolean isLocalQuorum(ClientOp operation) {
-        return operation.pick() % 100 >= 100 - localPercent;
     }
 }

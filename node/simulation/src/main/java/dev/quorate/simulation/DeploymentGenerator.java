@@ -21,6 +21,9 @@ final class DeploymentGenerator {
     /** Most of them fail, since some node is unreachable. */
     private static final int UPGRADE_ATTEMPTS = 5;
 
+    private static final int RACES = 8;
+    private static final int EXPIRING_CLIENTS = 40;
+
     private final Plan base;
     private final int machines;
     private final long chaosNanos;
@@ -30,17 +33,16 @@ final class DeploymentGenerator {
 
     DeploymentGenerator(Plan base) {
         this.base = base;
-        this.machines = base.setup().nodes();
-        this.chaosNanos = base.setup().chaosNanos();
-        this.random = SimRandom.fork(base.setup().seed(), "deployment", 0);
-        this.faults = new ArrayList<>(base.faults());
-        this.changes = new ArrayList<>(base.changes());
+        this.machines = base.first().setup().nodes();
+        this.chaosNanos = base.first().setup().chaosNanos();
+        this.random = SimRandom.fork(base.seed(), "deployment", 0);
+        this.faults = new ArrayList<>(base.first().faults());
+        this.changes = new ArrayList<>(base.first().changes());
     }
 
     Plan generate() {
         // With its own random numbers, so that a seed has the same faults and operations at either level.
-        boolean previous =
-                SimRandom.fork(base.setup().seed(), "former level", 0).chance(FROM_PREVIOUS_LEVEL);
+        boolean previous = SimRandom.fork(base.seed(), "former level", 0).chance(FROM_PREVIOUS_LEVEL);
         return generate(previous ? Feature.LATEST_LEVEL - 1 : Feature.FIRST_LEVEL);
     }
 
@@ -57,7 +59,20 @@ final class DeploymentGenerator {
                 upgrades ? addUpgrade() : 0,
                 localPercent,
                 ringMayChange && (latest || upgrades) ? addLifecycle(latest) : Deployment.Lifecycle.NONE);
-        return new Plan(base.setup(), base.operations(), faults, changes, base.mostLoops(), deployment);
+        return withWorkloads(base.withCluster(
+                base.first().withDeployment(deployment).withFaults(faults).withChanges(changes)));
+    }
+
+    private Plan withWorkloads(Plan plan) {
+        Deployment deployment = plan.first().deployment();
+        if (!deployment.collects()) {
+            return plan;
+        }
+        SimRandom own = SimRandom.fork(plan.seed(), "lifecycle workload", 0);
+        Plan racing = plan.plus(new RaceWorkload(Moment.scatter(own, RACES, chaosNanos)));
+        return deployment.expires()
+                ? racing.plus(new ExpiryWorkload(Moment.scatter(own, EXPIRING_CLIENTS, chaosNanos)))
+                : racing;
     }
 
     private Deployment.Lifecycle addLifecycle(boolean atLatestLevel) {
@@ -78,7 +93,7 @@ final class DeploymentGenerator {
         for (int machine = 1; machine <= machines; machine++) {
             datacenters.add(random.nextInt(count));
         }
-        PlanGenerator.add(base.setup(), faults, Fault.Kind.DATACENTER_LOST, 1 + random.nextInt(2), random);
+        PlanGenerator.add(base.first().setup(), faults, Fault.Kind.DATACENTER_LOST, 1 + random.nextInt(2), random);
         return datacenters;
     }
 

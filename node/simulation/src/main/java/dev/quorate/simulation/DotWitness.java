@@ -158,6 +158,7 @@ final class DotWitness {
                 && deletionIn(
                                 after.key(),
                                 after.object().context(),
+                                dot.actor().cluster(),
                                 new NodeId(dot.actor().node()))
                         != null;
     }
@@ -279,12 +280,13 @@ final class DotWitness {
      * refuses contexts with later dots of its own.
      */
     @Nullable
-    Dot deletionIn(Key key, CausalContext context, NodeId coordinator) {
+    Dot deletionIn(Key key, CausalContext context, int cluster, NodeId coordinator) {
         Dot newest = null;
         for (Dot dot : dotsOfKey.getOrDefault(key.bytes().utf8(), List.of())) {
             Minted birth = minted.get(dot);
             boolean candidate = birth != null
                     && birth.sibling.kind() == Sibling.Content.TOMBSTONE
+                    && dot.actor().cluster() == cluster
                     && dot.actor().node() == coordinator.number()
                     && context.covers(dot);
             // In the order of minting, and boots of one node follow each other.

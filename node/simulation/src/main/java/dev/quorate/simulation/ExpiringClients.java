@@ -4,10 +4,8 @@ import dev.quorate.core.operation.ClientAnswer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +19,15 @@ import org.jspecify.annotations.Nullable;
  *
  * What must be shown, and what must not, is known only where reads and writes meet: in one cluster with strict writes, and everywhere in the end.
  */
-final class ExpiringClients {
+final class ExpiringClients implements Workload.Clients {
+    /** Every value in this bucket expires. */
+    static final String SESSIONS = "sessions";
+
+    /** This bucket has values with and without expiry. */
+    static final String SHARED = "shared";
+
+    static final int LONGEST_LIFE_SECONDS = 4;
+
     private static final long SECOND = 1_000_000_000;
 
     /** Two clocks differ by up to a second, and an expiry is rounded up to one. */
@@ -32,7 +38,7 @@ final class ExpiringClients {
     /** All that clients did to one value. Times are those of the world. */
     private static final class ValueNotes {
         final String value;
-        final ObservedCluster cluster;
+        final SimCluster cluster;
         long acknowledgedNanos = FOR_EVER;
         long livesUntilNanos;
         long untouchedUntilNanos;
@@ -42,9 +48,9 @@ final class ExpiringClients {
         long replacedNanos = FOR_EVER;
 
         @Nullable
-        ObservedCluster replacedIn;
+        SimCluster replacedIn;
 
-        ValueNotes(String value, ObservedCluster cluster) {
+        ValueNotes(String value, SimCluster cluster) {
             this.value = value;
             this.cluster = cluster;
         }
@@ -56,25 +62,21 @@ final class ExpiringClients {
     private final SimWorld world;
     private final SimRandom random;
     private final ApiCalls calls;
-    private final List<? extends ObservedCluster> clusters;
+    private final List<SimCluster> clusters;
     private final Findings findings;
     private final List<ExpiringKey> keys = new ArrayList<>();
     private int writes;
 
-    ExpiringClients(ApiCalls calls, List<? extends ObservedCluster> clusters, Findings findings) {
+    ExpiringClients(ApiCalls calls, List<SimCluster> clusters, Findings findings) {
         this.world = calls.world();
         this.random = world.random("expiring clients", 0);
         this.calls = calls;
         this.clusters = clusters;
         this.findings = findings;
         for (long left = random.betweenByMagnitude(6, 30); left > 0; left--) {
-            String bucket = left % 3 == 0 ? LifecycleWorkload.SESSIONS : LinkedSettings.SHARED;
+            String bucket = left % 3 == 0 ? SESSIONS : SHARED;
             keys.add(new ExpiringKey(bucket, "e" + left + "-" + world.seed(), new ArrayList<>(), new TreeMap<>()));
         }
-    }
-
-    int writes() {
-        return writes;
     }
 
     /** One step of a client, often with more steps on the same key after it. */
@@ -82,7 +84,7 @@ final class ExpiringClients {
         act(random.pick(keys), random.pick(clusters));
     }
 
-    private void act(ExpiringKey key, ObservedCluster cluster) {
+    private void act(ExpiringKey key, SimCluster cluster) {
         Runnable more = () -> {
             if (random.chance(0.5)) {
                 calls.later(random.betweenByMagnitude(100_000, SECOND), () -> act(key, cluster));
@@ -91,15 +93,15 @@ final class ExpiringClients {
         if (random.chance(0.3)) {
             touch(key, cluster, Duration.ofSeconds(random.between(2, 7)), more);
         } else {
-            read(key, cluster, false, seen -> write(key, cluster, seen, more));
+            read(key, cluster, seen -> write(key, cluster, seen, more));
         }
     }
 
-    private void write(ExpiringKey key, ObservedCluster cluster, ClientAnswer seen, Runnable then) {
+    private void write(ExpiringKey key, SimCluster cluster, ClientAnswer seen, Runnable then) {
         List<ValueNotes> replaced = notesOf(key, seen);
         boolean deletes = !replaced.isEmpty() && random.chance(0.6);
-        boolean expires = !deletes && (key.bucket.equals(LifecycleWorkload.SESSIONS) || random.chance(0.4));
-        Duration life = expires ? Duration.ofSeconds(random.between(1, LifecycleWorkload.LONGEST_LIFE_SECONDS)) : null;
+        boolean expires = !deletes && (key.bucket.equals(SESSIONS) || random.chance(0.4));
+        Duration life = expires ? Duration.ofSeconds(random.between(1, LONGEST_LIFE_SECONDS)) : null;
         ValueNotes notes = new ValueNotes("v" + ++writes, cluster);
         notes.livesUntilNanos = life == null ? FOR_EVER : world.now() + life.toNanos();
         notes.untouchedUntilNanos = notes.livesUntilNanos;
@@ -129,7 +131,7 @@ final class ExpiringClients {
                 });
     }
 
-    private void touch(ExpiringKey key, ObservedCluster cluster, Duration life, Runnable then) {
+    private void touch(ExpiringKey key, SimCluster cluster, Duration life, Runnable then) {
         long begunNanos = world.now();
         // A suspended node may carry it out at any time.
         long number = key.touchedUntilNanos.size();
@@ -142,7 +144,7 @@ final class ExpiringClients {
                 if (notes.replacedIn != null) {
                     calls.met("touches_that_lost_to_a_write");
                 }
-                if (notes.cluster == cluster && key.bucket.equals(LinkedSettings.SHARED)) {
+                if (notes.cluster == cluster && key.bucket.equals(SHARED)) {
                     notes.livesUntilNanos = Math.max(notes.livesUntilNanos, begunNanos + life.toNanos() * 9 / 10);
                     notes.extendedNanos = world.now();
                 }
@@ -151,15 +153,15 @@ final class ExpiringClients {
         });
     }
 
-    private void read(ExpiringKey key, ObservedCluster cluster, boolean atRest, Consumer<ClientAnswer> then) {
+    private void read(ExpiringKey key, SimCluster cluster, Consumer<ClientAnswer> then) {
         long begunNanos = world.now();
         calls.get(cluster, key.bucket, key.key, null, answer -> {
-            judge(key, cluster, begunNanos, atRest, answer);
+            judge(key, cluster, begunNanos, false, answer);
             then.accept(answer);
         });
     }
 
-    private void judge(ExpiringKey key, ObservedCluster cluster, long begunNanos, boolean atRest, ClientAnswer answer) {
+    private void judge(ExpiringKey key, SimCluster cluster, long begunNanos, boolean atRest, ClientAnswer answer) {
         boolean strict = cluster.writesStrictly();
         boolean complete = cluster.keepsAcknowledgedWrites();
         long touchedUntilNanos = key.touchedUntilNanos.values().stream().reduce(0L, Math::max);
@@ -191,16 +193,13 @@ final class ExpiringClients {
         return key.values.stream().filter(notes -> values.contains(notes.value)).toList();
     }
 
-    /** Reads every key in every cluster. Call when they have come to rest. */
-    void checkAll() {
-        Set<String> unanswered = new TreeSet<>();
+    @Override
+    public void readAtRest() {
+        long begunNanos = world.now();
         for (ExpiringKey key : writes == 0 ? List.<ExpiringKey>of() : keys) {
-            for (ObservedCluster cluster : clusters) {
-                unanswered.add(key.key + " in " + cluster);
-                read(key, cluster, true, answer -> unanswered.remove(key.key + " in " + cluster));
+            for (SimCluster cluster : clusters) {
+                calls.getAtRest(cluster, key.bucket, key.key, answer -> judge(key, cluster, begunNanos, true, answer));
             }
         }
-        world.runUntil(world.now() + ApiCalls.TIMEOUT.toNanos());
-        unanswered.forEach(place -> findings.violated(Violation.AVAILABILITY, place, "is not read after healing"));
     }
 }

@@ -92,6 +92,14 @@ public record Fault(
         /** A machine starts again with the release that supports the latest level. */
         NEW_RELEASE,
         /** A machine goes back to the release that supports no level above that of the first ring. */
-        FORMER_RELEASE
+        FORMER_RELEASE,
+        /** The line to the cluster with the number {@code other} is cut. */
+        LINE_CUT,
+        /** Up to a tenth of the replicated writes arrive seconds late, perhaps after their tombstones were collected. */
+        LATE_REPLICATION,
+        /** A machine starts on an empty disk, if the cluster loses no acknowledged write and no vote by that. */
+        REDUNDANT_DISK_WIPED,
+        /** A disk is copied. When the fault ends, its machine is started on the copy if the floor has passed that (rules.md G10). */
+        OLD_COPY
     }
 }

@@ -5,6 +5,8 @@ import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.Actor;
+import dev.quorate.core.version.Dot;
+import dev.quorate.core.version.RecordCodec;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -19,8 +21,12 @@ final class Faults {
     /** The duration from which an outage counts as long. */
     static final long LONG_NANOS = 60_000_000_000L;
 
-    private static final Set<Fault.Kind> FORGETFUL =
-            EnumSet.of(Fault.Kind.RESTORED_IMAGE, Fault.Kind.SWAPPED_DISKS, Fault.Kind.WIPED_DISK);
+    private static final Set<Fault.Kind> FORGETFUL = EnumSet.of(
+            Fault.Kind.RESTORED_IMAGE,
+            Fault.Kind.SWAPPED_DISKS,
+            Fault.Kind.WIPED_DISK,
+            Fault.Kind.REDUNDANT_DISK_WIPED,
+            Fault.Kind.OLD_COPY);
 
     /** The faults of one machine. */
     private static final class Victim {
@@ -51,7 +57,9 @@ final class Faults {
     private final NetworkFaults networkFaults;
     private final NewDisks newDisks;
     private final AgreedRing ring;
-    private final Witness witness;
+    private final RedundantDisks redundantDisks;
+    private final SimLines lines;
+    private final int cluster;
     private final Situations situations;
     // Other owners with which a node on an empty disk completes exchanges before it answers reads.
     private final int consultedWhenEmpty;
@@ -64,7 +72,8 @@ final class Faults {
             MachineRoom room,
             FaultyPaths network,
             AgreedRing ring,
-            Witness witness,
+            RedundantDisks redundantDisks,
+            SimLines lines,
             Situations situations) {
         this.world = world;
         this.setup = settings.setup();
@@ -75,7 +84,9 @@ final class Faults {
         this.networkFaults = new NetworkFaults(setup.nodes(), calendar, network, situations);
         this.newDisks = new NewDisks(calendar, room, ring, situations);
         this.ring = ring;
-        this.witness = witness;
+        this.redundantDisks = redundantDisks;
+        this.lines = lines;
+        this.cluster = settings.spec().number();
         this.situations = situations;
         this.consultedWhenEmpty = settings.antiEntropy().enabled() ? setup.n() - 1 : 0;
         room.machines().forEach(machine -> victims.add(new Victim(machine)));
@@ -95,7 +106,7 @@ final class Faults {
         return victim(machine).muteToClients == 0;
     }
 
-    /** Schedules a fault. */
+    /** Schedules a fault, whose time counts from now. */
     void schedule(Fault fault) {
         Victim victim = victim(fault.machine());
         if (FORGETFUL.contains(fault.kind())) {
@@ -105,12 +116,12 @@ final class Faults {
         if (fault.kind() == Fault.Kind.RESTORED_IMAGE) {
             // Mostly old, sometimes only a moment.
             long takenAt = (long) (fault.atNanos() * (1 - fault.intensity() * fault.intensity()));
-            calendar.at(
+            calendar.after(
                     takenAt,
                     () -> victim.images.put(
                             fault.number(), victim.machine.disk().copy()));
         }
-        calendar.at(fault.atNanos(), () -> strike(victim, fault));
+        calendar.after(fault.atNanos(), () -> strike(victim, fault));
     }
 
     private void strike(Victim victim, Fault fault) {
@@ -153,6 +164,10 @@ final class Faults {
                                 * (long) (fault.intensity() * fault.intensity() * 3_600_000));
             case CLIENT_CUT -> cutClients(victim, fault);
             case IDENTITY_ROLLED_BACK -> rollBack(machine, fault);
+            case LINE_CUT -> cutLine(fault);
+            case LATE_REPLICATION -> networkFaults.delayReplication(fault);
+            case REDUNDANT_DISK_WIPED -> redundantDisks.empty().ifPresent(disk -> startOn(machine, disk, fault));
+            case OLD_COPY -> restoreOldCopy(machine, fault);
         }
     }
 
@@ -265,6 +280,13 @@ final class Faults {
         }
     }
 
+    private void restoreOldCopy(SimMachine machine, Fault fault) {
+        SimDisk copy = machine.disk().copy();
+        calendar.later(
+                fault,
+                () -> redundantDisks.afterRestoring(machine, copy).ifPresent(disk -> startOn(machine, disk, fault)));
+    }
+
     private void swapDisks(Victim victim, Fault fault) {
         SimMachine machine = victim.machine;
         SimDisk other = victim.spare;
@@ -296,9 +318,7 @@ final class Faults {
         // A node on an empty disk completes exchanges with all other owners. A node on an old disk does not know that
         // it lacks data (rules.md A7).
         boolean empty = disk.table(Table.META).isEmpty();
-        if (room.replaceDisk(machine, disk, empty ? consultedWhenEmpty : 0)) {
-            situations.happened(Situation.OLD_DISK_CAME_BACK);
-        }
+        room.replaceDisk(machine, disk, empty ? consultedWhenEmpty : 0);
         if (fault.kind() == Fault.Kind.WIPED_DISK && newDisks.joins(fault, setup.w())) {
             room.end(machine, 1, fault.pick() % 5 == 0);
             calendar.later(fault, () -> newDisks.join(machine, fault));
@@ -370,10 +390,15 @@ final class Faults {
 
     private void damage(@Nullable SimProcess process, Fault fault) {
         if (process != null) {
-            Key key = SimClient.key(fault.pick() % setup.keys());
-            process.storage().damage(witness.storageKey(key));
+            Key key = Setup.key(fault.pick() % setup.keys());
+            process.storage().damage(ring.hash(key).toBytes());
             calendar.later(fault, () -> process.storage().undamage());
         }
+    }
+
+    private void cutLine(Fault fault) {
+        lines.cut(cluster, fault.other(), true);
+        calendar.later(fault, () -> lines.cut(cluster, fault.other(), false));
     }
 
     private void cutClients(Victim victim, Fault fault) {
@@ -396,10 +421,24 @@ final class Faults {
         }
         long fresh = machine.freshBoot();
         room.stop(process);
-        Actor former = new Actor(
-                NodeSettings.CLUSTER_NUMBER, machine.number(), machine.disk().boot());
-        boolean noticed = witness.wouldNotice(machine.disk(), former);
+        Actor former = new Actor(cluster, machine.number(), machine.disk().boot());
+        boolean noticed = wouldNotice(machine.disk(), former);
         crash(machine, fault, 1, noticed ? machine.disk().boot() : fresh);
+    }
+
+    /**
+     * Whether the record of every key on this disk covers the first dot of that boot: then the node notices that its
+     * identity is old.
+     */
+    private static boolean wouldNotice(SimDisk disk, Actor formerSelf) {
+        Dot first = new Dot(formerSelf, 1);
+        return !disk.table(Table.DATA).isEmpty()
+                && disk.table(Table.DATA).values().stream()
+                        .allMatch(bytes -> new RecordCodec()
+                                .decode(bytes)
+                                .object()
+                                .context()
+                                .covers(first));
     }
 
     /** Ends all faults, except that some machines are lost: down, or cut off from all others. */

@@ -1,6 +1,7 @@
 package dev.quorate.simulation;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.PeerTransport;
 import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.NodeEntry;
@@ -44,6 +45,8 @@ final class FaultyPaths implements SimNetwork.Paths {
         }
     }
 
+    private static final long LATEST_REPLICATION_NANOS = 8_000_000_000L;
+
     private static final long NOT_HEARD_OF = Long.MIN_VALUE;
 
     /**
@@ -65,6 +68,7 @@ final class FaultyPaths implements SimNetwork.Paths {
     private long messages;
     private long latestArrival;
     private long latestHelp;
+    private double lateReplication;
 
     FaultyPaths(SimWorld world, Host host, Setup setup, Situations situations) {
         this.world = world;
@@ -79,7 +83,7 @@ final class FaultyPaths implements SimNetwork.Paths {
         this.lost = new int[machines + 1][machines + 1];
         for (int from = 1; from <= machines; from++) {
             for (int to = 1; to <= machines; to++) {
-                SimRandom random = world.random("direction", from * 64L + to);
+                SimRandom random = setup.random("direction", from * 64L + to);
                 // Some pairs have a longer distance than others.
                 long usual = (long) (setup.latencyNanos() * (0.5 + random.nextDouble()));
                 directions[from][to] = new Direction(random, usual);
@@ -129,7 +133,9 @@ final class FaultyPaths implements SimNetwork.Paths {
         double spread = 0.6 + jitter * 0.8 + (jitter > 0.97 ? 8 * (jitter - 0.97) / 0.03 : 0);
         long delay = Math.max(1, (long) (direction.usualNanos * spread * direction.slowness));
         long at = world.now() + delay;
-        if (inOrder) {
+        if (1 - lossDraw < lateReplication && message.request() instanceof PeerRequest.Replicate) {
+            at += (long) (again * LATEST_REPLICATION_NANOS);
+        } else if (inOrder) {
             at = Math.max(at, direction.lastArrival + 1);
             direction.lastArrival = at;
         }
@@ -330,8 +336,14 @@ final class FaultyPaths implements SimNetwork.Paths {
         directions[from][to].slowness = factor;
     }
 
+    /** This share of the replicated writes, and of their answers, takes seconds. */
+    void lateReplication(double share) {
+        lateReplication = share;
+    }
+
     /** Ends all faults. Connections that are down open again by themselves. */
     void heal() {
+        lateReplication = 0;
         for (int from = 1; from <= machines; from++) {
             for (int to = 1; to <= machines; to++) {
                 cut(from, to, false);

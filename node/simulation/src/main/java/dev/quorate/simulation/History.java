@@ -93,6 +93,9 @@ public final class History {
         private int byOwners;
 
         private int required;
+        /** The number of the cluster that was asked. */
+        int cluster = 1;
+
         /** The datacenter whose owners acknowledged it as a local quorum; otherwise empty. */
         String localQuorumIn = "";
         /** The request to which this attempt belongs; empty if unknown. */
@@ -173,7 +176,7 @@ public final class History {
                 boolean once = pastKnown || overwrite != null && overwrite != Overwrite.REWRITTEN;
                 boolean settled = outcome == Outcome.OK
                         && returned <= answer.invoked
-                        && answer.r + byOwners > key.history.replicas;
+                        && answer.r + byOwners > key.history.replicas(cluster);
                 boolean own = !answer.read && answer.invoked == invoked && answer.client.equals(intent.client());
                 return !once && !settled && !own;
             }
@@ -297,6 +300,9 @@ public final class History {
         boolean settled;
         /** Whether it leaves out some siblings. */
         boolean partial;
+        /** The number of the cluster that answered a read. */
+        int cluster = 1;
+
         /** The datacenter whose owners answered it as a local quorum; otherwise empty. */
         String localQuorumIn = "";
 
@@ -388,13 +394,19 @@ public final class History {
     }
 
     private final Evidence evidence;
-    private final int replicas;
+    private final List<Integer> replicas;
     private final SortedMap<String, KeyHistory> keys = new TreeMap<>();
     private final List<Removed> removed = new ArrayList<>();
+    private final List<Long> clustersEqualAt = new ArrayList<>();
     private boolean monotonicReads;
 
     /** @param replicas N, the same for every key */
     public History(Evidence evidence, int replicas) {
+        this(evidence, List.of(replicas));
+    }
+
+    /** For linked clusters. {@code replicas} holds the N of each one, in the order of their numbers. */
+    History(Evidence evidence, List<Integer> replicas) {
         this.evidence = evidence;
         this.replicas = replicas;
     }
@@ -412,8 +424,18 @@ public final class History {
         return monotonicReads;
     }
 
-    int replicas() {
-        return replicas;
+    int replicas(int cluster) {
+        return replicas.get(cluster - 1);
+    }
+
+    /** Linked clusters are equal now, so each of them has what the others have acknowledged so far. */
+    synchronized void clustersAreEqual(long now) {
+        clustersEqualAt.add(now);
+    }
+
+    /** Whether all clusters were equal at some time between these. */
+    boolean wereClustersEqual(long from, long to) {
+        return clustersEqualAt.stream().anyMatch(at -> from <= at && at <= to);
     }
 
     SortedMap<String, KeyHistory> keys() {
@@ -435,6 +457,7 @@ public final class History {
     /** White box: the coordinator has minted a second dot for a put. Only that copy can be acknowledged. */
     synchronized Write rewritten(Write first) {
         Write second = invoke(first.intent, first.invoked);
+        second.cluster = first.cluster;
         second.carried = first.carried;
         first.secondCopy = second;
         first.rewritable = false;

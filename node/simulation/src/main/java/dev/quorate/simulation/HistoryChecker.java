@@ -7,8 +7,9 @@ import dev.quorate.simulation.History.Write;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides from a {@link History} whether the store kept its guarantees. It does not depend on the store: the same
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>D3: I5 holds between local quorums of one datacenter
  * </ul>
  *
+ * Quorums meet only within a cluster. A linked cluster must show a write once the clusters have been equal.
  * I8 to I10 concern the inside of nodes: {@link Witness} checks them as they happen. I17 means that a healed cluster
  * does not answer.
  */
@@ -66,7 +68,7 @@ public final class HistoryChecker {
                 }
             }
             key.removedByUnknownDeletes.values().forEach(removable::or);
-            @Nullable Answer last = null;
+            Map<Integer, Answer> lastByCluster = new TreeMap<>();
             for (Answer answer : key.answers) {
                 valuesWereWritten(answer);
                 valuesAreConcurrent(answer);
@@ -77,7 +79,7 @@ public final class HistoryChecker {
                     acknowledgedIsVisible(answer);
                 }
                 if (answer.last) {
-                    last = answer;
+                    lastByCluster.put(answer.cluster, answer);
                 }
             }
             key.writes.forEach(this::sessionGoesOn);
@@ -85,7 +87,7 @@ public final class HistoryChecker {
             if (history.monotonicReads()) {
                 readsAreMonotonic();
             }
-            if (last != null) {
+            for (Answer last : lastByCluster.values()) {
                 nothingIsLost(last);
                 for (Answer answer : key.answers) {
                     if (answer.settled) {
@@ -231,7 +233,8 @@ public final class HistoryChecker {
                     boolean meet = later.isRead()
                             && earlier.isRead()
                             && earlier.returned <= later.invoked
-                            && earlier.r + later.r > history.replicas()
+                            && earlier.cluster == later.cluster
+                            && earlier.r + later.r > history.replicas(later.cluster)
                             && nothingLostBetween(earlier, later);
                     for (Write value : meet ? earlier.values : List.<Write>of()) {
                         if (!shown.get(value.index)
@@ -276,7 +279,7 @@ public final class HistoryChecker {
             }
             for (Write write : key.writes) {
                 boolean before = write.outcome() == Outcome.OK && write.returned() <= answer.invoked;
-                boolean overlap = before && answer.r + ownersLeft(write, answer.returned) > history.replicas();
+                boolean overlap = before && quorumsMeet(write, answer);
                 if (!before || !(overlap || meetLocally(write, answer))) {
                     continue;
                 }
@@ -297,6 +300,17 @@ public final class HistoryChecker {
             }
         }
 
+        /** Whether the read has asked an owner that must have the write, which was acknowledged before it began. */
+        private boolean quorumsMeet(Write write, Answer read) {
+            int replicas = history.replicas(read.cluster);
+            int owners = ownersLeft(write, read.returned);
+            return write.cluster == read.cluster
+                    ? read.r + owners > replicas
+                    : read.r > 0
+                            && copiesLeft(write, read.returned) > 0
+                            && history.wereClustersEqual(write.returned(), read.invoked);
+        }
+
         /** I23. */
         private void earlierWritesAreGone(Write plain) {
             BitSet earlier = new BitSet();
@@ -314,8 +328,7 @@ public final class HistoryChecker {
             for (Answer answer : key.answers) {
                 boolean mustKnow = answer.isRead()
                         && plain.returned() <= answer.invoked
-                        && (answer.r + ownersLeft(plain, answer.returned) > history.replicas()
-                                || meetLocally(plain, answer));
+                        && (quorumsMeet(plain, answer) || meetLocally(plain, answer));
                 for (Write value : mustKnow ? answer.values : List.<Write>of()) {
                     if (earlier.get(value.index)) {
                         violated("I23", value + " is still there after " + plain + " overwrote: " + answer);
@@ -326,15 +339,19 @@ public final class HistoryChecker {
 
         /** Whether each majority that the plain write can have asked has a copy of the earlier one. */
         private boolean majoritiesMeet(Write earlier, Write plain) {
+            if (earlier.cluster != plain.cluster) {
+                return false;
+            }
             if (plain.localQuorumIn.isEmpty()) {
-                return 2 * ownersLeft(earlier, plain.returned()) > history.replicas();
+                return 2 * ownersLeft(earlier, plain.returned()) > history.replicas(plain.cluster);
             }
             return plain.localQuorumIn.equals(earlier.localQuorumIn) && copiesLost(earlier, plain.returned()) == 0;
         }
 
         /** D3. It ignores the sizes of the two quorums, since these are what the nodes have to get right. */
         private boolean meetLocally(Write write, Answer answer) {
-            return !answer.localQuorumIn.isEmpty()
+            return answer.cluster == write.cluster
+                    && !answer.localQuorumIn.isEmpty()
                     && answer.localQuorumIn.equals(write.localQuorumIn)
                     && copiesLost(write, answer.returned) == 0;
         }
@@ -361,7 +378,7 @@ public final class HistoryChecker {
                 if (itsCopy) {
                     destroyed.add(loss.node());
                     // The replicas used for restoring are owners, which need not have what a fallback still keeps.
-                    if (loss.consulted() + write.byOwners() <= history.replicas()) {
+                    if (loss.consulted() + write.byOwners() <= history.replicas(write.cluster)) {
                         notMadeAgain.add(loss.node());
                     }
                 }

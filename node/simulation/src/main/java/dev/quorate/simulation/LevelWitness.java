@@ -10,7 +10,6 @@ import dev.quorate.core.storage.WriteBatch;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * U1: nothing is sent or stored below its level, and the level rises only when all members support it. A machine of the
@@ -20,18 +19,18 @@ final class LevelWitness {
     private static final Set<Table> FIRST_TABLES = EnumSet.of(Table.DATA, Table.META, Table.MERKLE, Table.HINTS);
 
     private final AgreedRing ring;
-    private final MachineRoom room;
-    private final Consumer<Violation> violations;
+    private final SimCluster cluster;
+    private final Findings findings;
 
-    LevelWitness(AgreedRing ring, MachineRoom room, Consumer<Violation> violations) {
-        this.ring = ring;
-        this.room = room;
-        this.violations = violations;
+    LevelWitness(SimCluster cluster, Findings findings) {
+        this.ring = cluster.ring();
+        this.cluster = cluster;
+        this.findings = findings;
     }
 
     void sent(SimMessage message) {
         PeerRequest request = message.request();
-        if (carriesWork(message) && !ring.latest().allows(Feature.SCALING)) {
+        if (!ring.latest().allows(Feature.SCALING) && carriesWork(message)) {
             violated(
                     message.from() + " announced work at level " + ring.latest().level());
         }
@@ -65,9 +64,10 @@ final class LevelWitness {
         } else if (message.request() instanceof PeerRequest.GossipDelta delta) {
             items = delta.news().items();
         }
-        return items.stream()
-                .map(GossipNews.Item::announcement)
-                .anyMatch(announcement -> announcement != null && announcement.work() != null);
+        return !items.isEmpty()
+                && items.stream()
+                        .map(GossipNews.Item::announcement)
+                        .anyMatch(announcement -> announcement != null && announcement.work() != null);
     }
 
     void committing(int machine, WriteBatch batch) {
@@ -82,13 +82,13 @@ final class LevelWitness {
     }
 
     private void supports(int machine, RingState state) {
-        if (room.machine(machine).supportedLevel() < state.level()) {
+        if (cluster.machine(machine).supportedLevel() < state.level()) {
             violated("ring " + state.version() + " has level " + state.level() + ", which n" + machine
                     + " does not support");
         }
     }
 
     private void violated(String text) {
-        violations.accept(new Violation("U1", "", text));
+        findings.violated("U1", "", text);
     }
 }

@@ -26,7 +26,7 @@ import java.util.function.BiConsumer;
  * </ul>
  */
 final class LifecycleWitness {
-    private final List<? extends ObservedCluster> clusters;
+    private final List<SimCluster> clusters;
     private final BiConsumer<Bytes, VersionedObject> erasures;
     private final Findings findings;
     private final RecordCodec codec = new RecordCodec();
@@ -36,19 +36,13 @@ final class LifecycleWitness {
     private final Map<ReplicaTable, Long> removals = new HashMap<>();
 
     /** @param erasures is called with the key hash before a node lets an object go for good */
-    LifecycleWitness(
-            List<? extends ObservedCluster> clusters, Findings findings, BiConsumer<Bytes, VersionedObject> erasures) {
+    LifecycleWitness(List<SimCluster> clusters, Findings findings, BiConsumer<Bytes, VersionedObject> erasures) {
         this.erasures = erasures;
         this.clusters = clusters;
         this.findings = findings;
     }
 
-    static void observe(List<LinkedCluster> clusters, Findings findings) {
-        LifecycleWitness witness = new LifecycleWitness(clusters, findings, (hash, object) -> {});
-        clusters.forEach(cluster -> cluster.onCommit((process, batch) -> witness.committing(cluster, process, batch)));
-    }
-
-    void committing(ObservedCluster cluster, CoreProcess process, WriteBatch batch) {
+    void committing(SimCluster cluster, SimProcess process, WriteBatch batch) {
         for (WriteBatch.Mutation change : batch.changes()) {
             if (change.table() != Table.DATA) {
                 continue;
@@ -80,7 +74,7 @@ final class LifecycleWitness {
     private void erased(Bytes hash, VersionedObject object) {
         erasures.accept(hash, object);
         erased.computeIfAbsent(hash, first -> new ArrayList<>()).add(object);
-        for (ObservedCluster cluster : clusters) {
+        for (SimCluster cluster : clusters) {
             for (int machine = 1; machine <= cluster.machineCount(); machine++) {
                 StoredRecord record = cluster.record(machine, hash);
                 if (record != null) {
@@ -90,7 +84,7 @@ final class LifecycleWitness {
         }
     }
 
-    private void check(ObservedCluster cluster, int machine, Bytes hash, StoredRecord record) {
+    private void check(SimCluster cluster, int machine, Bytes hash, StoredRecord record) {
         for (Sibling value : record.object().values()) {
             boolean superseded = erased.getOrDefault(hash, List.of()).stream()
                     .anyMatch(gone ->

@@ -7,13 +7,14 @@ import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
+import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The machines of one run: starts and ends their processes. The reasons are decided elsewhere. */
+/** The machines of one cluster: starts and ends their processes. The reasons are decided elsewhere. */
 final class MachineRoom {
     /** Is called after a process has ended. */
     interface CrashListener {
@@ -22,7 +23,7 @@ final class MachineRoom {
 
     /** Is called for every batch before it becomes visible. */
     interface CommitListener {
-        void committing(SimMachine machine, SimProcess process, WriteBatch batch);
+        void committing(SimMachine machine, SimProcess process);
     }
 
     private static final double RUNS_WITH_MOVES = 0.3;
@@ -34,10 +35,11 @@ final class MachineRoom {
     private final Subject subject;
     private final FaultyPaths network;
     private final AgreedRing ring;
-    private final Witness witness;
+    private final SimLines lines;
     private final SimMetrics metrics;
     private final Situations situations;
-    private CommitListener commits = (machine, process, batch) -> {};
+    private ClusterObserver observer = ClusterObserver.NONE;
+    private CommitListener commits = (machine, process) -> {};
     /** For restarts at other addresses; null if every machine keeps its own. */
     private @Nullable SimRandom moves;
 
@@ -45,8 +47,6 @@ final class MachineRoom {
 
     private final List<SimMachine> machines = new ArrayList<>();
     private final List<CrashListener> crashListeners = new ArrayList<>();
-    private long coldReads;
-    private long barriersWaited;
     private int crashesThatLostData;
 
     MachineRoom(
@@ -55,7 +55,7 @@ final class MachineRoom {
             Subject subject,
             FaultyPaths network,
             AgreedRing ring,
-            Witness witness,
+            SimLines lines,
             SimMetrics metrics,
             Situations situations) {
         this.world = world;
@@ -64,16 +64,16 @@ final class MachineRoom {
         this.subject = subject;
         this.network = network;
         this.ring = ring;
-        this.witness = witness;
+        this.lines = lines;
         this.metrics = metrics;
         this.situations = situations;
 
-        SimRandom addresses = world.random("addresses", 0);
+        SimRandom addresses = setup.random("addresses", 0);
         this.moves = addresses.chance(RUNS_WITH_MOVES) ? addresses : null;
         for (int number = 1; number <= setup.nodes(); number++) {
-            SimRandom random = world.random("machine", number);
+            SimRandom random = setup.random("machine", number);
             boolean expires = settings.deployment().expires();
-            long mostSkew = expires ? Math.min(setup.skewMillis(), LifecycleWorkload.SKEW_MILLIS) : setup.skewMillis();
+            long mostSkew = expires ? Math.min(setup.skewMillis(), Deployment.SKEW_MILLIS) : setup.skewMillis();
             long skew = mostSkew == 0 ? 0 : random.between(-mostSkew, mostSkew);
             double rate = 1 + (expires ? 0 : setup.drift()) * (2 * random.nextDouble() - 1);
             machines.add(new SimMachine(number, new SimClock(world, skew, rate), random));
@@ -96,16 +96,16 @@ final class MachineRoom {
         return machine(number).process();
     }
 
-    long coldReads() {
-        return coldReads;
-    }
-
-    long barriersWaited() {
-        return barriersWaited;
-    }
-
     int crashesThatLostData() {
         return crashesThatLostData;
+    }
+
+    ClusterObserver observer() {
+        return observer;
+    }
+
+    void observe(ClusterObserver only) {
+        observer = only;
     }
 
     void onCrash(CrashListener listener) {
@@ -146,7 +146,7 @@ final class MachineRoom {
 
     /** @param freshBoot the boot number, unless the subject chooses another */
     void start(SimMachine machine, long freshBoot) {
-        witness.restarting(machine.number(), machine.disk());
+        observer.starting(machine);
         SimRandom random = moves;
         if (random != null && machine.disk().boot() != 0 && random.chance(MOVES)) {
             machine.move();
@@ -163,7 +163,7 @@ final class MachineRoom {
         SimStorage storage = new SimStorage(
                 world, loop, machine.disk(), machine.random(), character, lane, batch -> committing(machine, batch));
         SimProcess process =
-                new SimProcess(machine.number(), subject.identity(machine.number()), boot, loop, storage, witness);
+                new SimProcess(machine.number(), subject.identity(machine.number()), boot, loop, storage, observer);
         machine.started(process);
         SafetyRules rules = subject.rules(metrics);
         if (loops.size() > 1) {
@@ -180,12 +180,18 @@ final class MachineRoom {
                     network.transportOf(process),
                     boots,
                     metrics,
-                    witness.listener(process)));
+                    observer.listener(process),
+                    new Capacity(Capacity.DEFAULT_OPERATIONS, Capacity.DEFAULT_BYTES, metrics),
+                    lines.transportOf(settings.spec().number(), process, each)));
         }
         NodeCore core = new NodeCore(
                 settings.of(process.identity(), machine.disk().admitted()), ports, rules, subject.registerRules());
-        process.run(core, machine.disk(), machine.supportedLevel());
-        core.whole().ring().onChange((before, now) -> ring.adopted(process.name(), now));
+        process.run(core, machine.supportedLevel());
+        observer.started(process);
+        core.whole().ring().onChange((before, now) -> {
+            observer.adopted(process.name(), now);
+            ring.adopted(now);
+        });
         loop.execute(() -> core.start().whenComplete((ready, failure) -> {
             if (failure != null && !storage.failed()) {
                 world.defect(new IllegalStateException("n" + machine.number() + " does not start", failure));
@@ -202,8 +208,8 @@ final class MachineRoom {
     private void committing(SimMachine machine, WriteBatch batch) {
         SimProcess process = machine.process();
         if (process != null) {
-            process.checkLoops(loops -> loops.committing(batch));
-            commits.committing(machine, process, batch);
+            observer.committing(process, batch);
+            commits.committing(machine, process);
         }
     }
 
@@ -234,6 +240,7 @@ final class MachineRoom {
             situations.happened(Situation.CRASH_KEPT_PART_OF_THE_TAIL);
         }
         machine.ended(lost > 0);
+        observer.ended(process);
         world.note(machine.number(), 2_000_003L + lost);
         network.disconnect(process, silently);
         crashListeners.forEach(listener -> listener.crashed(process));
@@ -243,11 +250,10 @@ final class MachineRoom {
      * The machine's next process gets that disk. Data that only the former disk had is lost.
      *
      * @param consulted number of other owners with which the node completes exchanges before it answers reads again
-     * @return whether data was lost that the machine had acknowledged
      */
-    boolean replaceDisk(SimMachine machine, SimDisk disk, int consulted) {
+    void replaceDisk(SimMachine machine, SimDisk disk, int consulted) {
         machine.replaceDisk(disk);
-        return witness.diskReplaced(machine.number(), disk, consulted);
+        observer.diskReplaced(machine, consulted);
     }
 
     /** Switches off a node that has left the ring. Whatever it has acknowledged since is lost. */
@@ -255,7 +261,7 @@ final class MachineRoom {
         NodeId node = new NodeId(machine.number());
         NodeEntry entry = ring.latest().node(node);
         if (entry != null && entry.status() == NodeStatus.REMOVED) {
-            witness.removed(node, setup.n() - 1);
+            observer.removed(node);
         }
         machine.lost(true);
         end(machine, 0, false);
@@ -275,15 +281,14 @@ final class MachineRoom {
         for (SimMachine machine : machines) {
             SimProcess process = machine.process();
             if (process != null) {
-                process.checkLoops(LoopWitness::atRest);
                 countStorage(process);
             }
         }
     }
 
     private void countStorage(SimProcess process) {
-        coldReads += process.storage().coldReadCount();
-        barriersWaited += process.storage().barriersWaitedCount();
+        situations.add(Situation.COLD_READ, process.storage().coldReadCount());
+        situations.add(Situation.NO_OP_WAITED_FOR_BARRIER, process.storage().barriersWaitedCount());
         situations.add(Situation.DISK_FREED, process.storage().freedCount());
     }
 }

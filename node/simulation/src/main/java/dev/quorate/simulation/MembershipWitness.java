@@ -3,12 +3,17 @@ package dev.quorate.simulation;
 import dev.quorate.core.membership.MemberView.Verdict;
 import dev.quorate.core.membership.MembershipListener;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.core.ring.RingState;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** I13 for failure detection: a member is DOWN only if two others accuse it, each after probes of its own. */
+/**
+ * I13: a member is DOWN only if two others accuse it, each after probes of its own. Each version has only one ring, and
+ * no removed node comes back.
+ */
 final class MembershipWitness {
     private final Situations situations;
     private final AgreedRing ring;
@@ -19,6 +24,26 @@ final class MembershipWitness {
         this.situations = situations;
         this.ring = ring;
         this.findings = findings;
+    }
+
+    /** Call it before the agreed ring learns of the adopted one. */
+    void adopted(NodeId by, RingState adopted) {
+        RingState other = ring.known(adopted.version());
+        if (other != null && !other.equals(adopted)) {
+            findings.violated(
+                    "I13",
+                    "",
+                    by + " adopted another ring " + adopted.version() + " than another node before: " + adopted);
+        }
+        if (adopted.version().compareTo(ring.latest().version()) <= 0) {
+            return;
+        }
+        for (NodeEntry entry : adopted.nodes().values()) {
+            NodeEntry former = ring.latest().node(entry.id());
+            if (former != null && !former.status().isActive() && entry.status().isActive()) {
+                findings.violated("I13", "", entry.id() + " was removed and is back");
+            }
+        }
     }
 
     /** Observes the accusations and verdicts of a node. Every machine is a host of its own. */

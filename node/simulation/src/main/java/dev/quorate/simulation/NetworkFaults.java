@@ -114,6 +114,11 @@ final class NetworkFaults {
         everyDirection(fault, (from, to, on) -> network.duplicates(from, to, on ? 0.5 * fault.intensity() : 0));
     }
 
+    void delayReplication(Fault fault) {
+        network.lateReplication(0.1 * fault.intensity());
+        calendar.later(fault, () -> network.lateReplication(0));
+    }
+
     void delay(Fault fault) {
         everyDirection(
                 fault,

@@ -3,7 +3,6 @@ package dev.quorate.simulation;
 import dev.quorate.core.NodeConfig;
 import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.hints.HintConfig;
-import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.membership.MembershipConfig;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
@@ -17,22 +16,22 @@ import dev.quorate.core.transfer.TransferConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of all nodes in one run, the same at every start. The seed determines what the plan leaves open.
+ * The configuration of all nodes of one cluster, the same at every start. The seed determines what the plan leaves open.
  */
 final class NodeSettings {
-    static final int CLUSTER_NUMBER = 1;
 
     private static final double HASTY = 0.05;
     private static final double SMALL_ANSWERS = 0.1;
 
     /** Begins quickly, so that passes meet the next fault, and is slow enough to last. */
-    static final HintConfig HANDOFF =
+    private static final HintConfig HANDOFF =
             new HintConfig(Duration.ofMillis(200), Duration.ofMillis(500), 1000, 1 << 20, 2, Duration.ofDays(30));
 
-    private final SimWorld world;
+    private final ClusterSpec spec;
     private final Setup setup;
     private final Deployment deployment;
     private final int mostLoops;
@@ -47,15 +46,17 @@ final class NodeSettings {
     private final Duration ringPatience;
     private final LifecycleConfig lifecycle;
 
-    NodeSettings(SimWorld world, Plan plan) {
-        this.world = world;
-        this.setup = plan.setup();
-        this.deployment = plan.deployment();
-        this.mostLoops = Math.min(plan.mostLoops(), 1 << setup.log2Slots());
-        this.hashSeed = bytes("hash seed", 16);
-        this.clusterKey = bytes("cluster key", 32);
-        this.genesis = genesisRing(plan.faults().stream().anyMatch(fault -> fault.kind() == Fault.Kind.WIPED_DISK));
-        this.buckets = withThoseOfTheWorkload(new Bucket(
+    /** @param moreBuckets follow the default bucket, with ids from 2 */
+    NodeSettings(SimWorld world, ClusterSpec spec, List<Bucket> moreBuckets) {
+        this.spec = spec;
+        this.setup = spec.setup();
+        this.deployment = spec.deployment();
+        this.mostLoops = Math.min(spec.mostLoops(), 1 << setup.log2Slots());
+        // Linked clusters share both secrets.
+        this.hashSeed = bytes(world.random("hash seed", 0), 16);
+        this.clusterKey = bytes(world.random("cluster key", 0), 32);
+        this.genesis = genesisRing(spec.faults().stream().anyMatch(fault -> fault.kind() == Fault.Kind.WIPED_DISK));
+        Bucket first = new Bucket(
                 Bucket.DEFAULT_NAME,
                 1,
                 setup.n(),
@@ -65,7 +66,8 @@ final class NodeSettings {
                 setup.readMode(),
                 setup.writeMode(),
                 setup.repair(),
-                MirroredValues.DICTIONARY));
+                MirroredValues.DICTIONARY);
+        this.buckets = Stream.concat(Stream.of(first), moreBuckets.stream()).toList();
         this.replication = new ReplicationConfig(
                 Duration.ofSeconds(2),
                 Duration.ofSeconds(30),
@@ -77,33 +79,20 @@ final class NodeSettings {
                 setup.hintBytes(),
                 10 * 1024,
                 setup.maxSiblings(),
-                answerBytes(world.random("answers", 0)));
-        this.membership = hasty(world.random("membership", 0));
+                answerBytes(setup.random("answers", 0)));
+        this.membership = hasty(setup.random("membership", 0));
         this.antiEntropy = exchanges(deployment.collects()
-                || plan.changes().stream().anyMatch(change -> change.kind() != RingChange.Command.UPGRADE));
+                || spec.changes().stream().anyMatch(change -> change.kind() != RingChange.Command.UPGRADE));
         this.transfer = handOvers();
-        this.ringPatience = Duration.ofMillis(world.random("ring patience", 0).between(0, 3_000));
-        this.lifecycle = deployment.collects()
-                ? LifecycleWorkload.times(world.random("collection", 0), LifecycleConfig.DEFAULTS.floorInterval())
-                : LifecycleConfig.DEFAULTS;
-    }
-
-    private List<Bucket> withThoseOfTheWorkload(Bucket first) {
-        List<Bucket> all = new ArrayList<>(List.of(first));
-        List<String> names = switch (deployment.lifecycle()) {
-            case NONE -> List.of();
-            case COLLECTING -> List.of(LifecycleWorkload.ONCE);
-            case EXPIRING -> List.of(LifecycleWorkload.ONCE, LifecycleWorkload.SESSIONS, LinkedSettings.SHARED);
-        };
-        names.forEach(name -> all.add(LifecycleWorkload.bucket(name, all.size() + 1, setup.n(), setup.writeMode())));
-        return all;
+        this.ringPatience = Duration.ofMillis(setup.random("ring patience", 0).between(0, 3_000));
+        this.lifecycle = deployment.collects() ? quickCollection() : LifecycleConfig.DEFAULTS;
     }
 
     /** @param admitted the ring with which the node took the place of a lost disk; null for a founder */
     NodeConfig of(NodeId identity, @Nullable RingState admitted) {
         return new NodeConfig(
                 identity,
-                CLUSTER_NUMBER,
+                spec.number(),
                 admitted == null ? genesis : admitted,
                 hashSeed,
                 clusterKey,
@@ -113,9 +102,18 @@ final class NodeSettings {
                 antiEntropy,
                 HANDOFF,
                 transfer,
-                LinkConfig.DEFAULTS,
+                spec.tuning().links(),
                 ringPatience,
                 lifecycle);
+    }
+
+    ClusterSpec spec() {
+        return spec;
+    }
+
+    /** The buckets that exist from the beginning, by ascending id from 1. */
+    List<Bucket> buckets() {
+        return buckets;
     }
 
     Deployment deployment() {
@@ -179,10 +177,13 @@ final class NodeSettings {
      * of dead owners have to be restored
      */
     private AntiEntropyConfig exchanges(boolean needed) {
-        SimRandom random = world.random("anti-entropy", 0);
+        SimRandom random = setup.random("anti-entropy", 0);
+        boolean enabled = random.chance(0.85) || needed;
+        Duration drawn = Duration.ofMillis(random.betweenByMagnitude(250, 4_000));
+        Duration planned = spec.tuning().antiEntropyInterval();
         return new AntiEntropyConfig(
-                random.chance(0.85) || needed,
-                Duration.ofMillis(random.betweenByMagnitude(250, 4_000)),
+                enabled || planned != null,
+                planned != null ? planned : drawn,
                 Duration.ofMillis(random.betweenByMagnitude(5, 200)),
                 Duration.ofMillis(random.betweenByMagnitude(20, 200)),
                 Duration.ofMillis(random.betweenByMagnitude(100, 1_000)),
@@ -192,9 +193,21 @@ final class NodeSettings {
                 Duration.ofMillis(random.betweenByMagnitude(1_000, 100_000)));
     }
 
+    /** Collection takes seconds instead of minutes. */
+    private LifecycleConfig quickCollection() {
+        SimRandom random = setup.random("collection", 0);
+        return new LifecycleConfig(
+                Duration.ofSeconds(2),
+                Duration.ofSeconds(3),
+                Duration.ofMillis(random.between(100, 500)),
+                Duration.ofMillis(random.between(300, 1000)),
+                spec.tuning().floorInterval(),
+                Duration.ofSeconds(2));
+    }
+
     /** Sometimes so slow that clients write during the whole transfer. Old data stays only for a moment. */
     private TransferConfig handOvers() {
-        SimRandom random = world.random("transfer", 0);
+        SimRandom random = setup.random("transfer", 0);
         return new TransferConfig(
                 1 + random.nextInt(3),
                 1 + random.nextInt(3),
@@ -209,8 +222,7 @@ final class NodeSettings {
                 50L << 20);
     }
 
-    private Bytes bytes(String name, int length) {
-        SimRandom random = world.random(name, 0);
+    private static Bytes bytes(SimRandom random, int length) {
         byte[] bytes = new byte[length];
         for (int i = 0; i < length; i++) {
             bytes[i] = (byte) random.nextInt(256);
@@ -220,7 +232,7 @@ final class NodeSettings {
 
     /** Rows of a few neighbours each, from a random start: the allocator has its own tests. */
     private SlotTable table() {
-        SimRandom random = world.random("slots", 0);
+        SimRandom random = setup.random("slots", 0);
         List<Member> members = new ArrayList<>();
         for (int number = 1; number <= setup.founders(); number++) {
             members.add(member(number));

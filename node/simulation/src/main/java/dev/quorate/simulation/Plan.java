@@ -1,56 +1,94 @@
 package dev.quorate.simulation;
 
+import dev.quorate.core.ring.Bucket;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
-/** Everything that happens in a run, as data, so that a failing run can be reduced by removing parts. Each process has 1 to {@code mostLoops} event loops. */
-public record Plan(
-        Setup setup,
-        List<ClientOp> operations,
-        List<Fault> faults,
-        List<RingChange> changes,
-        int mostLoops,
-        Deployment deployment) {
-    /** For a ring that does not change. */
-    public Plan(Setup setup, List<ClientOp> operations, List<Fault> faults) {
-        this(setup, operations, faults, List.of(), 1, Deployment.PLAIN);
-    }
-
+/**
+ * Everything that happens in a run, as data, so that a failing run can be reduced by removing parts.
+ *
+ * @param clusters in the order of their numbers; they have the same keys and the same time for faults
+ */
+public record Plan(List<ClusterSpec> clusters, LinkSpec links, List<Workload<?>> workloads) {
     public Plan {
-        changes = List.copyOf(changes);
-        operations = List.copyOf(operations);
-        faults = List.copyOf(faults);
+        clusters = List.copyOf(clusters);
+        workloads = List.copyOf(workloads);
     }
 
-    Plan withOperations(List<ClientOp> fewer) {
-        return new Plan(setup, fewer, faults, changes, mostLoops, deployment);
+    /** One cluster, whose clients use only the default bucket. */
+    static Plan of(ClusterSpec cluster, List<ClientOp> operations) {
+        return new Plan(List.of(cluster), LinkSpec.NONE, List.of(new KeyValueWorkload(operations)));
     }
 
-    Plan withFaults(List<Fault> fewer) {
-        return new Plan(setup, operations, fewer, changes, mostLoops, deployment);
+    ClusterSpec first() {
+        return clusters.get(0);
     }
 
-    Plan withChanges(List<RingChange> fewer) {
-        return new Plan(setup, operations, faults, fewer, mostLoops, deployment);
+    long seed() {
+        return first().setup().seed();
+    }
+
+    /** Replaces the cluster of the same number. */
+    Plan withCluster(ClusterSpec cluster) {
+        List<ClusterSpec> all = new ArrayList<>(clusters);
+        all.set(cluster.number() - 1, cluster);
+        return new Plan(all, links, workloads);
+    }
+
+    Plan withWorkload(int index, Workload<?> workload) {
+        List<Workload<?>> all = new ArrayList<>(workloads);
+        all.set(index, workload);
+        return new Plan(clusters, links, all);
+    }
+
+    Plan plus(Workload<?> workload) {
+        List<Workload<?>> all = new ArrayList<>(workloads);
+        all.add(workload);
+        return new Plan(clusters, links, all);
+    }
+
+    /** The buckets that the workloads need in that cluster. Their ids follow that of the default bucket. */
+    List<Bucket> buckets(ClusterSpec cluster) {
+        List<Bucket> buckets = new ArrayList<>();
+        workloads.forEach(workload -> buckets.addAll(workload.buckets(cluster, buckets.size() + 2)));
+        return buckets;
     }
 
     /** The number of parts that can be removed. */
     int size() {
-        return operations.size() + faults.size() + changes.size();
+        return clusters.stream()
+                        .mapToInt(cluster ->
+                                cluster.faults().size() + cluster.changes().size())
+                        .sum()
+                + workloads.stream()
+                        .mapToInt(workload -> workload.steps().size())
+                        .sum();
     }
 
-    /** One line per part, in the order of time. */
+    /** One line per part, by cluster and workload. */
     public String describe() {
         StringBuilder text = new StringBuilder();
-        text.append(setup).append('\n').append(deployment).append('\n');
-        faults.stream()
-                .sorted((a, b) -> Long.compare(a.atNanos(), b.atNanos()))
-                .forEach(fault -> text.append("  ").append(fault).append('\n'));
-        changes.stream()
-                .sorted((a, b) -> Long.compare(a.atNanos(), b.atNanos()))
-                .forEach(change -> text.append("  ").append(change).append('\n'));
-        operations.stream()
-                .sorted((a, b) -> Long.compare(a.atNanos(), b.atNanos()))
-                .forEach(operation -> text.append("  ").append(operation).append('\n'));
+        Consumer<Object> line = part -> text.append("  ").append(part).append('\n');
+        for (ClusterSpec cluster : clusters) {
+            text.append("cluster c").append(cluster.number()).append('\n');
+            Stream.of(cluster.setup(), cluster.deployment(), cluster.tuning()).forEach(line);
+            cluster.faults().stream()
+                    .sorted(Comparator.comparingLong(Fault::atNanos))
+                    .forEach(line);
+            cluster.changes().stream()
+                    .sorted(Comparator.comparingLong(RingChange::atNanos))
+                    .forEach(line);
+        }
+        if (clusters.size() > 1) {
+            text.append(links).append('\n');
+        }
+        for (Workload<?> workload : workloads) {
+            text.append(workload.getClass().getSimpleName()).append('\n');
+            workload.steps().forEach(line);
+        }
         return text.toString();
     }
 }

@@ -9,7 +9,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the plan of a seed (swarm testing): each has only a few kinds of faults, and its own workload and settings,
+ * Makes the plans of {@code kvctl sim} (swarm testing): each has a few kinds of faults, its own operations and settings,
  * with extremes as likely as average values. Plans with a little of everything would seldom reach deep states.
  */
 public final class PlanGenerator {
@@ -84,7 +84,7 @@ public final class PlanGenerator {
             Fault.Kind.SLOW_DISK);
 
     /** The kind of operations that clients make. */
-    private enum Workload {
+    private enum Mix {
         /** A mixture of all. */
         MIXED,
         /** (d) Few keys, written, deleted and written again. */
@@ -98,7 +98,7 @@ public final class PlanGenerator {
     private final long seed;
     private final SimRandom random;
     private final boolean first;
-    private final Workload workload;
+    private final Mix mix;
     private final Set<Fault.Kind> allowed;
     private final boolean minutes;
     private final @Nullable SimRandom swarm;
@@ -111,23 +111,17 @@ public final class PlanGenerator {
         if (first) {
             this.swarm = null;
             this.ringChanges = null;
-            this.workload = Workload.MIXED;
+            this.mix = Mix.MIXED;
             this.allowed = FIRST_KINDS;
             this.minutes = false;
             return;
         }
         SimRandom drawn = SimRandom.fork(seed, "swarm", 0);
         this.swarm = drawn;
-        this.workload = drawn.chance(0.6)
-                ? Workload.MIXED
+        this.mix = drawn.chance(0.6)
+                ? Mix.MIXED
                 : drawn.pick(List.of(
-                        Workload.CHURN,
-                        Workload.CHURN,
-                        Workload.CHURN,
-                        Workload.SESSIONS,
-                        Workload.SESSIONS,
-                        Workload.SESSIONS,
-                        Workload.MANY_KEYS));
+                        Mix.CHURN, Mix.CHURN, Mix.CHURN, Mix.SESSIONS, Mix.SESSIONS, Mix.SESSIONS, Mix.MANY_KEYS));
         this.minutes = drawn.chance(0.08);
         Set<Fault.Kind> kinds = drawn.chance(0.06) ? CALM : kinds(drawn);
         SimRandom ring = SimRandom.fork(seed, "ring changes", 0);
@@ -157,10 +151,11 @@ public final class PlanGenerator {
     }
 
     static Plan withLoops(Plan plan, int mostLoops) {
-        List<Fault> faults = new ArrayList<>(plan.faults());
-        SimRandom own = SimRandom.fork(plan.setup().seed(), "loops", 0);
-        add(plan.setup(), faults, Fault.Kind.LOOP_PAUSE, mostLoops == 1 ? 0 : own.nextInt(8), own);
-        return new Plan(plan.setup(), plan.operations(), faults, plan.changes(), mostLoops, plan.deployment());
+        ClusterSpec cluster = plan.first();
+        List<Fault> faults = new ArrayList<>(cluster.faults());
+        SimRandom own = SimRandom.fork(plan.seed(), "loops", 0);
+        add(cluster.setup(), faults, Fault.Kind.LOOP_PAUSE, mostLoops == 1 ? 0 : own.nextInt(8), own);
+        return plan.withCluster(cluster.withFaults(faults).withLoops(mostLoops));
     }
 
     /** The plans of the first generator: seconds of faults, no lost data, no permanently lost machine. */
@@ -213,7 +208,8 @@ public final class PlanGenerator {
                 swarm != null && swarm.chance(0.2) ? Bucket.Repair.BLOCKING : Bucket.Repair.ASYNC,
                 swarm != null && swarm.chance(0.2) ? swarm.between(50, 500) : 1 << 20,
                 founders);
-        return new Plan(setup, operations(setup), faults(setup), changes(setup), 1, Deployment.PLAIN);
+        List<ClientOp> operations = operations(setup);
+        return Plan.of(ClusterSpec.of(setup).withFaults(faults(setup)).withChanges(changes(setup)), operations);
     }
 
     /** The number of machines that may join. 0 if the ring does not change. */
@@ -254,7 +250,7 @@ public final class PlanGenerator {
     private int keys(int usual) {
         return swarm == null
                 ? usual
-                : switch (workload) {
+                : switch (mix) {
                     case MIXED, SESSIONS -> usual;
                     case CHURN -> 1 + usual / 3;
                     case MANY_KEYS -> (int) swarm.between(30, 100);
@@ -283,12 +279,12 @@ public final class PlanGenerator {
     }
 
     private List<ClientOp> operations(Setup setup) {
-        List<ClientOp.Action> kinds = workload();
+        List<ClientOp.Action> kinds = actions();
         boolean anyQuorum = random.chance(0.3);
         ClientOp.Retry retry = random.pick(List.of(ClientOp.Retry.values()));
         double hotKey = random.nextDouble();
         double sticky = random.nextDouble();
-        int count = (int) random.between(180, 300) + (workload == Workload.MANY_KEYS ? 150 : 0);
+        int count = (int) random.between(180, 300) + (mix == Mix.MANY_KEYS ? 150 : 0);
         long meanGap = setup.chaosNanos() / count;
         double burst = 0.3 + 0.6 * random.nextDouble();
         List<ClientOp> operations = new ArrayList<>(count);
@@ -304,9 +300,7 @@ public final class PlanGenerator {
                     number,
                     Math.min(at, setup.chaosNanos()),
                     random.nextInt(setup.clients()),
-                    random.chance(workload == Workload.MANY_KEYS ? hotKey / 8 : hotKey)
-                            ? 0
-                            : random.nextInt(setup.keys()),
+                    random.chance(mix == Mix.MANY_KEYS ? hotKey / 8 : hotKey) ? 0 : random.nextInt(setup.keys()),
                     random.pick(kinds),
                     node,
                     random.chance(sticky) ? node : 1 + random.nextInt(setup.nodes()),
@@ -316,15 +310,17 @@ public final class PlanGenerator {
                     retry,
                     random.chance(0.15),
                     random.betweenByMagnitude(50, 1_500) * MILLI,
-                    random.nextInt(1 << 30)));
+                    random.nextInt(1 << 30),
+                    1,
+                    1));
         }
         return operations;
     }
 
     /** Some kinds of operations, each with a random weight. */
-    private List<ClientOp.Action> workload() {
+    private List<ClientOp.Action> actions() {
         List<ClientOp.Action> kinds = new ArrayList<>();
-        switch (workload) {
+        switch (mix) {
             case MIXED -> {}
             case CHURN -> {
                 kinds.addAll(List.of(

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Locale;
 
 /** Clients that write one key at the same time, with the same condition. I21: at most one of them is told that it is alone. */
-final class RacingClients {
+final class RacingClients implements Workload.Clients {
+    static final String ONCE = "once";
+
     private final SimRandom random;
     private final ApiCalls calls;
     private final Findings findings;
@@ -21,27 +23,23 @@ final class RacingClients {
         this.findings = findings;
     }
 
-    int writes() {
-        return writes;
-    }
-
     /** For a new key with {@code if_absent}, or for the next value of a known one with {@code if_current}. */
-    void race(ObservedCluster cluster) {
+    void race(SimCluster cluster) {
         if (keys.isEmpty() || random.chance(0.6)) {
             keys.add("race" + keys.size());
             race(cluster, keys.get(keys.size() - 1), Bytes.EMPTY);
         } else {
             String key = random.pick(keys);
-            calls.get(cluster, LifecycleWorkload.ONCE, key, null, seen -> race(cluster, key, seen.contextToken()));
+            calls.get(cluster, ONCE, key, null, seen -> race(cluster, key, seen.contextToken()));
         }
     }
 
-    private void race(ObservedCluster cluster, String key, Bytes context) {
+    private void race(SimCluster cluster, String key, Bytes context) {
         List<String> alone = new ArrayList<>();
         long spreadNanos = random.betweenByMagnitude(100_000, 1_000_000_000);
         for (long left = random.between(2, 6); left > 0; left--) {
             String value = "r" + ++writes;
-            ClientWrite write = ApiCalls.request(LifecycleWorkload.ONCE, key, value, context, true, null);
+            ClientWrite write = ApiCalls.request(ONCE, key, value, context, true, null);
             calls.later(
                     random.between(0, spreadNanos),
                     () -> calls.write(cluster, write, answer -> {

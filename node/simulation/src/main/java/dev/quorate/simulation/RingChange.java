@@ -27,6 +27,10 @@ public record RingChange(int number, Command kind, long atNanos, int asked, int 
         /** Every slot is split in two. */
         SPLIT,
         /** The level is raised, if all members support the next one. */
-        UPGRADE
+        UPGRADE,
+        /** The next step towards a link to the cluster with the number {@code other}: the upgrade, then the link itself. */
+        LINK,
+        /** The link to the cluster with the number {@code other} is removed. */
+        UNLINK
     }
 }

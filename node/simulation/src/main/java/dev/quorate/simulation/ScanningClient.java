@@ -9,12 +9,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Scans a cluster again and again, in small pages from any node. I22: no key is given twice, and none is missed that was there all the time. */
-final class ScanningClient {
+final class ScanningClient implements Workload.Clients {
+    static final String SCANNED = "scanned";
+
     private static final int KEYS = 12;
 
     private final SimRandom random;
     private final ApiCalls calls;
-    private final LinkedCluster cluster;
+    private final SimCluster cluster;
     private final Findings findings;
     private final Set<String> lasting = new TreeSet<>();
     private Set<String> expected = new TreeSet<>();
@@ -24,7 +26,7 @@ final class ScanningClient {
     private int pages;
     private int slotsAtStart;
 
-    ScanningClient(ApiCalls calls, LinkedCluster cluster, Findings findings) {
+    ScanningClient(ApiCalls calls, SimCluster cluster, Findings findings) {
         this.random = calls.world().random("scans", 0);
         this.calls = calls;
         this.cluster = cluster;
@@ -35,12 +37,11 @@ final class ScanningClient {
     void fill() {
         for (int number = 0; number < KEYS; number++) {
             String key = "lasting" + number;
-            calls.write(
-                    cluster, ApiCalls.request(LinkedSettings.SHARED, key, key, Bytes.EMPTY, false, null), answer -> {
-                        if (answer.report().strict()) {
-                            lasting.add(key);
-                        }
-                    });
+            calls.write(cluster, ApiCalls.request(SCANNED, key, key, Bytes.EMPTY, false, null), answer -> {
+                if (answer.report().strict()) {
+                    lasting.add(key);
+                }
+            });
         }
     }
 
@@ -55,7 +56,7 @@ final class ScanningClient {
         }
         int page = pages;
         ClientScan scan = new ClientScan(
-                allBuckets ? null : LinkedSettings.SHARED,
+                allBuckets ? null : SCANNED,
                 Bytes.EMPTY,
                 ClientScan.Detail.ALL_VALUES,
                 KeyHash.LOWEST,
@@ -83,7 +84,7 @@ final class ScanningClient {
         for (ClientScan.ScannedKey key : answer.keys()) {
             expected.remove(key.key().utf8());
             if (!given.add(key.bucket() + "/" + key.key().utf8())
-                    && !key.bucket().equals(LifecycleSimulation.TEMPORARY)) {
+                    && !key.bucket().equals(BucketWorkload.TEMPORARY)) {
                 findings.violated("I22", key.key().utf8(), "is given twice");
             }
         }

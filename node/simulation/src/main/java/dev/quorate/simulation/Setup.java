@@ -1,11 +1,14 @@
 package dev.quorate.simulation;
 
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Key;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.ring.Bucket;
 
 /**
- * The fixed settings of one run: the cluster, its network, its disks and its clocks.
+ * The fixed settings of one cluster: its size, its default bucket, its network, its disks and its clocks.
  *
+ * @param seed of the cluster's random numbers; that of the first cluster is the seed of the run
  * @param n replicas of each key
  * @param r the bucket's read quorum
  * @param w the bucket's write quorum
@@ -57,5 +60,15 @@ public record Setup(
         int founders) {
     boolean isLost(int machine) {
         return (lost >> (machine - 1) & 1) == 1;
+    }
+
+    /** The cluster's own stream of that name. */
+    SimRandom random(String name, long number) {
+        return SimRandom.fork(seed, name, number);
+    }
+
+    /** The key with that number in the default bucket. */
+    static Key key(int number) {
+        return new Key(1, Bytes.utf8("k" + number));
     }
 }

@@ -7,8 +7,8 @@ import java.util.function.Predicate;
 
 /**
  * Reduces a failing plan to the parts that are needed for the failure (delta debugging): removes first faults, then
- * changes of the ring, then operations, in ever smaller groups. This works because every direction, disk and client has
- * its own random numbers.
+ * changes of the ring, then the steps of each workload, in ever smaller groups. This works because every direction, disk
+ * and client has its own random numbers.
  */
 public final class Shrinker {
     /** Limit for the runs of one reduction. */
@@ -28,19 +28,31 @@ public final class Shrinker {
         int before;
         do {
             before = smallest.size();
-            Plan base = smallest;
-            smallest = base.withFaults(smaller(base.faults(), base::withFaults));
-            Plan fewerFaults = smallest;
-            smallest = fewerFaults.withChanges(smaller(fewerFaults.changes(), fewerFaults::withChanges));
-            Plan fewerChanges = smallest;
-            smallest = fewerChanges.withOperations(smaller(fewerChanges.operations(), fewerChanges::withOperations));
+            for (ClusterSpec cluster : smallest.clusters()) {
+                smallest = shrinkCluster(smallest, cluster);
+            }
+            for (int index = 0; index < smallest.workloads().size(); index++) {
+                smallest = shrinkWorkload(smallest, index, smallest.workloads().get(index));
+            }
         } while (smallest.size() < before && runs < MOST_RUNS);
         return smallest;
     }
 
+    private Plan shrinkCluster(Plan plan, ClusterSpec cluster) {
+        ClusterSpec calmer =
+                cluster.withFaults(smaller(cluster.faults(), faults -> plan.withCluster(cluster.withFaults(faults))));
+        Function<List<RingChange>, Plan> planOf = changes -> plan.withCluster(calmer.withChanges(changes));
+        return planOf.apply(smaller(calmer.changes(), planOf));
+    }
+
+    private <S> Plan shrinkWorkload(Plan plan, int index, Workload<S> workload) {
+        Function<List<S>, Plan> planOf = steps -> plan.withWorkload(index, workload.withSteps(List.copyOf(steps)));
+        return planOf.apply(smaller(workload.steps(), planOf));
+    }
+
     private <T> List<T> smaller(List<T> parts, Function<List<T>, Plan> planOf) {
         List<T> kept = new ArrayList<>(parts);
-        int piece = Math.max(1, kept.size() / 2);
+        int piece = kept.size();
         while (!kept.isEmpty() && runs < MOST_RUNS) {
             boolean removed = false;
             for (int from = 0; from < kept.size() && runs < MOST_RUNS; ) {

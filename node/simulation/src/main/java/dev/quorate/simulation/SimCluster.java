@@ -1,109 +1,114 @@
 package dev.quorate.simulation;
 
 import dev.quorate.core.NodeState;
-import dev.quorate.core.Shard;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.operation.Report;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.storage.Table;
-import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.version.RecordCodec;
+import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The cluster of one run for clients and for the phases of the run. Connects its machines, its faults, the operator
- * that changes the ring, and the witness inside the nodes.
- */
-final class SimCluster implements FaultyPaths.Host, ObservedCluster {
+/** One cluster of a run. It connects the machines, their network, their faults and the operator that changes the ring. */
+final class SimCluster implements FaultyPaths.Host {
     private static final RecordCodec RECORDS = new RecordCodec();
 
     private final Setup setup;
     private final NodeSettings settings;
     private final AgreedRing ring;
-    private final Witness witness;
     private final FaultyPaths network;
     private final MachineRoom room;
-    private final LevelWitness levels;
-    private final LifecycleWitness lifecycle;
     private final Faults faults;
     private final SimOperator operator;
     private final Situations situations;
-    private final List<Violation> violations = new ArrayList<>();
+    private final SimRandom random;
     private int removedNodes;
 
-    SimCluster(SimWorld world, Plan plan, Subject subject, History history, SimMetrics metrics, Situations situations) {
-        this.setup = plan.setup();
+    SimCluster(
+            SimWorld world,
+            NodeSettings settings,
+            Subject subject,
+            SimLines lines,
+            SimMetrics metrics,
+            Situations situations) {
+        this.setup = settings.setup();
         this.situations = situations;
-        this.settings = new NodeSettings(world, plan);
-        this.ring = new AgreedRing(
-                settings.genesis(), new KeyHasher(settings.hashSeed()), setup.n(), violations::add, this::removed);
-        this.witness = new Witness(
-                world,
-                history,
-                situations,
-                setup.nodes(),
-                setup.n() - 1,
-                settings.hashSeed(),
-                settings.clusterKey(),
-                ring);
+        this.settings = settings;
+        this.random = setup.random("asked nodes", 0);
+        this.ring = new AgreedRing(settings.genesis(), new KeyHasher(settings.hashSeed()), setup.n(), this::removed);
         this.network = new FaultyPaths(world, this, setup, situations);
-        this.room = new MachineRoom(world, settings, subject, network, ring, witness, metrics, situations);
-        this.levels = new LevelWitness(ring, room, violations::add);
-        this.lifecycle = new LifecycleWitness(
-                List.of(this), witness.findings(), deployment().collects() ? witness::collected : (hash, object) -> {});
-        room.onCommit(this::committing);
+        this.room = new MachineRoom(world, settings, subject, network, ring, lines, metrics, situations);
         ChaosCalendar calendar = new ChaosCalendar(world);
-        this.faults = new Faults(world, settings, calendar, room, network, ring, witness, situations);
-        this.operator = new SimOperator(world, calendar, room, ring, situations);
+        RedundantDisks disks = new RedundantDisks(settings, room, subject, metrics);
+        this.faults = new Faults(world, settings, calendar, room, network, ring, disks, lines, situations);
+        this.operator = new SimOperator(
+                world, calendar, room, ring, situations, lines, settings.spec().number());
+        room.onCommit(faults::committing);
+    }
+
+    /** Call it before the first process starts. */
+    void observe(ClusterObserver observer) {
+        room.observe(observer);
+    }
+
+    ClusterObserver observer() {
+        return room.observer();
+    }
+
+    int number() {
+        return settings.spec().number();
+    }
+
+    Setup setup() {
+        return setup;
+    }
+
+    NodeSettings settings() {
+        return settings;
+    }
+
+    SimMachine machine(int number) {
+        return room.machine(number);
     }
 
     /** An operator has removed a node: data that only this node has is lost, now and when it ends. */
     private void removed(NodeId node) {
         situations.happened(Situation.NODE_REPLACED);
         removedNodes++;
-        witness.removed(node, setup.n() - 1);
-    }
-
-    private void committing(SimMachine machine, SimProcess process, WriteBatch batch) {
-        lifecycle.committing(this, process, batch);
-        witness.committing(process, batch);
-        levels.committing(machine.number(), batch);
-        faults.committing(machine, process);
+        observer().removed(node);
     }
 
     @Override
     public void sent(SimMessage message) {
-        levels.sent(message);
+        observer().carried(message);
     }
 
-    @Override
-    public int machineCount() {
+    int machineCount() {
         return setup.nodes();
     }
 
-    @Override
-    public boolean hasMember(int machine) {
+    /** False once any process knows that the node has left. */
+    boolean hasMember(int machine) {
         return ring.isActive(machine);
     }
 
-    @Override
-    public int nowSeconds(int machine) {
+    /** By the clock of that machine. */
+    int nowSeconds(int machine) {
         return room.machine(machine).clock().nowSeconds();
     }
 
-    @Override
-    public @Nullable StoredRecord record(int machine, Bytes hash) {
+    /** The record that a machine's process has, or that its next one will find. */
+    @Nullable
+    StoredRecord record(int machine, Bytes hash) {
         SimProcess process = room.process(machine);
         Bytes stored = process != null
                 ? process.storage().stored(hash)
@@ -111,56 +116,35 @@ final class SimCluster implements FaultyPaths.Host, ObservedCluster {
         return stored == null ? null : RECORDS.decode(stored);
     }
 
-    @Override
-    public List<SimProcess> serving() {
+    /** The processes that are ready, and members of the ring. */
+    List<SimProcess> serving() {
         return ring.activeMachines().stream()
                 .flatMap(machine -> Stream.ofNullable(room.process(machine)))
                 .filter(process -> process.core().state() == NodeState.READY)
                 .toList();
     }
 
-    @Override
-    public boolean writesStrictly() {
+    /** Whether a read sees every write that was acknowledged before it began. */
+    boolean writesStrictly() {
         return setup.writeMode() == Mode.STRICT;
     }
 
-    /** For buckets whose W is a majority. */
-    @Override
-    public boolean keepsAcknowledgedWrites() {
+    /** False once so many nodes were removed that writes acknowledged by a majority may be lost. */
+    boolean keepsAcknowledgedWrites() {
         return removedNodes <= setup.n() / 2;
     }
 
     @Override
     public String toString() {
-        return "the cluster";
+        return "c" + number();
     }
 
     Deployment deployment() {
         return settings.deployment();
     }
 
-    /** D3: only nodes in the datacenter of the asked node count for a local quorum. Returns that datacenter. */
-    String localQuorumAnswered(Key key, int asked, Report report) {
-        String datacenter = deployment().datacenter(asked);
-        situations.happened(Situation.LOCAL_QUORUM_ANSWERED);
-        if (!report.acknowledged().stream()
-                .allMatch(node -> deployment().datacenter(node.number()).equals(datacenter))) {
-            violations.add(new Violation(
-                    "D3", key.bytes().utf8(), "a local quorum in " + datacenter + " counted " + report.acknowledged()));
-        }
-        return datacenter;
-    }
-
-    List<Violation> violations() {
-        return violations;
-    }
-
     AgreedRing ring() {
         return ring;
-    }
-
-    Witness witness() {
-        return witness;
     }
 
     FaultyPaths network() {
@@ -240,6 +224,22 @@ final class SimCluster implements FaultyPaths.Host, ObservedCluster {
         return ring.owners(key);
     }
 
+    /** The siblings of a key on each of its owners. */
+    Stream<List<Sibling>> replicas(Key key) {
+        Bytes hash = ring.hash(key).toBytes();
+        return owners(key).stream().map(owner -> {
+            StoredRecord record = record(owner.number(), hash);
+            return record == null ? List.of() : record.object().siblings();
+        });
+    }
+
+    /** The records of all serving processes. */
+    Stream<StoredRecord> records() {
+        return serving().stream()
+                .flatMap(process -> process.storage().content(Table.DATA).values().stream())
+                .map(RECORDS::decode);
+    }
+
     boolean exchanges() {
         return settings.antiEntropy().enabled();
     }
@@ -254,20 +254,6 @@ final class SimCluster implements FaultyPaths.Host, ObservedCluster {
                 nodes.stream().filter(node -> !ring.isActive(node.number())).count();
     }
 
-    /** I7: null if all owners are equal. */
-    @Nullable
-    String difference() {
-        SortedMap<Integer, List<Shard>> trees = new TreeMap<>();
-        for (int number : ring.activeMachines()) {
-            SimProcess process = room.process(number);
-            if (process == null) {
-                return "n" + number + " is down";
-            }
-            trees.put(number, process.core().shards());
-        }
-        return witness.difference(ring.table(), trees);
-    }
-
     /** The maximum time for which replicas may differ after the last write. */
     long convergesWithinNanos() {
         return 20 * settings.antiEntropy().interval().toNanos() + 5_000_000_000L;
@@ -276,14 +262,6 @@ final class SimCluster implements FaultyPaths.Host, ObservedCluster {
     /** Longer than the time in which every node compares itself with every other once. */
     long roundNanos() {
         return 2 * settings.antiEntropy().interval().toNanos();
-    }
-
-    long coldReads() {
-        return room.coldReads();
-    }
-
-    long barriersWaited() {
-        return room.barriersWaited();
     }
 
     int crashesThatLostData() {
@@ -325,19 +303,29 @@ final class SimCluster implements FaultyPaths.Host, ObservedCluster {
         room.machines().forEach(room::start);
     }
 
-    /** Schedules a change by an operator. */
-    void schedule(RingChange change) {
-        operator.schedule(change);
+    /** Schedules the faults and the changes of the ring. Their times count from now. */
+    void beginChaos() {
+        settings.spec().faults().forEach(faults::schedule);
+        settings.spec().changes().forEach(operator::schedule);
+    }
+
+    /** Runs the action on the first loop of a random serving process, if there is one. */
+    void onAny(Consumer<SimProcess> action) {
+        List<SimProcess> serving = serving();
+        if (!serving.isEmpty()) {
+            SimProcess process = random.pick(serving);
+            process.loop().run(() -> action.accept(process));
+        }
+    }
+
+    /** Asks a node for the next step towards a link to that cluster. */
+    void stepTowardsLink(int there) {
+        onAny(process -> operator.stepTowardsLink(process, there));
     }
 
     /** Asks a node to raise the level. */
     void upgrade() {
         serving().stream().findFirst().ifPresent(operator::upgrade);
-    }
-
-    /** Schedules a fault. */
-    void schedule(Fault fault) {
-        faults.schedule(fault);
     }
 
     /** Null if no moves are left, all nodes use the same ring, and all old data has been deleted. */

@@ -1,101 +1,22 @@
 package dev.quorate.simulation;
 
-import java.io.PrintWriter;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
-/** {@code kvctl sim}: runs many seeds, or one seed in detail. Exit code 1 means that an invariant failed. */
+/** {@code kvctl sim} and its subcommands, which differ in their plans. {@code kvctl} finds this class by its name. */
 @Command(
         name = "sim",
         mixinStandardHelpOptions = true,
-        subcommands = {GossipCommand.class, ClustersSimCommand.OfLinks.class, ClustersSimCommand.OfLifecycle.class},
+        subcommands = {GossipCommand.class, SimCommand.OfLinks.class, SimCommand.OfLifecycle.class},
         sortOptions = false,
         description = {
             "Run simulated clusters with faults and check their guarantees.",
             "The same seed gives the same run on every machine."
         })
-public final class SimCommand implements Callable<Integer> {
-    private static final int VIOLATION = 1;
-
-    /** The options that choose the seeds of a sweep. */
-    static final class SeedRange {
-        @Option(
-                names = "--seeds",
-                paramLabel = "N",
-                defaultValue = "1000",
-                description = "Number of seeds (default ${DEFAULT-VALUE}).")
-        private int seeds;
-
-        @Option(
-                names = "--from",
-                paramLabel = "SEED",
-                defaultValue = "1",
-                description = "The first seed (default ${DEFAULT-VALUE}).")
-        private long from;
-
-        void check(CommandLine command) {
-            if (seeds < 1) {
-                throw new CommandLine.ParameterException(command, "--seeds " + seeds + " is not positive");
-            }
-        }
-
-        int count() {
-            return seeds;
-        }
-
-        long first() {
-            return from;
-        }
-
-        long endExclusive() {
-            return from + seeds;
-        }
-    }
-
-    @Mixin
-    private SeedRange seeds;
-
-    @Option(names = "--threads", paramLabel = "N", description = "Seeds at a time (default: the number of processors).")
-    private @Nullable Integer threads;
-
-    @Option(names = "--seed", paramLabel = "SEED", description = "Run only this seed and print details.")
-    private @Nullable Long seed;
-
-    @Option(names = "--trace", description = "With --seed: print its plan and the hash of its events.")
-    private boolean trace;
-
-    @Option(
-            names = "--shrink",
-            description = "Reduce the plan of the first failing seed as far as possible, and print it.")
-    private boolean shrink;
-
-    @Option(
-            names = "--loops",
-            paramLabel = "N",
-            description =
-                    "Give each process 1 to N event loops, at most 4 (default: 4 for even seeds, 1 for odd ones).")
-    private @Nullable Integer loops;
-
-    @Spec
-    private CommandSpec spec;
-
-    /** The command that runs this plan again. */
-    static String replay(Plan plan) {
-        return "./kvctl sim --seed " + plan.setup().seed() + " --loops " + plan.mostLoops() + " --trace --shrink   # "
-                + plan.setup();
+public final class SimCommand extends SweepCommand {
+    public SimCommand() {
+        super("sim", List.of());
     }
 
     public static void main(String[] arguments) {
@@ -103,134 +24,60 @@ public final class SimCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws InterruptedException {
-        PrintWriter out = spec.commandLine().getOut();
-        if (loops != null && (loops < 1 || loops > SimLoops.MAX)) {
-            throw new CommandLine.ParameterException(
-                    spec.commandLine(), "--loops must be 1 to " + SimLoops.MAX + ", not " + loops);
-        }
-        Long only = seed;
-        if (only != null) {
-            return print(out, run(only));
-        }
-        seeds.check(spec.commandLine());
-        long start = System.nanoTime();
-        Sweep sweep = sweep();
-        out.print(sweep.table((System.nanoTime() - start) / 1e9));
-        if (shrink && !sweep.failures().isEmpty()) {
-            printSmallest(out, sweep.failures().get(0));
-        }
-        out.flush();
-        return sweep.failedSeeds() == 0 ? 0 : VIOLATION;
+    Plan plan(long seed) {
+        return plan(seed, seed % 2 == 0 ? SimLoops.MAX : 1);
     }
 
-    private RunReport run(long number) {
-        int mostLoops = loops != null ? loops : number % 2 == 0 ? SimLoops.MAX : 1;
-        return Simulation.run(PlanGenerator.plan(number, mostLoops), new Subject());
+    @Override
+    Plan plan(long seed, int mostLoops) {
+        return PlanGenerator.plan(seed, mostLoops);
     }
 
-    /** Prints a failure at once, so that an interrupted sweep has shown it. */
-    private void printFailure(RunReport failure) {
-        PrintWriter out = spec.commandLine().getOut();
-        out.println("seed " + failure.plan().setup().seed() + ": "
-                + failure.violations().get(0));
-        out.println("  replay: " + replay(failure.plan()));
-        out.flush();
-    }
-
-    private int print(PrintWriter out, RunReport report) {
-        Sweep sweep = new Sweep();
-        sweep.add(report);
-        out.print(sweep.table(1));
-        if (trace) {
-            out.print(report.plan().describe());
-            out.println("trace " + Long.toHexString(report.trace()) + " over " + report.events() + " events");
+    /** {@code kvctl sim links}. */
+    @Command(
+            name = "links",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description =
+                    "Run two or three linked clusters with faults, and check that they become equal and lose nothing.")
+    static final class OfLinks extends SweepCommand {
+        OfLinks() {
+            super("sim links", List.of("link_", "sim_", "tombstones_", "transfers_handed_over_total"));
         }
-        report.violations().forEach(out::println);
-        if (report.failed()) {
-            out.println("replay: " + replay(report.plan()));
-            if (shrink) {
-                printSmallest(out, report);
-            }
+
+        @Override
+        Plan plan(long seed) {
+            return LinkPlans.plan(seed);
         }
-        out.flush();
-        return report.failed() ? VIOLATION : 0;
-    }
 
-    private static void printSmallest(PrintWriter out, RunReport failure) {
-        String invariant = failure.violations().get(0).invariant();
-        Plan smallest = new Shrinker(plan -> Simulation.run(plan, new Subject()).violations().stream()
-                        .anyMatch(violation -> violation.invariant().equals(invariant)))
-                .shrink(failure.plan());
-        out.println("the smallest plan found that violates " + invariant + ":");
-        out.print(smallest.describe());
-        Simulation.run(smallest, new Subject()).violations().forEach(out::println);
-    }
-
-    private Sweep sweep() throws InterruptedException {
-        Integer chosen = threads;
-        int parallel =
-                Math.max(1, chosen != null ? chosen : Runtime.getRuntime().availableProcessors());
-        ExecutorService workers = Executors.newFixedThreadPool(parallel);
-        Progress progress = new Progress();
-        try {
-            AtomicLong next = new AtomicLong(seeds.first());
-            long endExclusive = seeds.endExclusive();
-            Sweep sweep = new Sweep();
-            List<Future<?>> shares = new ArrayList<>();
-            for (int worker = 0; worker < parallel; worker++) {
-                shares.add(workers.submit(() -> {
-                    for (long mine = next.getAndIncrement(); mine < endExclusive; mine = next.getAndIncrement()) {
-                        RunReport report = run(mine);
-                        synchronized (sweep) {
-                            sweep.add(report);
-                            if (report.failed()) {
-                                progress.end();
-                                printFailure(report);
-                            }
-                            progress.show(sweep);
-                        }
-                    }
-                }));
-            }
-            for (Future<?> share : shares) {
-                share.get();
-            }
-            return sweep;
-        } catch (ExecutionException defect) {
-            throw new IllegalStateException("the simulation itself failed", defect.getCause());
-        } finally {
-            workers.shutdownNow();
-            progress.end();
+        @Override
+        Plan plan(long seed, int mostLoops) {
+            return LinkPlans.plan(seed, mostLoops);
         }
     }
 
-    /** Prints the progress on standard error now and then. */
-    private final class Progress {
-        private static final long EVERY_NANOS = 1_000_000_000L;
-
-        private long lastShown = System.nanoTime();
-        private boolean shown;
-
-        void show(Sweep sweep) {
-            long now = System.nanoTime();
-            if (now - lastShown >= EVERY_NANOS) {
-                lastShown = now;
-                shown = true;
-                spec.commandLine()
-                        .getErr()
-                        .print("\r" + sweep.seeds() + " of " + seeds.count() + " seeds, " + sweep.failedSeeds()
-                                + " failed ");
-                spec.commandLine().getErr().flush();
-            }
+    /** {@code kvctl sim lifecycle}. */
+    @Command(
+            name = "lifecycle",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description =
+                    "Run clusters with faults, and check collection, expiry, conditional writes, scans and changes of buckets.")
+    static final class OfLifecycle extends SweepCommand {
+        OfLifecycle() {
+            super(
+                    "sim lifecycle",
+                    List.of("objects_refused_old_total", "sim_", "tombstones_", "transfers_handed_over_total"));
         }
 
-        void end() {
-            if (shown) {
-                shown = false;
-                spec.commandLine().getErr().println();
-                spec.commandLine().getErr().flush();
-            }
+        @Override
+        Plan plan(long seed) {
+            return LifecyclePlans.plan(seed);
+        }
+
+        @Override
+        Plan plan(long seed, int mostLoops) {
+            return LifecyclePlans.plan(seed, mostLoops);
         }
     }
 }

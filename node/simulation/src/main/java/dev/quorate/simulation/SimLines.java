@@ -6,38 +6,49 @@ import dev.quorate.core.peer.LinkTransport.Contact;
 import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.runtime.EventLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** The lines between linked clusters: they are cut, and lose, delay and repeat messages. Checks each acknowledgement that crosses them. */
+/** The lines between linked clusters: they are cut, and lose, delay and repeat messages. */
 final class SimLines {
 
     private final SimWorld world;
     private final SimRandom random;
-    private final List<LinkedCluster> clusters;
-    private final Findings findings;
+    private final List<SimCluster> clusters;
     private final long latencyNanos;
+    private final Map<Integer, ClusterLink> links = new TreeMap<>();
     private final BitSet cut = new BitSet();
     private double mishaps;
-    private boolean comparisonsPass = true;
+    private boolean comparisonsPass;
 
     /** @param clusters by number; may be filled later */
-    SimLines(SimWorld world, List<LinkedCluster> clusters, Findings findings) {
+    SimLines(SimWorld world, LinkSpec spec, List<SimCluster> clusters) {
         this.world = world;
         this.random = world.random("lines", 0);
         this.clusters = clusters;
-        this.findings = findings;
-        this.latencyNanos = random.betweenByMagnitude(1_000_000, 60_000_000);
-        this.mishaps = random.pick(List.of(0.0, 0.02, 0.1));
+        this.latencyNanos = spec.latencyNanos();
+        this.mishaps = spec.mishaps();
+        this.comparisonsPass = !spec.marksAlone();
+    }
+
+    SimCluster cluster(int number) {
+        return clusters.get(number - 1);
+    }
+
+    ClusterLink linkTo(int cluster) {
+        return links.computeIfAbsent(
+                cluster, number -> new ClusterLink("c" + number, "id-" + number, number, List.of("c" + number + ":1")));
     }
 
     void cut(int one, int other, boolean now) {
@@ -58,9 +69,9 @@ final class SimLines {
         mishaps = 0;
     }
 
-    static ClusterGreeting greeting(int cluster, LinkedProcess process, int to) {
+    ClusterGreeting greeting(int cluster, SimProcess process, int to) {
         return new ClusterGreeting(
-                LinkedSettings.linkTo(cluster).clusterId(),
+                linkTo(cluster).clusterId(),
                 cluster,
                 0,
                 process.core().shards().get(0).replica().keyspace().digests(),
@@ -87,34 +98,19 @@ final class SimLines {
         }
     }
 
-    private void check(LinkedCluster cluster, PeerRequest request, PeerReply reply) {
-        // What ends may be gone by the time of the answer.
-        if (request instanceof PeerRequest.Replicate sent
-                && reply instanceof PeerReply.Replicated
-                && !cluster.collects()) {
-            long copies = cluster.durableCopies(LinkedSettings.HASHER.hash(sent.key()), sent.object());
-            if (copies < cluster.settings().w()) {
-                findings.violated(
-                        LinkSimulation.NOT_DURABLE,
-                        sent.key().toString(),
-                        cluster + " acknowledges it with " + copies + " copies on disk");
-            }
-        }
-    }
-
-    LinkTransport transportOf(LinkedCluster home, LinkedProcess process, SimEventLoop loop) {
-        return new LoopStreams(home.settings().number(), process, loop);
+    LinkTransport transportOf(int home, SimProcess process, SimEventLoop loop) {
+        return new LoopStreams(home, process, loop);
     }
 
     /** The streams of one event loop. */
     private final class LoopStreams implements LinkTransport {
         private final int home;
-        private final LinkedProcess process;
+        private final SimProcess process;
         private final SimEventLoop loop;
-        private final SortedMap<Integer, LinkedProcess> gateways = new TreeMap<>();
+        private final SortedMap<Integer, SimProcess> gateways = new TreeMap<>();
         private final SortedMap<Integer, Long> ringsHeard = new TreeMap<>();
 
-        LoopStreams(int home, LinkedProcess process, SimEventLoop loop) {
+        LoopStreams(int home, SimProcess process, SimEventLoop loop) {
             this.home = home;
             this.process = process;
             this.loop = loop;
@@ -122,7 +118,7 @@ final class SimLines {
 
         @Override
         public Contact contact(int cluster) {
-            LinkedProcess gateway = gateways.get(cluster);
+            SimProcess gateway = gateways.get(cluster);
             if (gateway == null || !gateway.serves()) {
                 tryAnotherNode(cluster);
                 return Contact.NOT_YET;
@@ -139,9 +135,11 @@ final class SimLines {
 
         @Override
         public void tryAnotherNode(int cluster) {
-            List<LinkedProcess> serving = clusters.get(cluster).serving();
+            List<SimProcess> serving = cluster(cluster).serving();
             if (!serving.isEmpty()) {
-                gateways.put(cluster, random.pick(serving));
+                // Like a server, it goes through the nodes in turn.
+                int current = gateways.containsKey(cluster) ? serving.indexOf(gateways.get(cluster)) : -1;
+                gateways.put(cluster, current < 0 ? random.pick(serving) : serving.get((current + 1) % serving.size()));
             }
         }
 
@@ -157,10 +155,10 @@ final class SimLines {
                     () -> Optional.ofNullable(once.poll())
                             .ifPresent(first -> first.failed(PeerCalls.CallFailure.TIMEOUT)));
             int line = lineOf(home, cluster);
-            LinkedProcess gateway = Objects.requireNonNull(gateways.get(cluster));
+            SimProcess gateway = Objects.requireNonNull(gateways.get(cluster));
             Consumer<PeerReply> answer = reply -> {
                 long ring = gateway.ring().version().packed();
-                check(clusters.get(cluster), request, reply);
+                cluster(cluster).observer().answeredLink(request, reply);
                 carry(
                         line,
                         () -> loop.run(() -> {
@@ -169,6 +167,7 @@ final class SimLines {
                             Optional.ofNullable(once.poll()).ifPresent(first -> first.answered(reply));
                         }));
             };
+            process.sent(request);
             ClusterGreeting own = greeting(home, process, cluster);
             carry(
                     line,

@@ -32,6 +32,11 @@ final class SimMetrics implements Metrics {
         return UNREAD;
     }
 
+    /** Counts a situation that a sweep of seeds must have met, as {@code sim_SITUATION_total}. */
+    void met(String situation) {
+        counter("sim_" + situation + "_total", situation).increment();
+    }
+
     /** Zero for an unknown counter. */
     long total(String name) {
         Total total = totals.get(name);

@@ -12,6 +12,7 @@ import dev.quorate.core.topology.ChangeOutcome;
 import dev.quorate.core.topology.PlanScope;
 import dev.quorate.core.topology.Topology;
 import java.time.Duration;
+import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -25,22 +26,33 @@ final class SimOperator {
     private final MachineRoom room;
     private final AgreedRing ring;
     private final Situations situations;
+    private final SimLines lines;
+    private final int cluster;
 
-    SimOperator(SimWorld world, ChaosCalendar calendar, MachineRoom room, AgreedRing ring, Situations situations) {
+    SimOperator(
+            SimWorld world,
+            ChaosCalendar calendar,
+            MachineRoom room,
+            AgreedRing ring,
+            Situations situations,
+            SimLines lines,
+            int cluster) {
         this.world = world;
         this.calendar = calendar;
         this.room = room;
         this.ring = ring;
         this.situations = situations;
+        this.lines = lines;
+        this.cluster = cluster;
     }
 
-    /** Schedules a change. */
+    /** Schedules a change, whose time counts from now. */
     void schedule(RingChange change) {
-        calendar.at(change.atNanos(), () -> {
+        calendar.after(change.atNanos(), () -> {
             SimProcess asked = room.process(change.asked());
             if (asked != null && knows(asked, change.kind())) {
                 world.note(SimWorld.WORLD_LANE, 4_000_037L + change.kind().ordinal());
-                asked.loop().run(() -> operate(asked.core().whole().topology(), change));
+                asked.loop().run(() -> operate(asked, change));
             }
         });
     }
@@ -54,7 +66,8 @@ final class SimOperator {
         return command != RingChange.Command.UPGRADE || process.supportedLevel() == Feature.LATEST_LEVEL;
     }
 
-    private void operate(Topology topology, RingChange change) {
+    private void operate(SimProcess asked, RingChange change) {
+        Topology topology = asked.core().whole().topology();
         NodeId node = new NodeId(change.machine());
         switch (change.kind()) {
             case JOIN -> stage(topology, node, new StagedChange.Join());
@@ -68,10 +81,29 @@ final class SimOperator {
             case CANCEL -> topology.cancelAll(PATIENCE, this::happened);
             case SPLIT -> topology.split(PATIENCE, this::happened);
             case UPGRADE -> topology.upgrade(PATIENCE, outcome -> {});
+            case LINK -> stepTowardsLink(asked, change.other());
+            case UNLINK -> topology.removeLink(lines.linkTo(change.other()).name(), PATIENCE, this::happened);
             case PAUSE -> {
                 topology.pause(true, PATIENCE, this::happened);
                 calendar.after((long) (change.amount() * 3_000_000_000L), this::resumeTransfers);
             }
+        }
+    }
+
+    /** Raises the level if links need that, and otherwise adds the link. Call it on the loop of the asked process. */
+    void stepTowardsLink(SimProcess asked, int there) {
+        Topology topology = asked.core().whole().topology();
+        List<SimProcess> others = lines.cluster(there).serving();
+        if (!asked.ring().allows(Feature.LINKS)) {
+            topology.upgrade(PATIENCE, outcome -> {});
+        } else if (asked.ring().link(there) == null && !others.isEmpty()) {
+            topology.addLink(
+                    lines.linkTo(there),
+                    lines.greeting(cluster, asked, there),
+                    lines.greeting(there, others.get(0), cluster),
+                    true,
+                    PATIENCE,
+                    this::happened);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.quorate.simulation;
 
 import dev.quorate.core.NodeCore;
+import dev.quorate.core.NodeState;
 import dev.quorate.core.Router;
 import dev.quorate.core.Shard;
 import dev.quorate.core.model.NodeId;
@@ -9,42 +10,38 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One process of one node, from its start to its end. Its memory is lost with it; the {@link SimDisk} remains. */
-final class SimProcess implements SimNetwork.Endpoint, CoreProcess {
+final class SimProcess implements SimNetwork.Endpoint {
     private final int machine;
     private final NodeId identity;
     private final long greetedBoot;
     private final SimEventLoop loop;
     private final SimStorage storage;
-    private final Witness witness;
+    private final ClusterObserver observer;
     private int supportedLevel = Feature.LATEST_LEVEL;
     private @Nullable NodeCore core;
-    private @Nullable LoopWitness loopWitness;
 
-    SimProcess(int machine, NodeId identity, long greetedBoot, SimEventLoop loop, SimStorage storage, Witness witness) {
+    SimProcess(
+            int machine,
+            NodeId identity,
+            long greetedBoot,
+            SimEventLoop loop,
+            SimStorage storage,
+            ClusterObserver observer) {
         this.machine = machine;
         this.identity = identity;
         this.greetedBoot = greetedBoot;
         this.loop = loop;
         this.storage = storage;
-        this.witness = witness;
+        this.observer = observer;
     }
 
-    void run(NodeCore started, SimDisk disk, int level) {
+    void run(NodeCore started, int level) {
         supportedLevel = level;
         core = started;
-        loopWitness = started.shards().size() == 1 ? null : witness.loopsOf(this, disk);
-    }
-
-    /** Has no effect with one loop. */
-    void checkLoops(Consumer<LoopWitness> check) {
-        if (loopWitness != null) {
-            check.accept(loopWitness);
-        }
     }
 
     /** Of the loop that runs now. */
@@ -74,16 +71,25 @@ final class SimProcess implements SimNetwork.Endpoint, CoreProcess {
 
     @Override
     public void answersPing(SimEventLoop serving) {
-        checkLoops(loops -> loops.answersPing(serving));
+        observer.answersPing(this, serving);
     }
 
-    @Override
-    public NodeCore core() {
+    NodeCore core() {
         NodeCore running = core;
         if (running == null) {
             throw new IllegalStateException("machine " + machine + " has no core yet");
         }
         return running;
+    }
+
+    /** The ring of the whole node. */
+    RingState ring() {
+        return core().whole().ring().state();
+    }
+
+    /** Whether it runs, is ready, and is a member by its own ring. */
+    boolean serves() {
+        return !loop.dead() && core().state() == NodeState.READY && ring().isActive(identity);
     }
 
     /** The ring that the running loop uses. @param otherwise the ring of a process without a core, as tests make them */
@@ -134,8 +140,7 @@ final class SimProcess implements SimNetwork.Endpoint, CoreProcess {
         return loop;
     }
 
-    @Override
-    public SimStorage storage() {
+    SimStorage storage() {
         return storage;
     }
 
@@ -146,12 +151,11 @@ final class SimProcess implements SimNetwork.Endpoint, CoreProcess {
 
     @Override
     public void sent(PeerRequest request) {
-        witness.sent(this, request);
-        checkLoops(loops -> loops.sent(request));
+        observer.sent(this, request);
     }
 
     @Override
     public void answered(PeerRequest request, PeerReply reply) {
-        witness.answered(this, request, reply);
+        observer.answered(this, request, reply);
     }
 }

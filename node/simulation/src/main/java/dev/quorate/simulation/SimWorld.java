@@ -1,6 +1,8 @@
 package dev.quorate.simulation;
 
+import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,6 +152,22 @@ public final class SimWorld {
             step();
         }
         now = Math.max(now, time);
+    }
+
+    /** Lets so much time pass. */
+    void pass(long nanos) {
+        runUntil(now + nanos);
+    }
+
+    /** Lets time pass in steps until the problem is gone or the limit is reached. Returns the problem that remains. */
+    Optional<String> passWhile(Supplier<Optional<String>> problem, long stepNanos, long limitNanos) {
+        long giveUpNanos = now + limitNanos;
+        Optional<String> found = problem.get();
+        while (found.isPresent() && now < giveUpNanos) {
+            pass(stepNanos);
+            found = problem.get();
+        }
+        return found;
     }
 
     /** Whether an event is due at that instant or before. */

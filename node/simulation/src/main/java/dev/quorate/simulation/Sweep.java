@@ -5,6 +5,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Adds up the reports of many seeds. */
 public final class Sweep {
@@ -13,7 +14,9 @@ public final class Sweep {
     private final Situations situations = new Situations();
     private final Map<Fault.Kind, Long> faults = new EnumMap<>(Fault.Kind.class);
     private final List<RunReport> failures = new ArrayList<>();
+    private final Map<String, Long> counters = new TreeMap<>();
     private long seeds;
+    private long seedsWithThreeClusters;
     private long failedSeeds;
     private long violations;
     private long operations;
@@ -27,6 +30,8 @@ public final class Sweep {
 
     public void add(RunReport report) {
         seeds++;
+        seedsWithThreeClusters += report.plan().clusters().size() == 3 ? 1 : 0;
+        report.counters().forEach((name, total) -> counters.merge(name, total, Long::sum));
         operations += report.operations();
         events += report.events();
         messages += report.messages();
@@ -85,10 +90,18 @@ public final class Sweep {
         return seeds == 0 ? 0 : (double) total / seeds;
     }
 
-    /** The results as a table. */
-    public String table(double seconds) {
+    /** The total of a counter over all nodes and seeds. */
+    public long counter(String name) {
+        return counters.getOrDefault(name, 0L);
+    }
+
+    /** The results as a table, with the counters whose names begin with one of the prefixes. */
+    public String table(double seconds, List<String> counterPrefixes) {
         StringBuilder text = new StringBuilder();
         line(text, "seeds", "%,d", seeds);
+        if (seedsWithThreeClusters > 0) {
+            line(text, "  with three clusters", "%,d", seedsWithThreeClusters);
+        }
         line(text, "violations", "%,d in %,d seeds", violations, failedSeeds);
         line(text, "simulated cluster-hours", "%,.1f", simulatedNanos / 3.6e12);
         line(text, "client operations", "%,d (%.0f a seed)", operations, operationsPerSeed());
@@ -104,6 +117,11 @@ public final class Sweep {
                 100 * shareOfSeedsThatLostUnsyncedData());
         text.append("situations that occurred\n");
         situations.counts().forEach((situation, count) -> line(text, "  " + situation.meaning(), "%,d", count));
+        counters.forEach((name, total) -> {
+            if (counterPrefixes.stream().anyMatch(name::startsWith)) {
+                line(text, name, "%,d", total);
+            }
+        });
         line(text, "speed", "%.0f seeds/s, %,.0f events/s", seeds / seconds, events / seconds);
         return text.toString();
     }

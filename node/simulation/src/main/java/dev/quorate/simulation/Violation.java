@@ -13,6 +13,21 @@ public record Violation(String invariant, String key, String text) {
     /** A healed cluster does not serve. */
     public static final String AVAILABILITY = "I17";
 
+    /** A cluster acknowledged a record from a link before W disks had it. */
+    public static final String NOT_DURABLE = "not durable";
+
+    /** A write did not reach a linked cluster without a comparison. */
+    public static final String UNMARKED = "unmarked";
+
+    /** Linked clusters do not become equal. */
+    public static final String DIFFERENT = "different";
+
+    /** The links between equal clusters do not come to rest. */
+    public static final String ENDLESS = "endless";
+
+    /** A value reached a cluster that would decompress it with another dictionary. */
+    public static final String GARBLED = "garbled";
+
     @Override
     public String toString() {
         return invariant + (key.isEmpty() ? "" : " " + key) + ": " + text;

@@ -1,7 +1,6 @@
 package dev.quorate.simulation;
 
 import dev.quorate.core.Shard;
-import dev.quorate.core.membership.MembershipListener;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
@@ -16,9 +15,7 @@ import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.storage.ObjectDigest;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
-import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.CausalContext;
-import dev.quorate.core.version.ContextToken;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.Sibling;
@@ -35,10 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Observes the inside of the nodes: every commit, every acknowledgement between nodes and every restart. It checks
- * invariants that are invisible from outside, and gives the history its white box evidence. Witnesses of their own
- * check dots ({@link DotWitness}), hash trees ({@link HashTreeWitness}) and verdicts about members ({@link
- * MembershipWitness}); this one informs them. It sees only the bucket of the plan's clients. What was collected counts as known to every node: {@link LifecycleWitness} checks that it
- * stays away.
+ * invariants that are invisible from outside, and gives the history its white box evidence. It informs {@link DotWitness}
+ * and {@link HashTreeWitness}, and sees only the default bucket of one cluster. What was collected counts as known to
+ * every node: {@link LifecycleWitness} checks that it stays away.
  *
  * <ul>
  *   <li>I7: once healed, all owners of a key have the same siblings, and a hash tree always matches its records
@@ -72,7 +68,6 @@ final class Witness {
     private final Machine[] machines;
     private final Findings findings;
     private final DotWitness dots;
-    private final MembershipWitness membership;
     private final HashTreeWitness trees;
     // By key hash.
     private final Map<Bytes, CausalContext> collected = new TreeMap<>();
@@ -86,17 +81,17 @@ final class Witness {
             int machines,
             int rescueQuorum,
             Bytes hashSeed,
-            Bytes clusterKey,
-            AgreedRing ring) {
+            AgreedRing ring,
+            DotWitness dots,
+            Findings findings) {
         this.ring = ring;
         this.rescueQuorum = rescueQuorum;
         this.world = world;
         this.history = history;
         this.situations = situations;
         this.hasher = new KeyHasher(hashSeed);
-        this.findings = new Findings(world);
-        this.dots = new DotWitness(world, history, situations, hasher, new ContextToken(clusterKey), findings);
-        this.membership = new MembershipWitness(situations, ring, findings);
+        this.findings = findings;
+        this.dots = dots;
         this.trees = new HashTreeWitness(new ObjectDigest(hashSeed), findings);
         this.machines = new Machine[machines + 1];
         for (int machine = 1; machine <= machines; machine++) {
@@ -104,12 +99,9 @@ final class Witness {
         }
     }
 
-    List<Violation> violations() {
-        return findings.violations();
-    }
-
-    Findings findings() {
-        return findings;
+    /** The name of a node in the history, which all clusters share. */
+    String nameOf(NodeId node) {
+        return findings.place() + node;
     }
 
     private static boolean sees(Key key) {
@@ -135,11 +127,6 @@ final class Witness {
         return dots.survivors(key, context.union(collected.getOrDefault(storageKey(key), CausalContext.EMPTY)));
     }
 
-    /** The knowledge about dots and contexts. */
-    DotWitness dots() {
-        return dots;
-    }
-
     KeyHash hash(Key key) {
         return hasher.hash(key);
     }
@@ -151,16 +138,6 @@ final class Witness {
     /** Records written so far, on all machines. */
     long recordsWritten() {
         return recordsWritten;
-    }
-
-    /** Observes the failure detector of a node. */
-    MembershipListener listener(SimProcess process) {
-        return membership.listener(process);
-    }
-
-    /** Observes a process with several loops. */
-    LoopWitness loopsOf(SimProcess process, SimDisk disk) {
-        return new LoopWitness(process, disk, findings);
     }
 
     /** Called before the batch becomes visible on that machine. */
@@ -191,7 +168,7 @@ final class Witness {
         if (before != null && process.storage().wasReadDamaged(at) && !(after != null && knowsAll(after, before))) {
             // Replaced by the records of others: from here on this copy guarantees nothing.
             history.destroyed(
-                    before.key().bytes().utf8(), process.name().toString(), rescueQuorum, world.now(), new BitSet());
+                    before.key().bytes().utf8(), nameOf(process.name()), rescueQuorum, world.now(), new BitSet());
             machine.acknowledged.remove(at);
             machine.owed.remove(at);
             machine.held.remove(at);
@@ -264,14 +241,14 @@ final class Witness {
         if (accountsFor(at, theirs, before.object().context())) {
             situations.happened(Situation.HINT_DELIVERED);
             if (copyToo) {
-                history.handedOver(key, process.name().toString(), owner.toString(), world.now());
+                history.handedOver(key, nameOf(process.name()), nameOf(owner), world.now());
             }
         } else if (hasCleared(owner.number(), at, before.object().context())
                 && wentOn(owner, before.key(), before.object().context())) {
             situations.happened(Situation.HINT_DELIVERED);
             NodeId successor = ring.successor(owner, before.key());
             if (copyToo && successor != null) {
-                history.handedOver(key, process.name().toString(), successor.toString(), world.now());
+                history.handedOver(key, nameOf(process.name()), nameOf(successor), world.now());
             }
         } else if (isReroutedFrom(process, before.key(), owner, member, after)) {
             situations.happened(Situation.HINT_REROUTED);
@@ -311,8 +288,7 @@ final class Witness {
         }
         NodeId successor = ring.successor(process.name(), record.key());
         if (record.hints().isEmpty() && successor != null && !successor.equals(process.name())) {
-            history.handedOver(
-                    record.key().bytes().utf8(), process.name().toString(), successor.toString(), world.now());
+            history.handedOver(record.key().bytes().utf8(), nameOf(process.name()), nameOf(successor), world.now());
         }
     }
 
@@ -345,7 +321,7 @@ final class Witness {
 
     /** A node was removed without its cooperation: data that only this node had is lost. */
     void removed(NodeId node, int consulted) {
-        history.removed(node.toString(), consulted, world.now());
+        history.removed(nameOf(node), consulted, world.now());
     }
 
     /** I9. */
@@ -483,7 +459,7 @@ final class Witness {
     }
 
     private boolean wasDestroyed(String key, NodeId node) {
-        return history.key(key).destroyed.stream().anyMatch(loss -> loss.node().equals(node.toString()));
+        return history.key(key).destroyed.stream().anyMatch(loss -> loss.node().equals(nameOf(node)));
     }
 
     /**
@@ -498,7 +474,7 @@ final class Witness {
         if (consulted == 0) {
             // An older image does not know that the node was recovering, for example because the former disk had been
             // empty.
-            history.consultsNobody(new NodeId(number).toString(), world.now());
+            history.consultsNobody(nameOf(new NodeId(number)), world.now());
         }
         for (Map.Entry<Bytes, StoredRecord> entry : machine.held.entrySet()) {
             Bytes bytes = disk.table(Table.DATA).get(entry.getKey());
@@ -510,7 +486,7 @@ final class Witness {
             if (!knows.union(knew).equals(knows)) {
                 history.destroyed(
                         key.bytes().utf8(),
-                        new NodeId(number).toString(),
+                        nameOf(new NodeId(number)),
                         consulted,
                         world.now(),
                         dots.survivors(key, knows));
@@ -564,17 +540,5 @@ final class Witness {
             all.addAll(machines[number].held.keySet());
         }
         return trees.difference(table, treesOfMachines, all, (owner, at) -> machines[owner.number()].held.get(at));
-    }
-
-    /**
-     * Whether the record of every key on this disk covers the first dot of that boot: then the node notices that its
-     * identity is old.
-     */
-    boolean wouldNotice(SimDisk disk, Actor formerSelf) {
-        Dot first = new Dot(formerSelf, 1);
-        return !disk.table(Table.DATA).isEmpty()
-                && disk.table(Table.DATA).values().stream()
-                        .allMatch(
-                                bytes -> codec.decode(bytes).object().context().covers(first));
     }
 }

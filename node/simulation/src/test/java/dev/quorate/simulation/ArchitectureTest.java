@@ -42,7 +42,7 @@ class ArchitectureTest {
     private static boolean isCommand(JavaClass type) {
         return isOrIsIn(type, SimCommand.class)
                 || isOrIsIn(type, GossipCommand.class)
-                || isOrIsIn(type, ClustersSimCommand.class);
+                || isOrIsIn(type, SweepCommand.class);
     }
 
     /** Real clients with threads of their own use the history as well. */

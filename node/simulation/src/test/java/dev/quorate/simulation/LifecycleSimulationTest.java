@@ -15,11 +15,8 @@ import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionRules;
 import dev.quorate.core.version.VersionedObject;
-import dev.quorate.simulation.LinkSimulation.LinkReport;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
@@ -36,13 +33,13 @@ class LifecycleSimulationTest {
 
     @Test
     void nothingDeletedReturnsAndTheTablesShrink() {
-        Map<String, Long> totals = new TreeMap<>();
+        Sweep sweep = new Sweep();
         for (long seed : seeds(SEEDS)) {
-            LinkReport report = new LifecycleSimulation(seed, new Subject()).run();
+            RunReport report = Simulation.run(LifecyclePlans.plan(seed), new Subject());
             assertThat(report.violations())
-                    .as(ClustersSimCommand.replay("lifecycle", seed))
+                    .as(new SimCommand.OfLifecycle().replay(report.plan()))
                     .isEmpty();
-            report.counters().forEach((name, total) -> totals.merge(name, total, Long::sum));
+            sweep.add(report);
         }
         if (runsAllSeeds()) {
             for (String counter : List.of(
@@ -55,15 +52,15 @@ class LifecycleSimulationTest {
                     "sim_conditional_writes_alone_total",
                     "sim_conditional_writes_contested_total",
                     "sim_buckets_dropped_total")) {
-                assertThat(totals.get(counter)).as(counter).isPositive();
+                assertThat(sweep.counter(counter)).as(counter).isPositive();
             }
         }
     }
 
     @Test
     void aSeedRunsTheSameWayTwice() {
-        assertThat(new LifecycleSimulation(7, new Subject()).run())
-                .isEqualTo(new LifecycleSimulation(7, new Subject()).run());
+        assertThat(Simulation.run(LifecyclePlans.plan(7), new Subject()).trace())
+                .isEqualTo(Simulation.run(LifecyclePlans.plan(7), new Subject()).trace());
     }
 
     static Stream<Arguments> mistakes() {
@@ -141,7 +138,7 @@ class LifecycleSimulationTest {
                 })));
     }
 
-    /** The general simulation and that of links have the same checks, in the seeds that run a {@link LifecycleWorkload}. */
+    /** The general simulation and that of links have the same checks, in the seeds in which values expire. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("commonMistakes")
     @PlantedMistake
@@ -153,8 +150,9 @@ class LifecycleSimulationTest {
                 seed -> caught.test(Simulation.run(crowdedPlan(seed), subject).violations()));
         CATCHING.find(
                 mistake + " (sim links)",
-                seed -> LinkSimulation.collects(seed)
-                        && caught.test(new LinkSimulation(seed, subject).run().violations()));
+                seed -> LinkPlans.collects(seed)
+                        && caught.test(
+                                Simulation.run(LinkPlans.plan(seed), subject).violations()));
     }
 
     /**
@@ -164,11 +162,13 @@ class LifecycleSimulationTest {
     private static Plan crowdedPlan(long seed) {
         return LongStream.iterate(seed * 1_000, next -> next + 1)
                 .mapToObj(PlanGenerator::plan)
-                .filter(plan -> plan.deployment().expires() && plan.setup().writeMode() == Mode.STRICT)
+                .filter(plan -> plan.first().deployment().expires()
+                        && plan.first().setup().writeMode() == Mode.STRICT)
                 .limit(10)
-                .max(Comparator.comparingDouble(plan ->
-                        (double) (plan.setup().latencyNanos() + plan.setup().syncNanos())
-                                / plan.setup().chaosNanos()))
+                .max(Comparator.comparingDouble(
+                        plan -> (double) (plan.first().setup().latencyNanos()
+                                        + plan.first().setup().syncNanos())
+                                / plan.first().setup().chaosNanos()))
                 .orElseThrow();
     }
 
@@ -216,11 +216,10 @@ class LifecycleSimulationTest {
     void aPlantedMistakeIsCaught(String mistake, String invariant, Subject subject) {
         long first = CATCHING.find(
                 mistake,
-                seed -> new LifecycleSimulation(seed, subject)
-                        .run().violations().stream()
-                                .anyMatch(violation -> violation.invariant().equals(invariant)));
+                seed -> Simulation.run(LifecyclePlans.plan(seed), subject).violations().stream()
+                        .anyMatch(violation -> violation.invariant().equals(invariant)));
 
-        assertThat(new LifecycleSimulation(first, new Subject()).run().violations())
+        assertThat(Simulation.run(LifecyclePlans.plan(first), new Subject()).violations())
                 .as("seed %d without the mistake", first)
                 .isEmpty();
     }

@@ -12,16 +12,13 @@ import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.ReplicaTable;
-import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.Sibling;
+import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionedObject;
-import dev.quorate.simulation.LinkSimulation.LinkReport;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -35,13 +32,13 @@ class LinkSimulationTest {
 
     @Test
     void linkedClustersBecomeEqualAndLoseNothing() {
-        Map<String, Long> totals = new TreeMap<>();
+        Sweep sweep = new Sweep();
         for (long seed : seeds(SEEDS)) {
-            LinkReport report = new LinkSimulation(seed, new Subject()).run();
+            RunReport report = Simulation.run(LinkPlans.plan(seed), new Subject());
             assertThat(report.violations())
-                    .as(ClustersSimCommand.replay("links", seed))
+                    .as(new SimCommand.OfLinks().replay(report.plan()))
                     .isEmpty();
-            report.counters().forEach((name, total) -> totals.merge(name, total, Long::sum));
+            sweep.add(report);
         }
         if (runsAllSeeds()) {
             for (String counter : List.of(
@@ -52,37 +49,32 @@ class LinkSimulationTest {
                     "sim_touches_total",
                     "sim_conditional_writes_alone_total",
                     "transfers_handed_over_total")) {
-                assertThat(totals.get(counter)).as(counter).isPositive();
+                assertThat(sweep.counter(counter)).as(counter).isPositive();
             }
         }
     }
 
     @Test
     void aSeedRunsTheSameWayTwice() {
-        assertThat(new LinkSimulation(7, new Subject()).run()).isEqualTo(new LinkSimulation(7, new Subject()).run());
+        assertThat(Simulation.run(LinkPlans.plan(7), new Subject()).trace())
+                .isEqualTo(Simulation.run(LinkPlans.plan(7), new Subject()).trace());
     }
 
     static Stream<Arguments> mistakes() {
         return Stream.of(
-                arguments("L1 two clusters mint the same dots", LinkSimulation.LOST, new LinkRules() {
-                    @Override
-                    public int clusterInDots(int clusterNumber) {
-                        return 1;
-                    }
-                }),
-                arguments("L2 the mark has a batch of its own", LinkSimulation.UNMARKED, new LinkRules() {
+                arguments("L2 the mark has a batch of its own", Violation.UNMARKED, new LinkRules() {
                     @Override
                     public boolean marksWithRecord() {
                         return false;
                     }
                 }),
-                arguments("L3 any acknowledgement removes the mark", LinkSimulation.UNMARKED, new LinkRules() {
+                arguments("L3 any acknowledgement removes the mark", Violation.UNMARKED, new LinkRules() {
                     @Override
                     public boolean markStays(boolean markedSinceRead) {
                         return false;
                     }
                 }),
-                arguments("L4 only the newest sibling is sent", LinkSimulation.LOST, new LinkRules() {
+                arguments("L4 only the newest sibling is sent", "I1", new LinkRules() {
                     @Override
                     public VersionedObject toSend(VersionedObject held) {
                         return VersionedObject.of(
@@ -91,26 +83,26 @@ class LinkSimulationTest {
                                         .toList());
                     }
                 }),
-                arguments("L5 one owner acknowledges alone", LinkSimulation.NOT_DURABLE, new LinkRules() {
+                arguments("L5 one owner acknowledges alone", Violation.NOT_DURABLE, new LinkRules() {
                     @Override
                     public int ownersFor(Bucket bucket) {
                         return 1;
                     }
                 }),
-                arguments("L6 the receiver mints dots", LinkSimulation.RETURNED, new MintingReceiver()),
-                arguments("L7 merges are marked too", LinkSimulation.ENDLESS, new LinkRules() {
+                arguments("L6 the receiver mints dots", "I12", new MintingReceiver()),
+                arguments("L7 merges are marked too", Violation.ENDLESS, new LinkRules() {
                     @Override
                     public boolean marksMerges() {
                         return true;
                     }
                 }),
-                arguments("L8 a bucket with another dictionary is carried", LinkSimulation.GARBLED, new LinkRules() {
+                arguments("L8 a bucket with another dictionary is carried", Violation.GARBLED, new LinkRules() {
                     @Override
                     public boolean carries(long own, long theirs) {
                         return true;
                     }
                 }),
-                arguments("L9 the clusters are not compared", LinkSimulation.DIFFERENT, new LinkRules() {
+                arguments("L9 the clusters are not compared", Violation.DIFFERENT, new LinkRules() {
                     @Override
                     public boolean compares() {
                         return false;
@@ -141,18 +133,54 @@ class LinkSimulationTest {
     @MethodSource("mistakes")
     @PlantedMistake
     void aPlantedMistakeIsCaught(String mistake, String invariant, LinkRules wrong) {
-        Subject subject = new Subject() {
+        assertCaught(mistake, invariant, seed -> Simulation.run(LinkPlans.plan(seed), with(wrong)));
+    }
+
+    static Subject with(LinkRules links) {
+        return new Subject() {
             @Override
             public SafetyRules rules(Metrics metrics) {
                 return new SafetyRules(super.rules(metrics).versions()) {
                     @Override
                     public LinkRules links() {
-                        return wrong;
+                        return links;
                     }
                 };
             }
         };
-        assertCaught(mistake, invariant, seed -> new LinkSimulation(seed, subject).run());
+    }
+
+    @Test
+    @PlantedMistake
+    void onlyTheNumberOfTheClusterTellsDotsApartWhenBootNumbersAreEqual() {
+        Subject wrong = with(new LinkRules() {
+            @Override
+            public int clusterInDots(int clusterNumber) {
+                return 1;
+            }
+        });
+        long caught = assertCaught(
+                "L1 two clusters mint the same dots",
+                "I8",
+                seed -> Simulation.run(LinkPlans.plan(seed), withEqualFirstBoots(wrong)));
+
+        assertThat(Simulation.run(LinkPlans.plan(caught), withEqualFirstBoots(new Subject()))
+                        .violations())
+                .isEmpty();
+    }
+
+    private static Subject withEqualFirstBoots(Subject subject) {
+        return new Subject() {
+            @Override
+            public SafetyRules rules(Metrics metrics) {
+                return subject.rules(metrics);
+            }
+
+            @Override
+            public long boot(Start start) {
+                return start.last() == 0 && !start.diskReplaced() ? 1L << 32 : start.fresh();
+            }
+        };
     }
 
     /** The mistake is a collector that asks only the owners in its own cluster. */
@@ -161,24 +189,44 @@ class LinkSimulationTest {
     void aClusterThatCollectsTombstonesAloneIsCaught() {
         assertCaught(
                 "L10 one cluster collects alone",
-                LinkSimulation.RETURNED,
-                seed -> new LinkSimulation(seed, new Subject()).run(LinkSimulationTest::collect));
+                "I12",
+                seed -> Simulation.run(LinkPlans.plan(seed).plus(new LoneCollection(List.of(1))), new Subject()));
     }
 
-    private static void collect(LinkedCluster cluster) {
-        if (cluster.serving().size() < cluster.settings().nodes()) {
+    /** Each step is the number of a cluster that removes its tombstones just before the faults are healed. */
+    private record LoneCollection(List<Integer> steps) implements Workload<Integer> {
+        @Override
+        public LoneCollection withSteps(List<Integer> fewer) {
+            return new LoneCollection(fewer);
+        }
+
+        @Override
+        public Clients start(Stage stage) {
+            return new Clients() {
+                @Override
+                public void beforeHealing() {
+                    steps.forEach(number -> collect(stage.fleet().cluster(number)));
+                }
+            };
+        }
+    }
+
+    private static void collect(SimCluster cluster) {
+        if (cluster.serving().size() < cluster.machineCount()) {
             return;
         }
-        List<KeyHash> deleted = cluster.serving().get(0).storage().content(Table.DATA).keySet().stream()
-                .map(KeyHash::fromBytes)
-                .filter(hash -> cluster.replicas(hash)
+        List<KeyHash> deleted = cluster.records()
+                .map(StoredRecord::key)
+                .distinct()
+                .filter(key -> cluster.replicas(key)
                         .allMatch(siblings ->
                                 !siblings.isEmpty() && siblings.stream().noneMatch(Sibling::isValue)))
+                .map(cluster.ring()::hash)
                 .toList();
         cluster.serving().forEach(process -> deleted.forEach(hash -> remove(process, hash)));
     }
 
-    private static void remove(LinkedProcess process, KeyHash hash) {
+    private static void remove(SimProcess process, KeyHash hash) {
         int loop = process.core().shards().get(0).replica().range().loopOf(hash);
         ReplicaTable records = process.core().shards().get(loop).replica().records();
         process.loop()
@@ -192,11 +240,15 @@ class LinkSimulationTest {
                 }));
     }
 
-    private static void assertCaught(String mistake, String invariant, LongFunction<LinkReport> simulation) {
-        CatchingSeeds.of(LinkSimulationTest.class)
+    private static long assertCaught(String mistake, String invariant, LongFunction<RunReport> simulation) {
+        long caught = CatchingSeeds.of(LinkSimulationTest.class)
                 .find(
                         mistake,
                         seed -> simulation.apply(seed).violations().stream()
                                 .anyMatch(violation -> violation.invariant().equals(invariant)));
+        assertThat(Simulation.run(LinkPlans.plan(caught), new Subject()).violations())
+                .as("seed %d without the mistake", caught)
+                .isEmpty();
+        return caught;
     }
 }

@@ -2,28 +2,22 @@ package dev.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.link.LinkStatus;
 import dev.quorate.core.link.LinkStatus.Condition;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
-import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.Mode;
-import dev.quorate.core.model.NodeId;
-import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.Member;
-import dev.quorate.core.ring.RingState;
-import dev.quorate.core.ring.SlotAllocator;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.Sibling;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
@@ -36,14 +30,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two clusters of three nodes with the times of production, one scenario at a time. */
 class LinkedClustersTest {
+    private static final long MILLI = 1_000_000;
+
     private final SimWorld world = new SimWorld(3);
-    private final SimMetrics metrics = new SimMetrics();
     private final Findings findings = new Findings(world);
-    private final List<LinkedCluster> clusters = new ArrayList<>();
-    private final SimLines lines = new SimLines(world, clusters, findings);
-    private final LinkFaults operator = new LinkFaults(world, clusters, lines, true);
-    private LinkedCluster east;
-    private LinkedCluster west;
+    private SimMetrics metrics;
+    private SimLines lines;
+    private SimCluster east;
+    private SimCluster west;
 
     @AfterEach
     void nothingWasAcknowledgedTooEarly() {
@@ -89,7 +83,7 @@ class LinkedClustersTest {
         pass(20);
         assertThat(metrics.total("link_marks_evicted_total")).isPositive();
         assertThat(waiting()).isEqualTo(9000);
-        east.crash(1);
+        east.kill(1);
         east.heal();
         pass(2);
         assertThat(waiting()).isEqualTo(9000);
@@ -120,13 +114,13 @@ class LinkedClustersTest {
     @Test
     void aKeyWaitsAndIsNamedWhileTooFewOfItsOwnersRun() {
         linked(LinkConfig.DEFAULTS);
-        west.crash(2);
-        west.crash(3);
+        west.kill(2);
+        west.kill(3);
         put(0, "k");
         pass(5);
         assertThat(status().flatMap(link -> link.sending().stuck().stream()))
                 .containsExactly(new LinkStatus.StuckKey(
-                        "shared", Bytes.utf8("k"), "too few of its replicas in c1 are reachable"));
+                        Bucket.DEFAULT_NAME, Bytes.utf8("k"), "too few of its replicas in c2 are reachable"));
         west.heal();
         pass(20);
         assertThat(arrived("k")).isTrue();
@@ -137,10 +131,11 @@ class LinkedClustersTest {
     @ValueSource(ints = {1, 2, 3})
     void aNodeThatIsCutOffFromItsOwnClusterIsAvoided(int machine) {
         linked(LinkConfig.DEFAULTS);
-        west.isolate(machine);
+        west.healAllBut(List.of(machine), false);
         putKeys(0, 10);
         pass(180);
-        assertThat(waiting()).isZero();
+
+        assertThat(waiting()).as("%s", status().toList()).isZero();
     }
 
     @Test
@@ -149,6 +144,7 @@ class LinkedClustersTest {
         cut();
         putKeys(0, 100);
         pass(1);
+        east.kill(1);
         east.wipe(1);
         east.heal();
         pass(60);
@@ -176,24 +172,25 @@ class LinkedClustersTest {
         cut();
         putKeys(0, 20);
         pass(1);
+        east.kill(1);
         east.wipe(1);
-        west.crash(2);
-        west.crash(3);
+        west.kill(2);
+        west.kill(3);
         lines.heal();
         pass(10);
         assertThat(waiting()).isZero();
         assertThat(status())
                 .anyMatch(link -> link.comparing().active()
-                        && link.reason().endsWith("c1 has replicas that are down or recovering"));
+                        && link.reason().endsWith("c2 has replicas that are down or recovering"));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void aNodeThatMissedTheLinkIsAvoided(int machine) {
         found(LinkConfig.DEFAULTS);
-        IntStream.of(0, 0, 1).forEach(here -> stepTowardsLink(here, 1 - here));
-        west.isolate(machine);
-        IntStream.range(0, 10).forEach(attempt -> stepTowardsLink(1, 0));
+        Stream.of(east, east, west).forEach(this::stepTowardsLink);
+        west.healAllBut(List.of(machine), false);
+        IntStream.range(0, 10).forEach(attempt -> stepTowardsLink(west));
         pass(400);
         assertThat(status().map(LinkStatus::condition)).containsOnly(Condition.UP);
     }
@@ -205,7 +202,7 @@ class LinkedClustersTest {
         putKeys(0, 3000);
         pass(1);
         assertThat(east.serving().get(0).storage().content(Table.MARKS)).hasSize(3000);
-        east.onAny(process -> process.core().whole().topology().removeLink("c1", Duration.ofSeconds(1), done -> {}));
+        east.onAny(process -> process.core().whole().topology().removeLink("c2", Duration.ofSeconds(1), done -> {}));
         pass(2);
         put(0, "later");
         pass(1);
@@ -218,57 +215,87 @@ class LinkedClustersTest {
     void theStatusNamesEachStepUntilOldDataHasArrived() {
         found(LinkConfig.DEFAULTS);
         putKeys(0, 20);
-        stepTowardsLink(0, 1);
-        stepTowardsLink(0, 1);
-        assertThat(status().map(LinkStatus::reason)).containsOnly("c1 has level 1: run kvctl cluster upgrade there");
-        stepTowardsLink(1, 0);
+        stepTowardsLink(east);
+        stepTowardsLink(east);
+        assertThat(status().map(LinkStatus::reason)).containsOnly("c2 has level 1: run kvctl cluster upgrade there");
+        stepTowardsLink(west);
         assertThat(status().map(LinkStatus::reason))
-                .containsOnly("c1 has no link to this cluster: run kvctl link add there");
-        stepTowardsLink(1, 0);
+                .containsOnly("c2 has no link to this cluster: run kvctl link add there");
+        stepTowardsLink(west);
         assertThat(status().map(LinkStatus::condition)).contains(Condition.COPYING);
         pass(10);
         assertThat(status().map(LinkStatus::condition)).containsOnly(Condition.UP);
         assertThat(arrivedOf(20)).isEqualTo(20);
         assertThat(status().map(link -> link.skippedBuckets().toString()))
-                .containsOnly("{regional=c1 has another name, dictionary or longest life for bucket id 2}");
+                .containsOnly("{regional=c2 has another name, dictionary or longest life for bucket id 2}");
     }
 
     private void found(LinkConfig config) {
-        List<Member> members = IntStream.rangeClosed(1, 3)
-                .mapToObj(node -> new Member(new NodeId(node), 1, "dc", "rack", "host" + node))
-                .toList();
-        for (int number = 0; number < 2; number++) {
-            List<Bucket> buckets = List.of(
-                    new Bucket(LinkedSettings.SHARED, 1, 3, 2, 2, Bucket.BlindWrites.OVERWRITE_SEEN),
-                    LinkedSettings.bucket(LinkedSettings.REGIONAL, 2, 3, Mode.STRICT, number));
-            RingState ring = RingState.of(SlotAllocator.initial(members, 3, 3 + 3 * number));
-            clusters.add(new LinkedCluster(
-                    world,
-                    new LinkedSettings(number, ring, buckets, config, LifecycleConfig.DEFAULTS),
-                    new Subject(),
-                    metrics,
-                    lines));
+        Fleet fleet = new Fleet(
+                world,
+                List.of(cluster(1, config), cluster(2, config)),
+                new LinkSpec(LinkSpec.Shape.MESH, false, false, 20 * MILLI, 0),
+                cluster -> new RegionalWorkload(List.of()).buckets(cluster, 2),
+                new Subject());
+        metrics = fleet.metrics();
+        lines = fleet.lines();
+        east = fleet.cluster(1);
+        west = fleet.cluster(2);
+        for (SimCluster cluster : fleet.clusters()) {
+            cluster.observe(new LinkWitness(cluster, findings));
+            cluster.startAll();
         }
-        east = clusters.get(0);
-        west = clusters.get(1);
-        operator.heal();
         pass(5);
+    }
+
+    /** The two clusters have different numbers of slots. */
+    private static ClusterSpec cluster(int number, LinkConfig links) {
+        Setup setup = new Setup(
+                number,
+                3,
+                3,
+                2,
+                2,
+                3 * number,
+                1,
+                1,
+                Bucket.BlindWrites.OVERWRITE_SEEN,
+                MILLI,
+                false,
+                2 * MILLI,
+                0,
+                MILLI,
+                Deployment.SKEW_MILLIS,
+                0,
+                20 * MILLI,
+                0.1,
+                32,
+                0,
+                0,
+                false,
+                Mode.STRICT,
+                Mode.STRICT,
+                Bucket.Repair.ASYNC,
+                1 << 20,
+                3);
+        Tuning tuning = new Tuning(links, Tuning.DEFAULTS.floorInterval(), AntiEntropyConfig.DEFAULTS.interval());
+        return new ClusterSpec(number, setup, Deployment.PLAIN, tuning, 1, List.of(), List.of());
     }
 
     private void linked(LinkConfig config) {
         found(config);
-        IntStream.of(0, 0, 1, 1).forEach(here -> stepTowardsLink(here, 1 - here));
+        Stream.of(east, east, west, west).forEach(this::stepTowardsLink);
         pass(5);
         assertThat(status().map(LinkStatus::condition)).containsOnly(Condition.UP);
     }
 
-    private void stepTowardsLink(int here, int there) {
-        operator.link(here, there);
+    private void stepTowardsLink(SimCluster here) {
+        here.stepTowardsLink((here == east ? west : east).number());
         pass(1);
     }
 
     private void cut() {
-        lines.cut(0, 1, true);
+        lines.cut(1, 2, true);
         pass(1);
     }
 
@@ -281,9 +308,9 @@ class LinkedClustersTest {
     }
 
     private void put(int node, String key) {
-        LinkedProcess process = east.serving().get(node);
+        SimProcess process = east.serving().get(node);
         ClientWrite put = new ClientWrite(
-                LinkedSettings.SHARED,
+                Bucket.DEFAULT_NAME,
                 Bytes.utf8(key),
                 Bytes.utf8("value"),
                 Bytes.EMPTY,
@@ -304,8 +331,8 @@ class LinkedClustersTest {
 
     /** Whether all six replicas have the same value. */
     private boolean arrived(String key) {
-        KeyHash hash = LinkedSettings.HASHER.hash(new Key(1, Bytes.utf8(key)));
-        List<List<Sibling>> versions = Stream.concat(east.replicas(hash), west.replicas(hash))
+        Key stored = new Key(1, Bytes.utf8(key));
+        List<List<Sibling>> versions = Stream.concat(east.replicas(stored), west.replicas(stored))
                 .distinct()
                 .toList();
         return versions.size() == 1 && versions.get(0).size() == 1;

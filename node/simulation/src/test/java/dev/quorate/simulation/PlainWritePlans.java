@@ -14,9 +14,9 @@ final class PlainWritePlans {
     static Plan plan(long seed) {
         for (long candidate = seed * CANDIDATES; ; candidate++) {
             Plan plan = PlanGenerator.plan(candidate, seed % 2 == 0 ? 4 : 1);
-            if (plan.setup().n() > 1
-                    && plan.setup().blindWrites() == Bucket.BlindWrites.OVERWRITE_SEEN
-                    && plan.deployment().level() >= Feature.CONDITIONS.level()) {
+            if (plan.first().setup().n() > 1
+                    && plan.first().setup().blindWrites() == Bucket.BlindWrites.OVERWRITE_SEEN
+                    && plan.first().deployment().level() >= Feature.CONDITIONS.level()) {
                 return withPlainWrites(plan, SimRandom.fork(seed, "plain writes", 0));
             }
         }
@@ -30,9 +30,12 @@ final class PlainWritePlans {
                 ClientOp.Action.BLIND_PUT,
                 ClientOp.Action.BLIND_PUT,
                 random.chance(0.5) ? ClientOp.Action.BLIND_PUT : ClientOp.Action.BLIND_DELETE);
-        return plan.withOperations(plan.operations().stream()
-                .map(operation -> as(random.pick(kinds), operation))
-                .toList());
+        KeyValueWorkload usual = (KeyValueWorkload) plan.workloads().get(0);
+        return plan.withWorkload(
+                0,
+                usual.withSteps(usual.steps().stream()
+                        .map(operation -> as(random.pick(kinds), operation))
+                        .toList()));
     }
 
     private static ClientOp as(ClientOp.Action kind, ClientOp usual) {
@@ -50,6 +53,8 @@ final class PlainWritePlans {
                 usual.retry(),
                 usual.returnSiblings(),
                 usual.timeoutNanos(),
-                usual.pick());
+                usual.pick(),
+                usual.readIn(),
+                usual.writeIn());
     }
 }

@@ -9,7 +9,6 @@ import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.ring.Bucket;
 import java.time.Duration;
-import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,8 +31,8 @@ class RecoveryTimeTest {
     }
 
     private static final class Copying {
-        private final SimWorld world = new SimWorld(1);
-        private final SimMetrics metrics = new SimMetrics();
+        private final SimWorld world;
+        private final SimMetrics metrics;
         private final SimCluster cluster;
         private final Bytes value;
         private int written;
@@ -69,13 +68,10 @@ class RecoveryTimeTest {
                     Bucket.Repair.ASYNC,
                     1 << 20,
                     3);
-            cluster = new SimCluster(
-                    world,
-                    new Plan(setup, List.of(), List.of()),
-                    new Subject(),
-                    new History(History.Evidence.BLACK_BOX, 3),
-                    metrics,
-                    new Situations());
+            Fleet fleet = Fleet.of(ClusterSpec.of(setup), new Subject());
+            world = fleet.world();
+            metrics = fleet.metrics();
+            cluster = fleet.first();
         }
 
         void takesNoLongerThanItMust(int keys) {

@@ -131,8 +131,9 @@ class RegressionSimulationTest {
         }
         Fault rolledBack = new Fault(0, Fault.Kind.IDENTITY_ROLLED_BACK, 700 * MILLI, 100 * MILLI, 1, 2, 0, 0.5, 0);
 
-        RunReport report =
-                Simulation.run(new Plan(setup(1, 1, 1_000 * MILLI), operations, List.of(rolledBack)), new Subject());
+        RunReport report = Simulation.run(
+                Plan.of(ClusterSpec.of(setup(1, 1, 1_000 * MILLI)).withFaults(List.of(rolledBack)), operations),
+                new Subject());
 
         assertThat(report.violations()).isEmpty();
         assertThat(report.situations().count(Situation.BOOT_RENEWED)).isEqualTo(1);
@@ -155,7 +156,7 @@ class RegressionSimulationTest {
                 operation(2, 620 * MILLI, 1, ClientOp.Action.GET, 3, 1, ClientOp.Retry.NEVER, 300 * MILLI));
         Setup setup = setup(1, 1, 3_000 * MILLI);
 
-        RunReport report = Simulation.run(new Plan(setup, operations, faults), new Subject());
+        RunReport report = Simulation.run(Plan.of(ClusterSpec.of(setup).withFaults(faults), operations), new Subject());
 
         assertThat(report.violations()).isEmpty();
         assertThat(report.situations().count(Situation.DAMAGED_RECORD_RESCUED)).isEqualTo(1);
@@ -262,7 +263,7 @@ class RegressionSimulationTest {
             ClientOp.Retry retry,
             long timeoutNanos) {
         return new ClientOp(
-                number, atNanos, client, 0, kind, node, node, 2, 2, attempts, retry, false, timeoutNanos, 0);
+                number, atNanos, client, 0, kind, node, node, 2, 2, attempts, retry, false, timeoutNanos, 0, 1, 1);
     }
 
     /** Three replicas, quorums of two, no special settings. */

@@ -243,7 +243,9 @@ class RiakTracesTest {
                         ClientOp.Retry.SAME_BOOT,
                         false,
                         1_000_000_000,
-                        0));
+                        0,
+                        1,
+                        1));
             }
             List<Fault> faults = new ArrayList<>();
             for (int number = 0; number < 8; number++) {
@@ -258,7 +260,8 @@ class RiakTracesTest {
                         random.nextDouble(),
                         random.nextInt(1 << 20)));
             }
-            RunReport report = Simulation.run(new Plan(setup, operations, faults), new Subject());
+            RunReport report =
+                    Simulation.run(Plan.of(ClusterSpec.of(setup).withFaults(faults), operations), new Subject());
 
             assertThat(report.violations()).as("seed %d", seed).isEmpty();
             assertThat(report.situations().count(Situation.FORWARDED)).isPositive();

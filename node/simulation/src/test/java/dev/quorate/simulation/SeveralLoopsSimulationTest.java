@@ -158,7 +158,9 @@ class SeveralLoopsSimulationTest {
         Map<String, Long> counters = new TreeMap<>();
         for (long seed : seeds(SEEDS)) {
             RunReport report = run(seed, new Subject());
-            assertThat(report.violations()).as(SimCommand.replay(report.plan())).isEmpty();
+            assertThat(report.violations())
+                    .as(new SimCommand().replay(report.plan()))
+                    .isEmpty();
             report.counters().forEach((name, count) -> counters.merge(name, count, Long::sum));
         }
         if (runsAllSeeds()) {

@@ -2,6 +2,8 @@ package dev.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.replica.LinkRules;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -18,8 +20,30 @@ class ShrinkerTest {
         Plan smallest = new Shrinker(ShrinkerTest::stillFails).shrink(failing);
 
         assertThat(stillFails(smallest)).isTrue();
-        assertThat(smallest.operations()).hasSizeBetween(2, 5);
-        assertThat(smallest.faults()).hasSizeLessThanOrEqualTo(1);
+        assertThat(smallest.workloads().get(0).steps()).hasSizeBetween(2, 5);
+        assertThat(smallest.first().faults()).hasSizeLessThanOrEqualTo(1);
+    }
+
+    @Test
+    void reducesEveryClusterAndEveryWorkload() {
+        Subject subject = LinkSimulationTest.with(new LinkRules() {
+            @Override
+            public boolean carries(long own, long theirs) {
+                return true;
+            }
+        });
+        Predicate<Plan> fails =
+                plan -> Simulation.run(plan, subject).invariants().contains(Violation.GARBLED);
+        Plan failing = LongStream.rangeClosed(1, 50)
+                .mapToObj(LinkPlans::plan)
+                .filter(fails)
+                .findFirst()
+                .orElseThrow();
+
+        Plan smallest = new Shrinker(fails).shrink(failing);
+
+        assertThat(smallest.size()).isEqualTo(1);
+        assertThat(smallest.describe()).contains("cluster c2", "RegionalWorkload\n  Moment[");
     }
 
     private static boolean stillFails(Plan plan) {

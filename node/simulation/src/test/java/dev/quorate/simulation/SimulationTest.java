@@ -27,8 +27,8 @@ class SimulationTest {
             RunReport report = Simulation.run(plan, new Subject());
             sweep.add(report);
             if (report.failed()) {
-                broken.add("seed " + plan.setup().seed() + ": "
-                        + report.violations().get(0) + "\n  replay: " + SimCommand.replay(report.plan()));
+                broken.add("seed " + plan.seed() + ": " + report.violations().get(0) + "\n  replay: "
+                        + new SimCommand().replay(report.plan()));
             }
         }
 
@@ -50,7 +50,8 @@ class SimulationTest {
     @Test
     void aThirdOfThePlansMixesTwoReleases() {
         assertThat(LongStream.rangeClosed(1, 1_500)
-                        .filter(seed -> PlanGenerator.plan(seed).deployment().formerRelease() != 0)
+                        .filter(seed ->
+                                PlanGenerator.plan(seed).first().deployment().formerRelease() != 0)
                         .count())
                 .isBetween(450L, 550L);
     }
@@ -58,7 +59,7 @@ class SimulationTest {
     @Test
     void upgradesBeginAtTheFirstLevelAndAtThePreviousOne() {
         assertThat(LongStream.rangeClosed(1, 300)
-                        .mapToObj(seed -> PlanGenerator.plan(seed).deployment())
+                        .mapToObj(seed -> PlanGenerator.plan(seed).first().deployment())
                         .filter(deployment -> deployment.formerRelease() != 0)
                         .collect(Collectors.groupingBy(Deployment::level, Collectors.counting())))
                 .containsOnlyKeys(Feature.FIRST_LEVEL, Feature.LATEST_LEVEL - 1)

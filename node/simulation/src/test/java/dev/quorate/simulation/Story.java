@@ -38,24 +38,18 @@ final class Story {
 
     private final SimWorld world;
     private final SimCluster cluster;
-    private final SimMetrics metrics = new SimMetrics();
+    private final SimMetrics metrics;
     private final int r;
     private final int w;
     private Mode mode = Mode.STRICT;
 
     private Story(Setup setup, int mostLoops, Subject subject) {
-        this.world = new SimWorld(setup.seed());
+        Fleet fleet = Fleet.of(ClusterSpec.of(setup).withLoops(mostLoops), subject);
+        this.world = fleet.world();
+        this.metrics = fleet.metrics();
         this.r = setup.r();
         this.w = setup.w();
-        History history = new History(History.Evidence.BLACK_BOX, setup.n());
-        Plan plan = new Plan(setup, List.of(), List.of());
-        this.cluster = new SimCluster(
-                world,
-                mostLoops == 1 ? plan : PlanGenerator.withLoops(plan, mostLoops),
-                subject,
-                history,
-                metrics,
-                new Situations());
+        this.cluster = fleet.first();
         cluster.startAll();
         settle(1_000);
     }
@@ -131,7 +125,7 @@ final class Story {
     List<Integer> holders() {
         List<Integer> holders = new ArrayList<>();
         cluster.contents().forEach((number, records) -> {
-            if (records.containsKey(cluster.witness().storageKey(key()))) {
+            if (records.containsKey(cluster.ring().hash(key()).toBytes())) {
                 holders.add(number);
             }
         });
@@ -248,7 +242,7 @@ final class Story {
             throw new IllegalStateException("n" + node + " is not running");
         }
         if (damaged) {
-            process.storage().damage(cluster.witness().storageKey(key()));
+            process.storage().damage(cluster.ring().hash(key()).toBytes());
         } else {
             process.storage().undamage();
         }

@@ -15,6 +15,7 @@ import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.CausalContext;
+import dev.quorate.core.version.ContextToken;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.Sibling;
@@ -37,10 +38,17 @@ class WitnessTest {
 
     private final SimWorld world = new SimWorld(1);
     private final History history = new History(Evidence.WHITE_BOX, 3);
-    private final AgreedRing ring =
-            new AgreedRing(RING, new KeyHasher(Bytes.owning(new byte[16])), 2, violation -> {}, removed -> {});
-    private final Witness witness = new Witness(
-            world, history, new Situations(), 3, 2, Bytes.owning(new byte[16]), Bytes.owning(new byte[32]), ring);
+    private final AgreedRing ring = new AgreedRing(RING, new KeyHasher(Bytes.owning(new byte[16])), 2, removed -> {});
+    private final Findings findings = new Findings(world);
+    private final DotWitness dots = new DotWitness(
+            world,
+            history,
+            new Situations(),
+            new KeyHasher(Bytes.owning(new byte[16])),
+            new ContextToken(Bytes.owning(new byte[32])),
+            findings);
+    private final Witness witness =
+            new Witness(world, history, new Situations(), 3, 2, Bytes.owning(new byte[16]), ring, dots, findings);
     private final SimDisk disk = new SimDisk();
     private final SimProcess n1 = process(1);
     private final SimProcess n3 = process(3);
@@ -51,7 +59,7 @@ class WitnessTest {
         commit(record(1, a));
         tells(record(1, a).object());
 
-        assertThat(witness.violations()).isEmpty();
+        assertThat(findings.violations()).isEmpty();
     }
 
     @Test
@@ -110,7 +118,7 @@ class WitnessTest {
         assertThat(witness.diskReplaced(1, disk, 0)).isTrue();
         witness.restarting(1, disk);
 
-        assertThat(witness.violations()).isEmpty();
+        assertThat(findings.violations()).isEmpty();
         assertThat(history.key("key").destroyed).hasSize(1);
     }
 
@@ -122,7 +130,7 @@ class WitnessTest {
         assertThat(witness.diskReplaced(1, disk, 0)).isFalse();
         witness.restarting(1, disk);
 
-        assertThat(witness.violations()).isEmpty();
+        assertThat(findings.violations()).isEmpty();
         assertThat(history.key("key").destroyed).isEmpty();
     }
 
@@ -133,7 +141,7 @@ class WitnessTest {
         commit(process(2), record(1, a));
         remove(n3);
 
-        assertThat(witness.violations()).isEmpty();
+        assertThat(findings.violations()).isEmpty();
         assertThat(history.key("key").handedOver).hasSize(1);
     }
 
@@ -182,7 +190,7 @@ class WitnessTest {
         remove(n1);
         answer(record(1, a));
 
-        assertThat(witness.violations()).isEmpty();
+        assertThat(findings.violations()).isEmpty();
         assertThat(history.key("key").handedOver).extracting(move -> move.to()).containsExactly("n3");
     }
 
@@ -200,7 +208,7 @@ class WitnessTest {
         commit(record(1, a));
         n3ReplacesN1();
         remove(n1);
-        assertThat(witness.violations()).isEmpty();
+        assertThat(findings.violations()).isEmpty();
 
         answer(record(1, a));
 
@@ -210,9 +218,8 @@ class WitnessTest {
     /** Afterwards n3 comes after the other owner in the row: the positions do not show which owner replaced which. */
     private void n3ReplacesN1() {
         RingState taken = RING.edit().setOwner(0, 0, new NodeId(3)).build();
-        ring.adopted(new NodeId(3), taken);
+        ring.adopted(taken);
         ring.adopted(
-                new NodeId(3),
                 taken.edit().prefer(0, List.of(new NodeId(2), new NodeId(3))).build());
     }
 
@@ -274,7 +281,7 @@ class WitnessTest {
                 new SimStorage.Character(1_000, 0, 1_000),
                 machine,
                 batch -> {});
-        return new SimProcess(machine, new NodeId(machine), 7, loop, storage, witness);
+        return new SimProcess(machine, new NodeId(machine), 7, loop, storage, ClusterObserver.NONE);
     }
 
     private static Member member(int number) {
@@ -282,6 +289,6 @@ class WitnessTest {
     }
 
     private List<String> invariants() {
-        return witness.violations().stream().map(Violation::invariant).toList();
+        return findings.violations().stream().map(Violation::invariant).toList();
     }
 }

@@ -1,0 +1,19 @@
+package dev.quorate.simulation;
+
+import java.util.List;
+
+/** The parts of a run that its workloads share. */
+public record Stage(Fleet fleet, Checks checks, Settling settling, ApiCalls calls) {
+    SimWorld world() {
+        return fleet.world();
+    }
+
+    Findings findings() {
+        return checks.findings();
+    }
+
+    /** Runs the action at each of these moments. */
+    void schedule(List<Moment> moments, Runnable action) {
+        moments.forEach(moment -> calls.later(moment.atNanos(), action));
+    }
+}
