@@ -3,8 +3,8 @@ package dev.quorate.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.quorate.simulation.HistoryChecker;
-import dev.quorate.simulation.Violation;
+import dev.quorate.simulation.check.HistoryChecker;
+import dev.quorate.simulation.check.Violation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,9 @@
 package dev.quorate.simulation;
 
+import dev.quorate.simulation.check.Violation;
+import dev.quorate.simulation.plan.Plan;
+import dev.quorate.simulation.world.Fault;
+import dev.quorate.simulation.world.Situations;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;

@@ -1,5 +1,10 @@
 package dev.quorate.simulation;
 
+import dev.quorate.simulation.plan.LifecyclePlans;
+import dev.quorate.simulation.plan.LinkPlans;
+import dev.quorate.simulation.plan.Plan;
+import dev.quorate.simulation.plan.PlanGenerator;
+import dev.quorate.simulation.world.SimLoops;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

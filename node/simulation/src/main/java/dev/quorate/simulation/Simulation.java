@@ -1,5 +1,21 @@
 package dev.quorate.simulation;
 
+import dev.quorate.simulation.check.Checks;
+import dev.quorate.simulation.check.Settling;
+import dev.quorate.simulation.check.Violation;
+import dev.quorate.simulation.plan.Plan;
+import dev.quorate.simulation.plan.PlanGenerator;
+import dev.quorate.simulation.workload.ApiCalls;
+import dev.quorate.simulation.workload.Stage;
+import dev.quorate.simulation.workload.Workload;
+import dev.quorate.simulation.world.Fault;
+import dev.quorate.simulation.world.Fleet;
+import dev.quorate.simulation.world.SimCluster;
+import dev.quorate.simulation.world.SimMetrics;
+import dev.quorate.simulation.world.SimWorld;
+import dev.quorate.simulation.world.Situation;
+import dev.quorate.simulation.world.Situations;
+import dev.quorate.simulation.world.Subject;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

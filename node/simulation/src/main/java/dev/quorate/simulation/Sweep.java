@@ -1,5 +1,7 @@
 package dev.quorate.simulation;
 
+import dev.quorate.simulation.world.Fault;
+import dev.quorate.simulation.world.Situations;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,5 +1,9 @@
 package dev.quorate.simulation;
 
+import dev.quorate.simulation.plan.Plan;
+import dev.quorate.simulation.plan.Shrinker;
+import dev.quorate.simulation.world.SimLoops;
+import dev.quorate.simulation.world.Subject;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

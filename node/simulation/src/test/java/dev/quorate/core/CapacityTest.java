@@ -15,7 +15,7 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Bucket.BlindWrites;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.ManualTime;
-import dev.quorate.simulation.TestStorage;
+import dev.quorate.simulation.world.TestStorage;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -17,7 +17,7 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket.BlindWrites;
 import dev.quorate.core.storage.Storage;
-import dev.quorate.simulation.TestStorage;
+import dev.quorate.simulation.world.TestStorage;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

@@ -18,7 +18,7 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Bucket.BlindWrites;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
-import dev.quorate.simulation.SimMessage;
+import dev.quorate.simulation.world.SimMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

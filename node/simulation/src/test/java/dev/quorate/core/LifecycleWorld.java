@@ -25,7 +25,7 @@ import dev.quorate.core.ring.SlotAllocator;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.StoredRecord;
-import dev.quorate.simulation.SimMessage;
+import dev.quorate.simulation.world.SimMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

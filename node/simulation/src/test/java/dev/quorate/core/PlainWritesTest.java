@@ -19,7 +19,7 @@ import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.version.Sibling;
-import dev.quorate.simulation.SimMessage;
+import dev.quorate.simulation.world.SimMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -31,7 +31,7 @@ import dev.quorate.core.transfer.TransferStatus;
 import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionedObject;
-import dev.quorate.simulation.SimMessage;
+import dev.quorate.simulation.world.SimMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -4,17 +4,46 @@ import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.core.importer.ImportOption.Predefined.DO_NOT_INCLUDE_TESTS;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.quorate.core.DeterminismTraps;
+import dev.quorate.simulation.check.History;
+import dev.quorate.simulation.check.HistoryChecker;
 import org.junit.jupiter.api.Test;
 
 /** A run may depend only on its seed. Only the command that runs many seeds uses real time and threads. */
 class ArchitectureTest {
     private static final JavaClasses CLASSES =
             new ClassFileImporter().withImportOption(DO_NOT_INCLUDE_TESTS).importPackages("dev.quorate.simulation");
+
+    @Test
+    void eachPackageUsesOnlyThoseBelowIt() {
+        layeredArchitecture()
+                .consideringOnlyDependenciesInLayers()
+                .ensureAllClassesAreContainedInArchitecture()
+                .layer("world")
+                .definedBy("dev.quorate.simulation.world")
+                .layer("check")
+                .definedBy("dev.quorate.simulation.check")
+                .layer("workload")
+                .definedBy("dev.quorate.simulation.workload")
+                .layer("plan")
+                .definedBy("dev.quorate.simulation.plan")
+                .layer("runs")
+                .definedBy("dev.quorate.simulation")
+                .whereLayer("world")
+                .mayNotAccessAnyLayer()
+                .whereLayer("check")
+                .mayOnlyAccessLayers("world")
+                .whereLayer("workload")
+                .mayOnlyAccessLayers("world", "check")
+                .whereLayer("plan")
+                .mayOnlyAccessLayers("world", "workload")
+                .check(CLASSES);
+    }
 
     @Test
     void runsTheSameWayTwice() {

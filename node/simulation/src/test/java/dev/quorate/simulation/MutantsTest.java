@@ -3,6 +3,8 @@ package dev.quorate.simulation;
 import static dev.quorate.simulation.CatchingSeeds.MOST_SEEDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.simulation.check.Violation;
+import dev.quorate.simulation.world.Subject;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -2,6 +2,11 @@ package dev.quorate.simulation;
 
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.simulation.plan.Plan;
+import dev.quorate.simulation.plan.PlanGenerator;
+import dev.quorate.simulation.workload.ClientOp;
+import dev.quorate.simulation.workload.KeyValueWorkload;
+import dev.quorate.simulation.world.SimRandom;
 import java.util.List;
 
 /** Plans in which most writes are plain. The usual ones rewrite too seldom to try how rewrites meet faults and each other. */

@@ -3,6 +3,8 @@ package dev.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.Seeds;
+import dev.quorate.simulation.world.Situation;
+import dev.quorate.simulation.world.Subject;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,6 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.simulation.plan.Plan;
+import dev.quorate.simulation.workload.ClientOp;
+import dev.quorate.simulation.world.ClusterSpec;
+import dev.quorate.simulation.world.Fault;
+import dev.quorate.simulation.world.Setup;
+import dev.quorate.simulation.world.SimRandom;
+import dev.quorate.simulation.world.Situation;
+import dev.quorate.simulation.world.Subject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

@@ -3,6 +3,11 @@ package dev.quorate.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.replica.LinkRules;
+import dev.quorate.simulation.check.Violation;
+import dev.quorate.simulation.plan.LinkPlans;
+import dev.quorate.simulation.plan.Plan;
+import dev.quorate.simulation.plan.Shrinker;
+import dev.quorate.simulation.world.Subject;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;

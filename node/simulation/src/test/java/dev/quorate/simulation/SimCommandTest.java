@@ -2,6 +2,8 @@ package dev.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.simulation.plan.Plan;
+import dev.quorate.simulation.world.Subject;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.stream.Stream;

@@ -5,6 +5,11 @@ import static dev.quorate.core.Seeds.seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.ring.Feature;
+import dev.quorate.simulation.plan.Plan;
+import dev.quorate.simulation.plan.PlanGenerator;
+import dev.quorate.simulation.world.Deployment;
+import dev.quorate.simulation.world.Situation;
+import dev.quorate.simulation.world.Subject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -4,7 +4,7 @@ import static dev.quorate.core.Seeds.forEachSeed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.peer.PeerRequest;
-import dev.quorate.simulation.SimMessage;
+import dev.quorate.simulation.world.SimMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;

@@ -1,0 +1,97 @@
+package dev.quorate.simulation.check;
+
+import dev.quorate.core.peer.GossipNews;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.storage.Table;
+import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.simulation.world.AgreedRing;
+import dev.quorate.simulation.world.SimCluster;
+import dev.quorate.simulation.world.SimMessage;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * U1: nothing is sent or stored below its level, and the level rises only when all members support it. A machine of the
+ * former release runs today's core too, so this witness objects to what that release could not bear.
+ */
+final class LevelWitness {
+    private static final Set<Table> FIRST_TABLES = EnumSet.of(Table.DATA, Table.META, Table.MERKLE, Table.HINTS);
+
+    private final AgreedRing ring;
+    private final SimCluster cluster;
+    private final Findings findings;
+
+    LevelWitness(SimCluster cluster, Findings findings) {
+        this.ring = cluster.ring();
+        this.cluster = cluster;
+        this.findings = findings;
+    }
+
+    void sent(SimMessage message) {
+        PeerRequest request = message.request();
+        if (!ring.latest().allows(Feature.SCALING) && carriesWork(message)) {
+            violated(
+                    message.from() + " announced work at level " + ring.latest().level());
+        }
+        if (!message.isRequest()) {
+            return;
+        }
+        if (request instanceof PeerRequest.AcceptRing accept) {
+            accept.ring().active().forEach(member -> supports(member.id().number(), accept.ring()));
+        }
+        boolean localQuorum =
+                request instanceof PeerRequest.ForwardGet get && get.command().localQuorum()
+                        || request instanceof PeerRequest.ForwardWrite write
+                                && write.command().localQuorum();
+        boolean ofLifecycle = request instanceof PeerRequest.OfCollection
+                || request instanceof PeerRequest.ScanPage
+                || request instanceof PeerRequest.Replicate sent && sent.conditional();
+        if (ofLifecycle && !ring.latest().allows(Feature.CONDITIONS)) {
+            violated(message.from() + " sent " + request + " at level "
+                    + ring.latest().level());
+        }
+        if (localQuorum && !ring.latest().allows(Feature.LOCAL_QUORUM)) {
+            violated(message.from() + " forwarded a local quorum at level "
+                    + ring.latest().level());
+        }
+    }
+
+    private static boolean carriesWork(SimMessage message) {
+        List<GossipNews.Item> items = List.of();
+        if (message.reply() instanceof PeerReply.GossipReply reply) {
+            items = reply.news().items();
+        } else if (message.request() instanceof PeerRequest.GossipDelta delta) {
+            items = delta.news().items();
+        }
+        return !items.isEmpty()
+                && items.stream()
+                        .map(GossipNews.Item::announcement)
+                        .anyMatch(announcement -> announcement != null && announcement.work() != null);
+    }
+
+    void committing(int machine, WriteBatch batch) {
+        if (ring.isActive(machine)) {
+            supports(machine, ring.latest());
+        }
+        for (WriteBatch.Mutation change : batch.changes()) {
+            if (ring.latest().level() == Feature.FIRST_LEVEL && !FIRST_TABLES.contains(change.table())) {
+                violated("n" + machine + " wrote to table " + change.table() + " at the first level");
+            }
+        }
+    }
+
+    private void supports(int machine, RingState state) {
+        if (cluster.machine(machine).supportedLevel() < state.level()) {
+            violated("ring " + state.version() + " has level " + state.level() + ", which n" + machine
+                    + " does not support");
+        }
+    }
+
+    private void violated(String text) {
+        findings.violated("U1", "", text);
+    }
+}

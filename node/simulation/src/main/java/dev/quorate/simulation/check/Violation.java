@@ -1,0 +1,35 @@
+package dev.quorate.simulation.check;
+
+/**
+ * A violated invariant.
+ *
+ * @param invariant its number, such as {@code I1}
+ * @param key that it concerns; empty if it is no single key
+ */
+public record Violation(String invariant, String key, String text) {
+    /** Core or the simulation itself threw an exception: this never counts as finding a planted mistake. */
+    public static final String DEFECT = "DEFECT";
+
+    /** A healed cluster does not serve. */
+    public static final String AVAILABILITY = "I17";
+
+    /** A cluster acknowledged a record from a link before W disks had it. */
+    public static final String NOT_DURABLE = "not durable";
+
+    /** A write did not reach a linked cluster without a comparison. */
+    public static final String UNMARKED = "unmarked";
+
+    /** Linked clusters do not become equal. */
+    public static final String DIFFERENT = "different";
+
+    /** The links between equal clusters do not come to rest. */
+    public static final String ENDLESS = "endless";
+
+    /** A value reached a cluster that would decompress it with another dictionary. */
+    public static final String GARBLED = "garbled";
+
+    @Override
+    public String toString() {
+        return invariant + (key.isEmpty() ? "" : " " + key) + ": " + text;
+    }
+}

@@ -1,0 +1,24 @@
+package dev.quorate.simulation.workload;
+
+import dev.quorate.simulation.check.Checks;
+import dev.quorate.simulation.check.Findings;
+import dev.quorate.simulation.check.Settling;
+import dev.quorate.simulation.world.Fleet;
+import dev.quorate.simulation.world.SimWorld;
+import java.util.List;
+
+/** The parts of a run that its workloads share. */
+public record Stage(Fleet fleet, Checks checks, Settling settling, ApiCalls calls) {
+    SimWorld world() {
+        return fleet.world();
+    }
+
+    public Findings findings() {
+        return checks.findings();
+    }
+
+    /** Runs the action at each of these moments. */
+    void schedule(List<Moment> moments, Runnable action) {
+        moments.forEach(moment -> calls.later(moment.atNanos(), action));
+    }
+}

@@ -1,0 +1,44 @@
+package dev.quorate.simulation.world;
+
+import java.util.List;
+
+/**
+ * One cluster of a run as data: how it is built, and what happens to it. Times count from the start of the workloads.
+ *
+ * @param number from 1; it is the cluster's number in dots and links
+ * @param mostLoops each process has from one to this many event loops
+ */
+public record ClusterSpec(
+        int number,
+        Setup setup,
+        Deployment deployment,
+        Tuning tuning,
+        int mostLoops,
+        List<Fault> faults,
+        List<RingChange> changes) {
+    public ClusterSpec {
+        faults = List.copyOf(faults);
+        changes = List.copyOf(changes);
+    }
+
+    /** The only cluster of a run, in one datacenter, at the first level and without faults. */
+    public static ClusterSpec of(Setup setup) {
+        return new ClusterSpec(1, setup, Deployment.PLAIN, Tuning.DEFAULTS, 1, List.of(), List.of());
+    }
+
+    public ClusterSpec withDeployment(Deployment other) {
+        return new ClusterSpec(number, setup, other, tuning, mostLoops, faults, changes);
+    }
+
+    public ClusterSpec withLoops(int most) {
+        return new ClusterSpec(number, setup, deployment, tuning, most, faults, changes);
+    }
+
+    public ClusterSpec withFaults(List<Fault> others) {
+        return new ClusterSpec(number, setup, deployment, tuning, mostLoops, others, changes);
+    }
+
+    public ClusterSpec withChanges(List<RingChange> others) {
+        return new ClusterSpec(number, setup, deployment, tuning, mostLoops, faults, others);
+    }
+}

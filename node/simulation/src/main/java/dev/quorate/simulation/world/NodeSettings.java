@@ -1,0 +1,267 @@
+package dev.quorate.simulation.world;
+
+import dev.quorate.core.NodeConfig;
+import dev.quorate.core.antientropy.AntiEntropyConfig;
+import dev.quorate.core.hints.HintConfig;
+import dev.quorate.core.membership.MembershipConfig;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.LifecycleConfig;
+import dev.quorate.core.replica.ReplicationConfig;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Member;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.SlotTable;
+import dev.quorate.core.transfer.TransferConfig;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The configuration of all nodes of one cluster, the same at every start. The seed determines what the plan leaves open.
+ */
+public final class NodeSettings {
+
+    private static final double HASTY = 0.05;
+    private static final double SMALL_ANSWERS = 0.1;
+
+    /** Begins quickly, so that passes meet the next fault, and is slow enough to last. */
+    private static final HintConfig HANDOFF =
+            new HintConfig(Duration.ofMillis(200), Duration.ofMillis(500), 1000, 1 << 20, 2, Duration.ofDays(30));
+
+    private final ClusterSpec spec;
+    private final Setup setup;
+    private final Deployment deployment;
+    private final int mostLoops;
+    private final Bytes hashSeed;
+    private final Bytes clusterKey;
+    private final RingState genesis;
+    private final List<Bucket> buckets;
+    private final ReplicationConfig replication;
+    private final MembershipConfig membership;
+    private final AntiEntropyConfig antiEntropy;
+    private final TransferConfig transfer;
+    private final Duration ringPatience;
+    private final LifecycleConfig lifecycle;
+
+    /** @param moreBuckets follow the default bucket, with ids from 2 */
+    NodeSettings(SimWorld world, ClusterSpec spec, List<Bucket> moreBuckets) {
+        this.spec = spec;
+        this.setup = spec.setup();
+        this.deployment = spec.deployment();
+        this.mostLoops = Math.min(spec.mostLoops(), 1 << setup.log2Slots());
+        // Linked clusters share both secrets.
+        this.hashSeed = bytes(world.random("hash seed", 0), 16);
+        this.clusterKey = bytes(world.random("cluster key", 0), 32);
+        this.genesis = genesisRing(spec.faults().stream().anyMatch(fault -> fault.kind() == Fault.Kind.WIPED_DISK));
+        Bucket first = new Bucket(
+                Bucket.DEFAULT_NAME,
+                1,
+                setup.n(),
+                setup.r(),
+                setup.w(),
+                setup.blindWrites(),
+                setup.readMode(),
+                setup.writeMode(),
+                setup.repair(),
+                MirroredValues.DICTIONARY);
+        this.buckets = Stream.concat(Stream.of(first), moreBuckets.stream()).toList();
+        this.replication = new ReplicationConfig(
+                Duration.ofSeconds(2),
+                Duration.ofSeconds(30),
+                Duration.ofNanos(setup.hedgeNanos()),
+                0.5,
+                setup.compareProbability(),
+                1000,
+                Duration.ofMillis(100),
+                setup.hintBytes(),
+                10 * 1024,
+                setup.maxSiblings(),
+                answerBytes(setup.random("answers", 0)));
+        this.membership = hasty(setup.random("membership", 0));
+        this.antiEntropy = exchanges(deployment.collects()
+                || spec.changes().stream().anyMatch(change -> change.kind() != RingChange.Command.UPGRADE));
+        this.transfer = handOvers();
+        this.ringPatience = Duration.ofMillis(setup.random("ring patience", 0).between(0, 3_000));
+        this.lifecycle = deployment.collects() ? quickCollection() : LifecycleConfig.DEFAULTS;
+    }
+
+    /** @param admitted the ring with which the node took the place of a lost disk; null for a founder */
+    NodeConfig of(NodeId identity, @Nullable RingState admitted) {
+        return new NodeConfig(
+                identity,
+                spec.number(),
+                admitted == null ? genesis : admitted,
+                hashSeed,
+                clusterKey,
+                buckets,
+                replication,
+                membership,
+                antiEntropy,
+                HANDOFF,
+                transfer,
+                spec.tuning().links(),
+                ringPatience,
+                lifecycle);
+    }
+
+    public ClusterSpec spec() {
+        return spec;
+    }
+
+    /** The buckets that exist from the beginning, by ascending id from 1. */
+    public List<Bucket> buckets() {
+        return buckets;
+    }
+
+    Deployment deployment() {
+        return deployment;
+    }
+
+    Setup setup() {
+        return setup;
+    }
+
+    /** The number of event loops of a process that starts now. */
+    int loops(SimRandom random) {
+        return mostLoops == 1 ? 1 : 1 + random.nextInt(mostLoops);
+    }
+
+    public Bytes hashSeed() {
+        return hashSeed;
+    }
+
+    public Bytes clusterKey() {
+        return clusterKey;
+    }
+
+    /** The first ring of the run. */
+    RingState genesis() {
+        return genesis;
+    }
+
+    AntiEntropyConfig antiEntropy() {
+        return antiEntropy;
+    }
+
+    /**
+     * Mostly as in production, where the values of these clients always fit into an answer. In some runs only two or
+     * three siblings do.
+     */
+    private static int answerBytes(SimRandom random) {
+        return random.chance(SMALL_ANSWERS) ? 250 + random.nextInt(150) : ReplicationConfig.DEFAULTS.maxAnswerBytes();
+    }
+
+    /**
+     * Mostly as in production, where a run is too short for a DOWN verdict. In some runs failure detection is eight
+     * times as fast, so that there are verdicts, wrong ones, and refuted ones.
+     */
+    private static MembershipConfig hasty(SimRandom random) {
+        if (!random.chance(HASTY)) {
+            return MembershipConfig.DEFAULTS;
+        }
+        return new MembershipConfig(
+                Duration.ofMillis(125),
+                2,
+                Duration.ofSeconds(1),
+                Duration.ofMillis(60),
+                Duration.ofMillis(125),
+                3,
+                Duration.ofSeconds(4));
+    }
+
+    /**
+     * Fast, since a run lasts seconds and replicas have to find everything they missed.
+     *
+     * @param needed whether replicas of dead owners have to be restored
+     */
+    private AntiEntropyConfig exchanges(boolean needed) {
+        SimRandom random = setup.random("anti-entropy", 0);
+        boolean enabled = random.chance(0.85) || needed;
+        Duration drawn = Duration.ofMillis(random.betweenByMagnitude(250, 4_000));
+        Duration planned = spec.tuning().antiEntropyInterval();
+        return new AntiEntropyConfig(
+                enabled || planned != null,
+                planned != null ? planned : drawn,
+                Duration.ofMillis(random.betweenByMagnitude(5, 200)),
+                Duration.ofMillis(random.betweenByMagnitude(20, 200)),
+                Duration.ofMillis(random.betweenByMagnitude(100, 1_000)),
+                1 + random.nextInt(4),
+                50_000,
+                32L << 20,
+                Duration.ofMillis(random.betweenByMagnitude(1_000, 100_000)));
+    }
+
+    /** Collection takes seconds instead of minutes. */
+    private LifecycleConfig quickCollection() {
+        SimRandom random = setup.random("collection", 0);
+        return new LifecycleConfig(
+                Duration.ofSeconds(2),
+                Duration.ofSeconds(3),
+                Duration.ofMillis(random.between(100, 500)),
+                Duration.ofMillis(random.between(300, 1000)),
+                spec.tuning().floorInterval(),
+                Duration.ofSeconds(2));
+    }
+
+    /** Sometimes so slow that clients write during the whole transfer. Old data stays only for a moment. */
+    private TransferConfig handOvers() {
+        SimRandom random = setup.random("transfer", 0);
+        return new TransferConfig(
+                1 + random.nextInt(3),
+                1 + random.nextInt(3),
+                Duration.ofMillis(200),
+                Duration.ofSeconds(1),
+                Duration.ofMillis(250),
+                Duration.ofSeconds(2),
+                Duration.ofMillis(random.betweenByMagnitude(10, 1_000)),
+                2,
+                Duration.ofMillis(5),
+                (int) random.betweenByMagnitude(20, 10_000),
+                50L << 20);
+    }
+
+    private static Bytes bytes(SimRandom random, int length) {
+        byte[] bytes = new byte[length];
+        for (int i = 0; i < length; i++) {
+            bytes[i] = (byte) random.nextInt(256);
+        }
+        return Bytes.owning(bytes);
+    }
+
+    /** Rows of a few neighbours each, from a random start: the allocator has its own tests. */
+    private SlotTable table() {
+        SimRandom random = setup.random("slots", 0);
+        List<Member> members = new ArrayList<>();
+        for (int number = 1; number <= setup.founders(); number++) {
+            members.add(member(number));
+        }
+        List<List<NodeId>> rows = new ArrayList<>();
+        for (int slot = 0; slot < 1 << setup.log2Slots(); slot++) {
+            int first = random.nextInt(setup.founders());
+            List<NodeId> row = new ArrayList<>();
+            for (int i = 0; i < setup.n(); i++) {
+                row.add(new NodeId(1 + (first + i) % setup.founders()));
+            }
+            rows.add(row);
+        }
+        return SlotTable.of(1, setup.log2Slots(), members, rows);
+    }
+
+    private Member member(int number) {
+        return new Member(
+                new NodeId(number), 1, deployment.datacenter(number), deployment.rack(number), "host" + number);
+    }
+
+    /** Nodes that may join have been admitted already: the server, not core, is responsible for admission. */
+    private RingState genesisRing(boolean disksAreLost) {
+        List<Member> joining = new ArrayList<>();
+        for (int number = setup.founders() + 1; number <= setup.nodes(); number++) {
+            joining.add(member(number));
+        }
+        return RingState.of(
+                table(), joining, deployment.level(), node -> disksAreLost ? NewDisks.peerAddress(node.number()) : "");
+    }
+}

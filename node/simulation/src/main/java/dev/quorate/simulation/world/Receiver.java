@@ -1,0 +1,36 @@
+package dev.quorate.simulation.world;
+
+import dev.quorate.core.Router;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/** The calls of the network into a process, which runs all of core or a {@link PartialCore}. Called on its loop. */
+public interface Receiver {
+    void onRequest(NodeId from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer);
+
+    void onReply(NodeId peer, long connection, long operationId, PeerReply reply);
+
+    void onConnectionLost(NodeId peer, long connection);
+
+    static Receiver of(Router router) {
+        return new Receiver() {
+            @Override
+            public void onRequest(NodeId from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {
+                router.onPeerRequest(from, request, timeout, answer);
+            }
+
+            @Override
+            public void onReply(NodeId peer, long connection, long operationId, PeerReply reply) {
+                router.peers().onReply(peer, connection, operationId, reply);
+            }
+
+            @Override
+            public void onConnectionLost(NodeId peer, long connection) {
+                router.onConnectionLost(peer, connection);
+            }
+        };
+    }
+}

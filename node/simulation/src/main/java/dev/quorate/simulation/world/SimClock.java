@@ -1,0 +1,46 @@
+package dev.quorate.simulation.world;
+
+import dev.quorate.core.runtime.Clock;
+import dev.quorate.core.version.Sibling;
+
+/** The clocks of one machine: a wall clock with an offset that jumps, and an oscillator that drifts. */
+public final class SimClock implements Clock {
+    /** The wall clock of a machine without offset at the beginning: 2026-01-01. */
+    private static final long EPOCH_MILLIS = 1_767_225_600_000L;
+
+    private final SimWorld world;
+    private final double rate;
+    private long offsetMillis;
+
+    /** @param rate seconds on this machine per second of the world */
+    public SimClock(SimWorld world, long offsetMillis, double rate) {
+        this.world = world;
+        this.offsetMillis = offsetMillis;
+        this.rate = rate;
+    }
+
+    @Override
+    public long nanos() {
+        return (long) (world.now() * rate);
+    }
+
+    @Override
+    public long wallMillis() {
+        return EPOCH_MILLIS + offsetMillis + nanos() / 1_000_000;
+    }
+
+    /** As expiries are counted. */
+    int nowSeconds() {
+        return (int) (wallMillis() / 1000 - Sibling.EPOCH_SECONDS);
+    }
+
+    void jump(long millis) {
+        offsetMillis += millis;
+    }
+
+    /** The duration in the world that lasts at least this long on this machine. */
+    long worldNanos(long machineNanos) {
+        // Rounded up by two, so that a timer never fires before this clock has reached its time.
+        return (long) (machineNanos / rate) + 2;
+    }
+}

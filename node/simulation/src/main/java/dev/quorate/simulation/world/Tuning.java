@@ -1,0 +1,18 @@
+package dev.quorate.simulation.world;
+
+import dev.quorate.core.link.LinkConfig;
+import dev.quorate.core.node.LifecycleConfig;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The pace of a cluster's background work, where a plan depends on it.
+ *
+ * @param floorInterval a cluster that collects changes its ring this often, even while nothing is deleted
+ * @param antiEntropyInterval null leaves it to the seed, which may also switch anti-entropy off
+ */
+public record Tuning(
+        LinkConfig links, Duration floorInterval, @Nullable Duration antiEntropyInterval) {
+    public static final Tuning DEFAULTS =
+            new Tuning(LinkConfig.DEFAULTS, LifecycleConfig.DEFAULTS.floorInterval(), null);
+}

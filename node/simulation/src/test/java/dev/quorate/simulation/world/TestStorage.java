@@ -1,0 +1,225 @@
+package dev.quorate.simulation.world;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Check;
+import dev.quorate.core.storage.Storage;
+import dev.quorate.core.storage.Table;
+import dev.quorate.core.storage.WriteBatch;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A test's control over the {@link SimStorage} of a node. Syncs and reads complete at once, unless the test holds them. */
+public final class TestStorage implements Storage {
+    /** The load that the storage reports, 0 to 100. */
+    public int load;
+
+    public boolean flushing;
+
+    private final SimWorld world;
+    private final int lane;
+    private final SimRandom random;
+    private final SimDisk disk = new SimDisk();
+    private final List<Runnable> heldReads = new ArrayList<>();
+    private final EnumMap<Table, Integer> scans = new EnumMap<>(Table.class);
+    private SimStorage.Character character = SimStorage.Character.MANUAL;
+    private SimEventLoop loop;
+    private SimStorage storage;
+    private boolean syncsHeld;
+    private boolean readsHeld;
+    private boolean readsBroken;
+    private boolean full;
+    private @Nullable Pressure refusal;
+    private int mostInAPage = Integer.MAX_VALUE;
+    private long largestBatchBytes = Long.MAX_VALUE;
+
+    TestStorage(SimWorld world, int lane) {
+        this.world = world;
+        this.lane = lane;
+        this.random = world.random("disk", lane);
+    }
+
+    void open(SimEventLoop ofProcess) {
+        loop = ofProcess;
+        storage = new SimStorage(world, loop, disk, random, character, lane, this::checkAllowed);
+        fill(full);
+    }
+
+    /** From the next start on, the disk syncs by itself in about this time. */
+    public void syncsTake(Duration time) {
+        character = new SimStorage.Character(time.toNanos(), 0, 0);
+    }
+
+    public void holdSyncs() {
+        syncsHeld = true;
+    }
+
+    /** Syncs all batches, and holds no more. */
+    public void sync() {
+        syncsHeld = false;
+        storage.sync(Integer.MAX_VALUE);
+    }
+
+    public void syncOldest() {
+        if (hasUnsynced()) {
+            storage.sync(1);
+        }
+    }
+
+    public boolean hasUnsynced() {
+        return storage.hasUnsynced();
+    }
+
+    /** No stage under way completes. This share of the unsynced batches, the oldest, is on the disk all the same. */
+    public void crash(double keptShare) {
+        storage.crash(keptShare);
+        heldReads.clear();
+    }
+
+    public void holdReads() {
+        readsHeld = true;
+    }
+
+    public void releaseReads() {
+        readsHeld = false;
+        List<Runnable> due = List.copyOf(heldReads);
+        heldReads.clear();
+        due.forEach(Runnable::run);
+    }
+
+    /** From now on each read throws, or none. */
+    public void breakReads(boolean broken) {
+        readsBroken = broken;
+    }
+
+    /** From now on the storage refuses all writes, or with null none. */
+    public void refuse(@Nullable Pressure why) {
+        refusal = why;
+    }
+
+    /** From now on the storage accepts only deletions, like a full disk, or everything again. */
+    public void fill(boolean now) {
+        full = now;
+        storage.pressure(full ? Pressure.STORAGE_FULL : null);
+    }
+
+    /** From now on larger batches end the process, as with a real log. */
+    public void takeBatchesOf(long mostBytes) {
+        largestBatchBytes = mostBytes;
+    }
+
+    /** Limit for the entries of one page, whatever its scan requests. */
+    public void pagesOf(int most) {
+        mostInAPage = most;
+    }
+
+    /** The number of pages of that table that were requested. */
+    public int scans(Table table) {
+        return scans.getOrDefault(table, 0);
+    }
+
+    public Map<Bytes, Bytes> content(Table table) {
+        return storage.content(table);
+    }
+
+    /** Flips the last byte of the first record. */
+    public void damageData() {
+        changeOnDisk(Table.DATA, records -> {
+            byte[] bytes = records.firstEntry().getValue().toByteArray();
+            bytes[bytes.length - 1] ^= 1;
+            records.put(records.firstKey(), Bytes.owning(bytes));
+        });
+    }
+
+    public void clear() {
+        for (Table table : Table.values()) {
+            clear(table);
+        }
+    }
+
+    public void clear(Table table) {
+        changeOnDisk(table, TreeMap::clear);
+    }
+
+    private void changeOnDisk(Table table, Consumer<TreeMap<Bytes, Bytes>> change) {
+        Check.state(!hasUnsynced(), "sync or crash before changing table %s on the disk", table);
+        change.accept(disk.table(table));
+        open(loop);
+    }
+
+    private void checkAllowed(WriteBatch batch) {
+        Check.state(refusal == null, "committed in spite of a refusal: %s", batch.changes());
+        long bytes = 0;
+        for (WriteBatch.Mutation change : batch.changes()) {
+            bytes += change.key().length()
+                    + (change.value() == null ? 0 : change.value().length());
+        }
+        Check.state(
+                bytes <= largestBatchBytes,
+                "a batch of %s bytes, but the log accepts at most %s",
+                bytes,
+                largestBatchBytes);
+    }
+
+    @Override
+    public CompletionStage<@Nullable Bytes> get(Table table, Bytes key) {
+        if (readsBroken) {
+            throw new IllegalStateException("broken");
+        }
+        CompletionStage<@Nullable Bytes> found = storage.get(table, key);
+        if (!readsHeld) {
+            return found;
+        }
+        // Read now and delivered later, so that a slow reader gets outdated data.
+        SimFuture<@Nullable Bytes> late = new SimFuture<>(world);
+        heldReads.add(() -> found.thenAccept(late::complete));
+        return late;
+    }
+
+    @Override
+    public CompletionStage<Durable> commit(WriteBatch batch) {
+        CompletionStage<Durable> durable = storage.commit(batch);
+        if (!syncsHeld && character.equals(SimStorage.Character.MANUAL)) {
+            sync();
+        }
+        return durable;
+    }
+
+    @Override
+    public CompletionStage<Durable> barrier() {
+        return storage.barrier();
+    }
+
+    @Override
+    public @Nullable Pressure refusal(WriteKind kind) {
+        return refusal != null ? refusal : storage.refusal(kind);
+    }
+
+    @Override
+    public CompletionStage<Page> scan(Table table, KeyRange range, ScanBudget budget) {
+        scans.merge(table, 1, Integer::sum);
+        return storage.scan(
+                table, range, new ScanBudget(Math.min(mostInAPage, budget.maxEntries()), budget.maxBytes()));
+    }
+
+    @Override
+    public long largestBatchBytes() {
+        return largestBatchBytes;
+    }
+
+    @Override
+    public int load() {
+        return load;
+    }
+
+    @Override
+    public boolean isFlushing() {
+        return flushing;
+    }
+}
