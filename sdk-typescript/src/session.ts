@@ -42,7 +42,8 @@ export class Session implements CallHost, NodeHost {
   }
 
   rotateToken(token: string): void {
-    this.credentials.rotateToken(token, this.seeds);
+    const changed = this.credentials.rotateToken(token, this.seeds);
+    if (!changed) return;
     for (const node of [...this.connected]) node.renew();
     // A topology lists only the buckets in which its user has a right.
     this.refresh();

@@ -38,7 +38,7 @@ interface Operation {
 
 type Stream = grpc.ServerDuplexStream<{ operations: Operation[] }, object>;
 
-/** Emits "batch" when operations arrive, and "closed" when a stream ends. */
+/** Emits "batch" with the stream when operations arrive, and "closed" when a stream ends. */
 export class FakeNode extends EventEmitter {
   /** Every read returns these values. */
   siblings: Sibling[] = [];
@@ -46,6 +46,10 @@ export class FakeNode extends EventEmitter {
   keys: Buffer[] = [];
   /** A stream with this authorization header fails before its greeting. */
   refused: string | undefined;
+  /** A stream with this authorization header gets no greeting. */
+  ignored: string | undefined;
+  /** The number of streams that clients have opened. */
+  streams = 0;
   /** The answers to a batch wait for the promise that is here when it arrives. */
   gate: Promise<unknown> = Promise.resolve();
   readonly writes: (Write & { timeout: Time; authorization: string })[] = [];
@@ -78,6 +82,8 @@ export class FakeNode extends EventEmitter {
 
   private serve(stream: Stream): void {
     const authorization = stream.metadata.get('authorization').join();
+    this.streams++;
+    if (authorization === this.ignored) return;
     if (authorization === this.refused) {
       stream.emit('error', { code: grpc.status.UNAUTHENTICATED, details: 'unknown token' });
       return;
@@ -86,8 +92,8 @@ export class FakeNode extends EventEmitter {
     stream.on('cancelled', () => this.emit('closed'));
     stream.on('data', ({ operations }: { operations: Operation[] }) => {
       const outcomes = operations.map((operation) => this.perform(operation, authorization));
-      void this.gate.then(() => stream.write({ outcomes }));
-      this.emit('batch');
+      void this.gate.then(() => stream.writable && stream.write({ outcomes }));
+      this.emit('batch', stream);
     });
   }
 

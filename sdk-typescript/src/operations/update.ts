@@ -54,9 +54,13 @@ export class Update<T> {
         // The change should see all siblings, so this round only merges those that fitted into the answer.
         await this.replace(seen, (merged) => merged as T);
       } catch (error) {
-        if (!(error instanceof QuorateError)) throw error;
-        if (this.restarting) uncertainFailure ??= error;
-        else if (round === MAX_ROUNDS || !refused(error, ...CURED_BY_READING_AGAIN)) throw uncertainFailure ?? error;
+        if (this.restarting) {
+          uncertainFailure ??= error as QuorateError;
+        } else if (round === MAX_ROUNDS || !refused(error, ...CURED_BY_READING_AGAIN)) {
+          if (!uncertainFailure) throw error;
+          uncertainFailure.cause ??= error;
+          throw uncertainFailure;
+        }
       }
       // The deadline and the retry budget bound the restarts.
       if (!this.restarting) round++;

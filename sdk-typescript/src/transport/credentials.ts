@@ -3,6 +3,7 @@ import { isIP } from 'node:net';
 import * as tls from 'node:tls';
 import * as grpc from '@grpc/grpc-js';
 import type { Settings } from '../settings.js';
+import { warnOnce } from '../warnings.js';
 
 const CHANNEL_OPTIONS: grpc.ChannelOptions = {
   'grpc.keepalive_time_ms': 20_000,
@@ -15,24 +16,33 @@ const CHANNEL_OPTIONS: grpc.ChannelOptions = {
 };
 const LOOPBACK = /^(localhost|::1|127(\.\d+){3})$/;
 
+interface Identity {
+  readonly cert: Buffer;
+  readonly key: Buffer;
+}
+
 /** Opens channels with the client's TLS settings, and supplies the header with its token. */
 export class Credentials {
   private readonly authority: Buffer | undefined;
+  private identity: Identity | undefined;
   private token: string | undefined;
 
   constructor(private readonly settings: Settings) {
     this.token = settings.token ? checkedToken(settings.token) : undefined;
     this.authority = settings.ca === undefined ? undefined : readPem(settings.ca, 'CERTIFICATE', 'kvctl cert show');
     // An unusable certificate is reported now rather than at the first call.
-    this.readIdentity();
+    this.identity = this.readIdentity();
   }
 
-  rotateToken(token: string, seeds: readonly string[]): void {
+  /** Returns whether the token has changed. */
+  rotateToken(token: string, seeds: readonly string[]): boolean {
     if (typeof token !== 'string' || !token.trim()) {
       throw new TypeError('the new token must be a string that is not empty; the client keeps its present token');
     }
     for (const seed of seeds) this.requireProtection(seed);
+    const previous = this.token;
     this.token = checkedToken(token);
+    return this.token !== previous;
   }
 
   /** Returns the headers for calls to a node. It throws if they would expose the token. */
@@ -52,7 +62,7 @@ export class Credentials {
     // Node.js sends no IP address as the server's name, but the certificate must still name the real host.
     const host = hostOf(address);
     const serverName = isIP(host) ? 'localhost' : host;
-    const identity = this.readIdentity();
+    const identity = this.currentIdentity();
     const credentials = grpc.credentials.createSsl(this.authority, identity?.key, identity?.cert, {
       checkServerIdentity: (_, certificate) => tls.checkServerIdentity(host, certificate),
     });
@@ -65,8 +75,17 @@ export class Credentials {
     }
   }
 
-  /** Reads the client certificate. Every new connection does so, and thereby picks up a renewed one. */
-  private readIdentity(): { cert: Buffer; key: Buffer } | undefined {
+  /** Reads the client certificate again to pick up a renewal. Files that are half replaced leave the last one in use. */
+  private currentIdentity(): Identity | undefined {
+    try {
+      this.identity = this.readIdentity();
+    } catch (error) {
+      warnOnce(`the client keeps its earlier certificate: ${String(error)}`);
+    }
+    return this.identity;
+  }
+
+  private readIdentity(): Identity | undefined {
     const { certificate, certificateKey } = this.settings;
     if (certificate === undefined) return undefined;
     const keyFile = certificateKey ?? certificate;

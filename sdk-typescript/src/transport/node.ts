@@ -13,6 +13,8 @@ const MAX_BATCH_OPERATIONS = 1024;
 const FULL_BATCH_BYTES = 1 << 20;
 const PROBE_INTERVAL_MILLIS = 1000;
 const RENEWAL_INTERVAL_MILLIS = 1000;
+/** Calls wait for the greeting on a stream with a new token, so this is shorter than their default timeout. */
+const RENEWAL_TIMEOUT_SECONDS = 3;
 
 /** What a node needs from its client. */
 export interface NodeHost {
@@ -77,7 +79,7 @@ export class Node implements PipelineOwner {
       return;
     }
     if (this.nextRenewalAt !== undefined && !this.successor && performance.now() >= this.nextRenewalAt) {
-      this.successor = this.open();
+      this.successor = this.open(RENEWAL_TIMEOUT_SECONDS);
     }
     this.queue.push(attempt);
     this.active ??= this.open();
@@ -88,7 +90,7 @@ export class Node implements PipelineOwner {
   renew(): void {
     this.successor?.close(new Error('the token has changed again'));
     this.nextRenewalAt = undefined;
-    this.successor = this.open();
+    this.successor = this.open(RENEWAL_TIMEOUT_SECONDS);
   }
 
   /** Closes the connection, and fails all attempts that were sent or queued. */
@@ -146,12 +148,12 @@ export class Node implements PipelineOwner {
   }
 
   /** Opens a stream. Each connection gets a new channel, so that gRPC's backoff never delays a reconnection. */
-  private open(): Pipeline | undefined {
+  private open(greetingTimeoutSeconds?: number): Pipeline | undefined {
     try {
       const metadata = this.host.credentials.metadataFor(this.address);
       const channel = this.active?.channel ?? this.host.credentials.openChannel(this.address);
       this.host.connected.add(this);
-      return new Pipeline(this, channel, metadata);
+      return new Pipeline(this, channel, metadata, greetingTimeoutSeconds);
     } catch (cause) {
       this.disconnect(cause as Error);
       return undefined;

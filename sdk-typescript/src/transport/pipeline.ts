@@ -17,6 +17,7 @@ import { grpcError, statusError } from './status.js';
 const PIPELINE = '/quorate.kv.v1.KvService/Pipeline';
 const SCAN = '/quorate.kv.v1.KvService/Scan';
 const GET_TOPOLOGY = '/quorate.kv.v1.TopologyService/GetTopology';
+const MAX_SILENT_SECONDS = 25;
 
 export interface PipelineOwner {
   readonly address: string;
@@ -39,6 +40,8 @@ export class Pipeline {
   /** The attempts by their operation ids. The node's flow control bounds their number. */
   private readonly inFlight = new Map<number, Attempt>();
   private readonly unaryCalls = new Set<grpc.ClientUnaryCall>();
+  private readonly watchdog: NodeJS.Timeout;
+  private silentSeconds = 0;
   private lastId = 0;
   private closed = false;
 
@@ -46,6 +49,7 @@ export class Pipeline {
     private readonly owner: PipelineOwner,
     readonly channel: grpc.Client,
     private readonly metadata: grpc.Metadata,
+    private readonly greetingTimeoutSeconds = MAX_SILENT_SECONDS,
   ) {
     this.stream = channel.makeBidiStreamRequest(
       PIPELINE,
@@ -60,6 +64,7 @@ export class Pipeline {
     this.stream.on('error', ended);
     // A failed stream emits "end" too. The delay lets its error, which has the reason, arrive first.
     this.stream.on('end', () => setImmediate(ended, new Error('the node has ended the stream')));
+    this.watchdog = setInterval(() => this.checkSilence(), 1000).unref();
   }
 
   get idle(): boolean {
@@ -89,6 +94,7 @@ export class Pipeline {
   close(cause: Error): void {
     const { address } = this.owner;
     this.closed = true;
+    clearInterval(this.watchdog);
     this.stream.cancel();
     for (const call of this.unaryCalls) call.cancel();
 
@@ -101,8 +107,20 @@ export class Pipeline {
     this.inFlight.clear();
   }
 
+  /** Gives up a stream that owes a message. Keepalive cannot detect this behind a proxy, which answers pings itself. */
+  private checkSilence(): void {
+    if (this.closed || (this.greeting && this.inFlight.size === 0)) return;
+    this.silentSeconds++;
+    if (this.silentSeconds < (this.greeting ? MAX_SILENT_SECONDS : this.greetingTimeoutSeconds)) return;
+    const now = performance.now();
+    if (!this.greeting || [...this.inFlight.values()].some(({ deadline }) => deadline <= now)) {
+      this.owner.onEnd(this, new Error(`the node has sent nothing for ${this.silentSeconds} s`));
+    }
+  }
+
   private receive({ greeting, outcomes, epoch }: PipelineResponse): void {
     if (this.closed) return;
+    this.silentSeconds = 0;
     this.greeting ??= greeting;
     for (const outcome of outcomes) {
       const id = Number(outcome.id);
