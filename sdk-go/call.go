@@ -11,7 +11,6 @@ import (
 )
 
 const (
-	maxAnswers  = 5                      // failed ones, of a call that is not part of an update
 	reserve     = 1000                   // tenths of a retry; each call earns one
 	patience    = 500 * time.Millisecond // with one node, if another may be asked
 	unreachable = -1                     // in call.tried
@@ -102,7 +101,8 @@ func (c *call) next(ctx context.Context, n *node, err *Error, boot string) *node
 		c.tried = map[*node]int{}
 	}
 	c.tried[n]++
-	if boot != "" && c.kind > opGet && !slices.Contains(nothingWritten, err.Reason) {
+	failure := failedAttempt{reason: err.Reason, sent: boot != "", retryAfter: err.retryAfter}
+	if c.kind > opGet && failure.mayHaveApplied() {
 		c.unsettled, c.number = cmp.Or(c.unsettled, err), c.number+1
 		if !c.anywhere {
 			c.onlyBoot = boot
@@ -111,27 +111,32 @@ func (c *call) next(ctx context.Context, n *node, err *Error, boot string) *node
 	if err.is("NODE_STARTING", "NODE_DRAINING") {
 		n.avoid()
 	}
-	unreached := boot == "" && err.is("CONNECT_FAILED", "CLUSTER_MISMATCH")
-	if unreached {
+	if failure.unreachable() {
 		c.tried[n] = unreachable
-	} else if !c.backOff(ctx, err) {
+	} else {
+		c.answers++
+	}
+	decision := decideRetry(retryState{
+		pinned:      c.onlyBoot != "",
+		restartable: c.onlyBoot != "" && c.redo != nil && c.redo(),
+		persistent:  c.redo != nil,
+		failures:    c.answers,
+		timeLeft:    time.Until(c.deadline),
+	}, failure)
+	if decision.costsBudget && (!c.client.spend() || wait(ctx, c.client, time.After(decision.delay)) != nil) {
 		return nil
 	}
-	if c.onlyBoot == "" {
+	switch decision.action {
+	case retryAnyNode:
 		return c.choose(nil)
+	case retrySameNode:
+		if slices.Contains(c.client.ring.Load().owners(c.bucket, c.key), n) {
+			return n
+		}
+	case restartUpdate:
+		c.handedBack = true
 	}
-	c.handedBack = c.redo != nil && c.redo()
-	if c.handedBack || unreached || !slices.Contains(c.client.ring.Load().owners(c.bucket, c.key), n) {
-		return nil
-	}
-	return n
-}
-
-func (c *call) backOff(ctx context.Context, err *Error) bool {
-	c.answers++
-	delay := max(err.retryAfter, min(5*time.Millisecond<<min(c.answers, 7), patience))
-	again := err.Retryable && delay < time.Until(c.deadline) && (c.answers < maxAnswers || c.redo != nil)
-	return again && c.client.spend() && wait(ctx, c.client, time.After(delay)) == nil
+	return nil
 }
 
 func (c *call) await(ctx context.Context, n *node, a *attempt) (_ message, err *Error, boot string) {

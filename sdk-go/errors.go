@@ -4,19 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"google.golang.org/grpc/status"
-)
-
-// The table of docs/errors.md. A reason that is in neither list may have written, and is not retried.
-var (
-	retryable = strings.Fields(`CONNECT_FAILED CONNECTION_LOST DEADLINE NODE_DRAINING NODE_STARTING NOT_ENOUGH_REPLICAS_ALIVE
-		OVERLOADED QUORUM_NOT_MET RECORD_CORRUPT`)
-	nothingWritten = strings.Fields(`BUCKET_NOT_FOUND CLUSTER_MISMATCH CONTEXT_INVALID CONTEXT_REQUIRED KEY_EMPTY KEY_TOO_LARGE
-		NODE_DRAINING NODE_NOT_FOUND NODE_STARTING NOT_BUILT NOT_ENOUGH_REPLICAS_ALIVE OVERLOADED PRECONDITION_FAILED QUORUM_INVALID
-		RECORD_CORRUPT REQUEST_INVALID RIGHT_MISSING STORAGE_FULL TOKEN_UNKNOWN TOO_MANY_SIBLINGS VALUE_TOO_LARGE`)
 )
 
 // Error is the failure of a call; get it with [errors.As].
@@ -33,7 +23,7 @@ type Error struct {
 }
 
 func newError(reason, format string, values ...any) *Error {
-	return &Error{Reason: reason, Message: fmt.Sprintf(format, values...), Retryable: slices.Contains(retryable, reason)}
+	return &Error{Reason: reason, Message: fmt.Sprintf(format, values...), Retryable: retryable(reason)}
 }
 
 func (e *Error) Error() string {
