@@ -1,12 +1,13 @@
 package quorate
 
 import (
-	"bytes"
 	"math"
 	"math/big"
 	"reflect"
 	"testing"
 	"time"
+
+	"quorate.dev/sdk-go/internal/kvpb"
 )
 
 // seedless returns a bucket whose calls fail with CONNECT_FAILED once their arguments are accepted.
@@ -63,30 +64,25 @@ func TestJSONRefusesOnlyWhatItWouldChange(t *testing.T) {
 	}
 }
 
-func TestACounterBeyondInt64IsNotCutOff(t *testing.T) {
-	for _, sum := range []string{"9223372036854775807", "9223372036854775808", "many"} {
-		stored := mergedValue{"a": {1, message(sum)}, "b": {1, message("1")}}.encode(counterKind)
-		if count, err := Counter().Decode(stored); err == nil {
-			t.Errorf("%s and 1 gave %d", sum, count)
-		}
-	}
-}
-
 func TestTheTimeLeftForOlderNodesStaysWithinTheirLimits(t *testing.T) {
-	for at, left := range map[int64]time.Duration{1: time.Second, time.Now().Unix() + 1e9: maxLife} {
-		timestamp := message{}.number(1, uint64(at))
-		got, err := Options{KeepTTL: true}.expiryFields(expiry{}.including(timestamp))
-		if want := (message{}).duration(9, left).bytes(12, message{}.bytes(1, timestamp)); err != nil || !bytes.Equal(got, want) {
-			t.Errorf("got %x and %v, want %x", got, err, want)
+	for at, want := range map[time.Time]time.Duration{time.Unix(1, 0): time.Second, time.Now().Add(2 * maxTTL): maxTTL} {
+		left, kept := Options{KeepTTL: true}.expiryFields(expiry{at: at})
+		if left.AsDuration() != want || !kept.GetExpireTime().AsTime().Equal(at) {
+			t.Errorf("got %v and %v, want %v and %v", left, kept, want, at)
 		}
 	}
 }
 
-func TestHighFieldNumbersAreEncodedAndRead(t *testing.T) {
-	if got := (message{}).number(16, 1).bytes(40, []byte("a")); string(got) != "\x80\x01\x01\xc2\x02\x01a" {
-		t.Errorf("got %x", got)
-	}
-	if f := (message{}).number(10, 1).number(11, 2).number(12, 3).fields(); f[10].number != 1 || f[11].number != 2 || f[12].number != 3 {
-		t.Errorf("got %v", f)
+func TestABucketNameThatCannotBeEncodedIsNotSent(t *testing.T) {
+	bucket := NewBucket(seedless(t, Bytes()).client, "\xff", Bytes())
+	expectRefusal(t, bucket.Put(t.Context(), "key", nil), ReasonRequestInvalid)
+}
+
+func TestARequestOwnsItsValue(t *testing.T) {
+	value := []byte("a")
+	request := seedless(t, Bytes()).writeRequest(mutation{key: "key", value: value})
+	value[0] = 'b'
+	if got := request.(*kvpb.PutRequest).GetValue(); string(got) != "a" {
+		t.Errorf("got %q, want the value at the time of the call", got)
 	}
 }

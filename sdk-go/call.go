@@ -3,206 +3,230 @@ package quorate
 import (
 	"cmp"
 	"context"
-	"fmt"
-	"math"
+	"errors"
 	"slices"
 	"sync"
 	"time"
+	"unicode/utf8"
+
+	"google.golang.org/protobuf/proto"
+
+	"quorate.dev/sdk-go/internal/kvpb"
 )
 
 const (
-	reserve     = 1000                   // tenths of a retry; each call earns one
-	patience    = 500 * time.Millisecond // with one node, if another may be asked
-	unreachable = -1                     // in call.tried
+	// patience is how long a call waits for one node before it considers another.
+	patience = 500 * time.Millisecond
+
+	// maxRequestBytes keeps a batch below the 4 MiB that a node accepts in one message.
+	maxRequestBytes = 2 << 20
 )
 
 var timers = sync.Pool{New: func() any { return time.NewTimer(time.Hour) }}
 
-var optionsField = map[byte]byte{opPut: 5, opDelete: 4}
+// retryTerms says what a call may do beyond the usual retries.
+type retryTerms struct {
+	// idempotent is true if applying the write twice does no harm, so that any node may get it.
+	idempotent bool
+	// persistent is true if only the deadline and the budget limit the number of attempts.
+	persistent bool
+	// restartable, if set, reports whether the update of this write can safely begin again.
+	restartable func() bool
+}
 
-var errNoNodes = newError("CONNECT_FAILED", "Config.Seeds is empty, or a local quorum finds no node in Config.Datacenter")
+func (t retryTerms) canRestart() bool {
+	return t.restartable != nil && t.restartable()
+}
 
-// call is one operation with its retries. A read goes to any node. Once a write may have been applied, it goes only to the same
-// start of the same owner, which knows its request id: elsewhere it could bring back a value that others have replaced since.
+// call is one request with all its attempts. It carries out the decisions of decideRetry, and
+// belongs to the caller's goroutine.
 type call struct {
-	client       *Client
-	bucket, key  string
-	kind         byte
-	writeOptions message // without the number of the attempt
-	number       uint64  // of attempts that may have been applied
-	options      Options
-	anywhere     bool        // applying the write twice does no harm
-	redo         func() bool // whether its update may begin again instead
-	handedBack   bool        // it has ended for that
-	first        *node       // is asked before all others
+	client      *Client
+	bucket, key string
+	// request is never modified, because the sender of an abandoned attempt may still read it.
+	request proto.Message
+	terms   retryTerms
+	// localOnly keeps the call in the client's datacenter.
+	localOnly bool
+	// node gets the current attempt. If it is set at the start, it is asked first.
+	node *node
 
-	deadline  time.Time // not a context of its own, which would cost as much as the rest of a get
-	tried     map[*node]int
-	answers   int    // failed ones
-	unsettled *Error // the first failure after which it may have been applied
-	onlyBoot  string // of the one node that may get it from then on
+	// deadline is a plain time, because a context of its own would cost as much as the rest of a get.
+	deadline time.Time
+	tried    map[*node]tries
+	failures int
+	// unsettled is the first failure after which the write may have been applied.
+	unsettled *Error
+	// pinnedTo is the only start of a node that may still get the write. It is nil if any may.
+	pinnedTo *bootID
+	// restart is true if the call has ended so that its update can begin again.
+	restart bool
 }
 
-func (c *call) run(ctx context.Context, request message) (message, error) {
-	if len(request) > maxRequestBytes { // it would end the stream, with all its calls
-		return nil, keyError(c.key, "VALUE_TOO_LARGE", fmt.Errorf("key and value have %d bytes; nodes take at most 1 MiB", len(request)))
-	}
+// run makes a call and returns its response, which has the type R.
+func run[R proto.Message](ctx context.Context, c *call) (R, error) {
+	response, err := c.do(ctx)
+	typed, _ := response.(R)
+	return typed, err
+}
+
+func (c *call) do(ctx context.Context) (proto.Message, error) {
 	c.deadline = c.client.deadline(ctx)
-	if known := c.client.ring.Load(); known.epoch == 0 && c.kind != opTopology {
-		if err := c.client.fetch(ctx, known, nil); err != nil {
-			return nil, c.failure(ctx, err.(*Error))
+	if err := c.prepare(ctx); err != nil {
+		return nil, c.finalError(ctx, err)
+	}
+	c.client.budget.earn()
+	if c.node == nil {
+		c.node = c.chooseNode(nil)
+	}
+
+	var last *Error
+	for c.node != nil && c.client.interruption(ctx) == nil {
+		a := newAttempt(c.request, c.deadline, c.pinnedTo)
+		c.node.send(a)
+		result := c.await(ctx, a)
+		if result.err == nil {
+			return result.response, nil
 		}
+		last = result.err
+		c.node = c.nextNode(ctx, c.recordFailure(result))
 	}
-	answer, err := c.attempts(ctx, request)
-	if err != nil {
-		return nil, c.failure(ctx, err)
-	}
-	return answer, nil
+	noNodes := newError(ReasonConnectFailed,
+		"Config.Seeds is empty, or a local quorum finds no node in Config.Datacenter")
+	return nil, c.finalError(ctx, cmp.Or(last, c.client.interruption(ctx), noNodes))
 }
 
-func (c *call) failure(ctx context.Context, last *Error) *Error {
-	own := *cmp.Or(c.unsettled, last)
-	if end := c.client.ended(ctx); end != nil && !end.is("DEADLINE") { // of a deadline, what a node has said tells more
-		own = *end
-	}
-	own.Key, own.OutcomeUnknown, own.cause = c.key, c.unsettled != nil, ctx.Err()
-	if own.cause == nil && time.Until(c.deadline) <= 0 {
-		own.cause = context.DeadlineExceeded
-	}
-	return &own
-}
-
-func (c *call) attempts(ctx context.Context, request message) (answer message, err *Error) {
-	if level := c.client.ring.Load().level; level < 3 && (c.options.TTL != 0 || c.options.IfCurrent) { // older nodes ignore them
-		return nil, newError("NOT_BUILT", "TTL and IfCurrent need cluster level 3, not %d; run 'kvctl cluster upgrade'", level)
-	}
-	if c.client.spent.Load() > 0 {
-		c.client.spent.Add(-1)
-	}
-	n := cmp.Or(c.first, c.choose(nil))
-	for n != nil && c.client.ended(ctx) == nil {
-		a := &attempt{kind: c.kind, request: request, deadline: c.deadline, onlyBoot: c.onlyBoot, done: make(chan struct{})}
-		if field, writes := optionsField[c.kind]; writes {
-			a.request = slices.Clip(request).bytes(field, c.writeOptions.number(7, c.number+1))
-		}
-		n.send(a)
-		var boot string
-		if answer, err, boot = c.await(ctx, n, a); err == nil {
-			return answer, nil
-		}
-		n = c.next(ctx, n, err, boot)
-	}
-	return nil, cmp.Or(err, c.client.ended(ctx), errNoNodes)
-}
-
-// next returns the node for another attempt when that is due, or nil. The boot is empty if nothing was sent.
-func (c *call) next(ctx context.Context, n *node, err *Error, boot string) *node {
-	if c.tried == nil {
-		c.tried = map[*node]int{}
-	}
-	c.tried[n]++
-	failure := failedAttempt{reason: err.Reason, sent: boot != "", retryAfter: err.retryAfter}
-	if c.kind > opGet && failure.mayHaveApplied() {
-		c.unsettled, c.number = cmp.Or(c.unsettled, err), c.number+1
-		if !c.anywhere {
-			c.onlyBoot = boot
-		}
-	}
-	if err.is("NODE_STARTING", "NODE_DRAINING") {
-		n.avoid()
-	}
-	if failure.unreachable() {
-		c.tried[n] = unreachable
-	} else {
-		c.answers++
-	}
-	decision := decideRetry(retryState{
-		pinned:      c.onlyBoot != "",
-		restartable: c.onlyBoot != "" && c.redo != nil && c.redo(),
-		persistent:  c.redo != nil,
-		failures:    c.answers,
-		timeLeft:    time.Until(c.deadline),
-	}, failure)
-	if decision.costsBudget && (!c.client.spend() || wait(ctx, c.client, time.After(decision.delay)) != nil) {
+// prepare fetches the first ring, and refuses a request that must not be sent.
+func (c *call) prepare(ctx context.Context) *Error {
+	if _, ok := c.request.(*kvpb.GetTopologyRequest); ok {
 		return nil
 	}
-	switch decision.action {
-	case retryAnyNode:
-		return c.choose(nil)
-	case retrySameNode:
-		if slices.Contains(c.client.ring.Load().owners(c.bucket, c.key), n) {
-			return n
+	// Either of these two mistakes would end the stream, and with it the calls of other goroutines.
+	if !utf8.ValidString(c.bucket) {
+		return newError(ReasonRequestInvalid, "the bucket name %q is not UTF-8; see 'kvctl bucket ls'", c.bucket)
+	}
+	if size := proto.Size(c.request); size > maxRequestBytes {
+		return newError(ReasonValueTooLarge, "the request has %d bytes; nodes take at most 1 MiB", size)
+	}
+	if known := c.client.ring.Load(); known.epoch == 0 {
+		if err, failed := errors.AsType[*Error](c.client.fetchRing(ctx, known, nil)); failed {
+			return err
 		}
-	case restartUpdate:
-		c.handedBack = true
+	}
+	if level := c.client.ring.Load().level; level < expiryLevel && needsExpiryLevel(c.request) {
+		return newError(ReasonNotBuilt,
+			"TTL and IfCurrent need cluster level %d, not %d; run 'kvctl cluster upgrade'", expiryLevel, level)
 	}
 	return nil
 }
 
-func (c *call) await(ctx context.Context, n *node, a *attempt) (_ message, err *Error, boot string) {
+// await waits until the attempt ends, or until the call abandons it.
+func (c *call) await(ctx context.Context, a *attempt) outcome {
 	timer := timers.Get().(*time.Timer)
-	defer func() { timer.Stop(); timers.Put(timer) }()
-	for period := min(patience, time.Until(c.deadline)/2); err == nil; period = min(period, time.Until(c.deadline)) {
+	defer timers.Put(timer)
+	defer timer.Stop()
+
+	// A call with little time keeps half of it for another node.
+	period := min(patience, time.Until(c.deadline)/2)
+	for {
 		timer.Reset(period)
-		heard := n.heard.Load()
+		heard := c.node.messages.Load()
 		select {
 		case <-a.done:
-			return a.answer, a.err, a.boot
+			return a.outcome
 		case <-ctx.Done():
-			err = c.client.ended(ctx)
+			return a.abandon(c.client.interruption(ctx))
 		case <-timer.C:
-			if n.heard.Load() == heard {
-				n.avoid()
-			}
-			if time.Until(c.deadline) <= 0 || c.leaves(n, a) {
-				err = newError("DEADLINE", "%s has not answered in time", n.address)
-			}
+		}
+		if c.node.messages.Load() == heard {
+			c.node.avoid()
+		}
+		period = min(period, time.Until(c.deadline))
+		if period <= 0 || c.leavesSlowNode(a) {
+			return a.abandon(newError(ReasonDeadline, "%s has not answered in time", c.node.address))
 		}
 	}
-	if !a.settle(withdrawn) {
-		boot = "unknown"
-	}
-	return nil, err, boot
 }
 
-// leaves says whether another node is worth asking in place of a slow one, and that is safe.
-func (c *call) leaves(n *node, a *attempt) bool {
-	other := c.choose(n)
-	better := other != nil && !other.troubled.Load() && (n.troubled.Load() || c.tried[other] == 0)
-	if !better || c.onlyBoot != "" || c.client.spent.Load()+10 > reserve {
+// leavesSlowNode reports whether asking another node is both promising and safe.
+func (c *call) leavesSlowNode(a *attempt) bool {
+	if !c.hasBetterNode() || c.pinnedTo != nil || !c.client.budget.available() {
 		return false
 	}
-	return a.settle(withdrawn) || c.kind <= opGet || c.anywhere || c.redo != nil && c.redo()
+	return a.withdraw() || !isWrite(c.request) || c.terms.idempotent || c.terms.canRestart()
 }
 
-// choose prefers nodes that are well, then those tried least, near ones, and owners. It returns nil if no other is left.
-func (c *call) choose(except *node) (best *node) {
-	known, bestRank := c.client.ring.Load(), math.MaxInt
-	for _, nodes := range [][]*node{known.owners(c.bucket, c.key), known.nodes} {
-		for _, n := range nodes {
-			rank := 2*c.tried[n] + known.far[n]
-			if n.troubled.Load() {
-				n.probe()
-				rank += 1 << 20
-			}
-			allowed := n != except && c.tried[n] != unreachable && (known.far[n] == 0 || c.options.Consistency != LocalQuorum)
-			if allowed && rank == 0 {
-				return n
-			} else if allowed && rank < bestRank {
-				best, bestRank = n, rank
-			}
+// recordFailure notes what a failed attempt says about the write and about the node.
+func (c *call) recordFailure(result outcome) failedAttempt {
+	failure := failedAttempt{reason: result.err.Reason, sent: result.sent, retryAfter: result.err.retryAfter}
+	if c.tried == nil {
+		c.tried = map[*node]tries{}
+	}
+	c.tried[c.node] = tries{count: c.tried[c.node].count + 1, unreachable: failure.unreachable()}
+	if !failure.unreachable() {
+		c.failures++
+	}
+	if result.err.hasReason(ReasonNodeStarting, ReasonNodeDraining) {
+		c.node.avoid()
+	}
+	if isWrite(c.request) && failure.mayHaveApplied() {
+		c.unsettled = cmp.Or(c.unsettled, result.err)
+		c.request = withNextAttempt(c.request)
+		if !c.terms.idempotent {
+			c.pinnedTo = new(result.boot)
 		}
 	}
-	return best
+	return failure
 }
 
-// spend limits retries to a tenth of the calls, or clients would multiply the load of a cluster that has too much.
-func (c *Client) spend() bool {
-	if c.spent.Add(10) > reserve {
-		c.spent.Add(-10)
-		c.Counters.RetriesRefused.Add(1)
-		return false
+// nextNode waits until the next attempt is due, and returns its node. It returns nil to end the call.
+func (c *call) nextNode(ctx context.Context, failure failedAttempt) *node {
+	pinned := c.pinnedTo != nil
+	decision := decideRetry(retryState{
+		pinned:      pinned,
+		restartable: pinned && c.terms.canRestart(),
+		persistent:  c.terms.persistent,
+		failures:    c.failures,
+		timeLeft:    time.Until(c.deadline),
+	}, failure)
+
+	if decision.costsBudget {
+		if !c.client.budget.spend() {
+			c.client.Counters.RetriesRefused.Add(1)
+			return nil
+		}
+		c.client.Counters.Retries.Add(1)
 	}
-	c.Counters.Retries.Add(1)
-	return true
+	if decision.delay > 0 && !c.client.sleep(ctx, decision.delay) {
+		return nil
+	}
+	switch decision.action {
+	case retryAnyNode:
+		return c.chooseNode(nil)
+	case retrySameNode:
+		// A node that does not own the key could forward the write to a different coordinator.
+		if slices.Contains(c.client.ring.Load().owners(c.bucket, c.key), c.node) {
+			return c.node
+		}
+	case restartUpdate:
+		c.restart = true
+	}
+	return nil
+}
+
+// finalError returns the error for the caller. It is a copy, because many calls share the error of
+// a lost connection.
+func (c *call) finalError(ctx context.Context, last *Error) *Error {
+	final := *cmp.Or(c.unsettled, last)
+	// What a node has said tells the caller more than that the deadline has passed.
+	if end := c.client.interruption(ctx); end != nil && !end.hasReason(ReasonDeadline) {
+		final = *end
+	}
+	final.Key = c.key
+	final.OutcomeUnknown = c.unsettled != nil
+	final.cause = ctx.Err()
+	if final.cause == nil && time.Until(c.deadline) <= 0 {
+		final.cause = context.DeadlineExceeded
+	}
+	return &final
 }

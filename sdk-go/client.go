@@ -1,4 +1,3 @@
-// Package quorate is the client of Quorate, a replicated key-value store. Make one [Client] for a program, and a [Bucket] for each type of value.
 package quorate
 
 import (
@@ -6,102 +5,121 @@ import (
 	"context"
 	"crypto/rand"
 	"crypto/tls"
+	"errors"
 	"strings"
 	"sync/atomic"
 	"time"
 )
 
-// Version is that of this module.
+// Version is the version of this module.
 const Version = "0.1.0"
 
-// Config has the settings of a client. All but Seeds are optional.
+const (
+	defaultTimeout = 5 * time.Second
+
+	// randomWriterLength gives 65 random bits. The name is short because counters store it.
+	randomWriterLength = 13
+)
+
+// Config holds the settings of a client. Only Seeds is required.
 type Config struct {
-	Seeds      []string      // host:port of some nodes; the client learns the others
-	TLS        *tls.Config   // with the cluster's authority in RootCAs
-	Token      string        // from "kvctl user add"
-	Timeout    time.Duration // of a call with its retries, if its context has no deadline; 5 s by default
-	Datacenter string        // calls prefer the nodes there
-	Writer     string        // this client's name in counters, unique among running clients; random by default
+	// Seeds lists some nodes as host:port. The client learns the other nodes from them.
+	Seeds []string
+
+	// TLS encrypts the connections. Its RootCAs must hold the cluster's authority.
+	TLS *tls.Config
+
+	// Token identifies a user from "kvctl user add". It needs TLS, except on loopback addresses.
+	Token string
+
+	// Timeout limits a call with all its retries if its context has no deadline. The default is 5 s.
+	Timeout time.Duration
+
+	// Datacenter makes calls prefer the nodes of that datacenter.
+	Datacenter string
+
+	// Writer is this client's name in counters. No two running clients may share a name. The default
+	// is a random one.
+	Writer string
 }
 
-// Client keeps one stream to each node that it uses. It is safe for concurrent use.
+// Client is a connection to a cluster. It keeps one stream to each node that it uses, and is safe
+// for concurrent use.
 type Client struct {
-	// Counters says how often the client has reached its bounds.
-	Counters struct{ Retries, RetriesRefused, QueueFull, ContextsForgotten atomic.Int64 }
+	// Counters says how often the client has retried, and how often it has reached its bounds.
+	Counters struct {
+		// Retries counts the retries that the retry budget has allowed.
+		Retries atomic.Int64
+		// RetriesRefused counts the calls that failed because the retry budget was used up.
+		RetriesRefused atomic.Int64
+		// QueueFull counts the attempts that found too many others waiting for their node.
+		QueueFull atomic.Int64
+		// ContextsForgotten counts the contexts of earlier writes that made room for newer ones.
+		ContextsForgotten atomic.Int64
+	}
 
-	config   Config
-	ctx      context.Context
-	close    context.CancelFunc
-	ring     atomic.Pointer[ring]
-	fetching atomic.Bool
-	spent    atomic.Int64 // tenths of a retry
-	lanes    lanes
+	config Config
+	// lifetime ends when the client is closed.
+	lifetime context.Context
+	cancel   context.CancelFunc
+
+	ring       atomic.Pointer[ring]
+	refreshing atomic.Bool
+	budget     retryBudget
+	lanes      lanes
+	contexts   contextCache
 }
 
-// New makes a client, which connects at its first call.
+// New creates a client. The client connects at its first call, so New succeeds while the cluster
+// is down.
 func New(config Config) *Client {
-	config.Timeout, config.Writer = cmp.Or(config.Timeout, 5*time.Second), cmp.Or(config.Writer, rand.Text()[:13])
-	config.Seeds = strings.Fields(strings.ReplaceAll(strings.Join(config.Seeds, " "), ",", " "))
-	c := &Client{config: config, lanes: lanes{last: map[laneKey]chan struct{}{}, contexts: map[laneKey][]byte{}}}
-	c.ctx, c.close = context.WithCancel(context.Background())
+	config.Timeout = cmp.Or(config.Timeout, defaultTimeout)
+	config.Writer = cmp.Or(config.Writer, rand.Text()[:randomWriterLength])
+	config.Seeds = splitSeeds(config.Seeds)
+
+	c := &Client{config: config}
+	c.lifetime, c.cancel = context.WithCancel(context.Background())
 	c.ring.Store(newRing(c, nil, nil))
 	return c
 }
 
-// Close ends all calls, with the reason CLIENT_CLOSED, and all connections.
-func (c *Client) Close() { c.close() }
-
-// refresh fetches the ring in the background, at most four times a second: it changes more often while slots move.
-func (c *Client) refresh(from *node) {
-	if known := c.ring.Load(); known.epoch > 0 && !c.fetching.Swap(true) {
-		go func() {
-			_ = c.fetch(c.ctx, known, from) // the next message of a node, or the next failure, tries again
-			time.AfterFunc(250*time.Millisecond, func() { c.fetching.Store(false) })
-		}()
-	}
+// splitSeeds accepts several addresses in one string, as an environment variable would hold them.
+func splitSeeds(seeds []string) []string {
+	return strings.Fields(strings.ReplaceAll(strings.Join(seeds, " "), ",", " "))
 }
 
-// fetch replaces the known ring, unless another goroutine has done so. The node, if any, has announced a newer one.
-func (c *Client) fetch(ctx context.Context, known *ring, from *node) error {
-	return c.inLane(ctx, laneKey{}, func(ctx context.Context, _ []byte) ([]byte, error) {
-		if c.ring.Load() != known {
-			return nil, nil
-		}
-		answer, err := (&call{client: c, kind: opTopology, first: from}).run(ctx, message{})
-		if topology := answer.fields()[1].data; err == nil && topology.fields()[2].number >= known.epoch {
-			c.ring.Store(newRing(c, topology, known.nodes))
-		}
-		return nil, err
-	})
+// Close closes all connections. Calls under way and later calls fail with [ReasonClientClosed].
+func (c *Client) Close() {
+	c.cancel()
 }
 
 func (c *Client) deadline(ctx context.Context) time.Time {
-	if deadline, has := ctx.Deadline(); has {
+	if deadline, ok := ctx.Deadline(); ok {
 		return deadline
 	}
 	return time.Now().Add(c.config.Timeout)
 }
 
-// wait returns nil if done comes before the end of the call and of the client.
-func wait[T any](ctx context.Context, c *Client, done <-chan T) *Error {
+// sleep waits for the delay. It returns false if the context or the client ends first.
+func (c *Client) sleep(ctx context.Context, delay time.Duration) bool {
 	select {
-	case <-done:
-		return nil
+	case <-time.After(delay):
+		return true
 	case <-ctx.Done():
-	case <-c.ctx.Done():
+	case <-c.lifetime.Done():
 	}
-	return c.ended(ctx)
+	return false
 }
 
-// ended says why a call cannot go on; nil if it can.
-func (c *Client) ended(ctx context.Context) *Error {
+// interruption says why a call cannot go on. It returns nil if the call can.
+func (c *Client) interruption(ctx context.Context) *Error {
 	switch err := ctx.Err(); {
-	case c.ctx.Err() != nil:
-		return newError("CLIENT_CLOSED", "the client is closed")
-	case err == context.DeadlineExceeded:
-		return newError("DEADLINE", "no answer in time")
+	case c.lifetime.Err() != nil:
+		return newError(ReasonClientClosed, "the client is closed")
+	case errors.Is(err, context.DeadlineExceeded):
+		return newError(ReasonDeadline, "no answer in time")
 	case err != nil:
-		return newError("INTERRUPTED", "the call was cancelled")
+		return newError(ReasonInterrupted, "the call was cancelled")
 	}
 	return nil
 }

@@ -3,29 +3,35 @@ package quorate
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
+	"google.golang.org/genproto/googleapis/rpc/errdetails"
+	statuspb "google.golang.org/genproto/googleapis/rpc/status"
 	"google.golang.org/grpc/status"
 )
 
-// Error is the failure of a call; get it with [errors.As].
+// Error is the failure of a call. Get it from a returned error with [errors.As].
 type Error struct {
-	Reason         string            // for example "OVERLOADED"; docs/errors.md has all
-	Message        string            // with the next step
-	Details        map[string]string // the numbers that the node gave
-	Key            string            // of the call, if it has one
-	Retryable      bool              // the same call may succeed later
-	OutcomeUnknown bool              // the write may have been applied, or may be applied later
+	// Reason is the value to decide by, such as [ReasonOverloaded].
+	Reason string
+	// Message explains the failure to a person.
+	Message string
+	// Details holds the names and numbers that the node has reported.
+	Details map[string]string
+	// Key is the key of the call, if it has one.
+	Key string
+	// Retryable is true if the same call may succeed later.
+	Retryable bool
+	// OutcomeUnknown is true if the write may have been applied, or may still be applied later.
+	OutcomeUnknown bool
 
 	retryAfter time.Duration
 	cause      error
 }
 
-func newError(reason, format string, values ...any) *Error {
-	return &Error{Reason: reason, Message: fmt.Sprintf(format, values...), Retryable: retryable(reason)}
-}
-
+// Error returns the key, the message and the reason in one line.
 func (e *Error) Error() string {
 	text := fmt.Sprintf("quorate: key %q: %s (%s)", e.Key, e.Message, e.Reason)
 	if e.OutcomeUnknown {
@@ -35,44 +41,50 @@ func (e *Error) Error() string {
 }
 
 // Unwrap returns the error of the context or the codec, if that was the cause.
-func (e *Error) Unwrap() error { return e.cause }
+func (e *Error) Unwrap() error {
+	return e.cause
+}
 
+func (e *Error) hasReason(reasons ...string) bool {
+	return slices.Contains(reasons, e.Reason)
+}
+
+func newError(reason, format string, args ...any) *Error {
+	return &Error{Reason: reason, Message: fmt.Sprintf(format, args...), Retryable: retryable(reason)}
+}
+
+// keyError wraps a failure that the client has found by itself.
 func keyError(key, reason string, cause error) error {
 	return &Error{Reason: reason, Message: cause.Error(), Key: key, cause: cause}
 }
 
-// refused says whether a write has certainly not been applied, for one of these reasons.
-func refused(err error, reasons ...string) bool {
-	var e *Error
-	return errors.As(err, &e) && !e.OutcomeUnknown && e.is(reasons...)
+func invalidRequest(key, format string, args ...any) error {
+	return keyError(key, ReasonRequestInvalid, fmt.Errorf(format, args...))
 }
 
-func (e *Error) is(reasons ...string) bool { return slices.Contains(reasons, e.Reason) }
+// refused reports whether a write has certainly not been applied, for one of these reasons.
+func refused(err error, reasons ...string) bool {
+	e, ok := errors.AsType[*Error](err)
+	return ok && !e.OutcomeUnknown && e.hasReason(reasons...)
+}
 
-// statusError reads a google.rpc.Status; fallback is the reason if it has none.
-func statusError(address string, encoded message, fallback string) *Error {
-	reason, details, delay := fallback, map[string]string{}, time.Duration(0)
-	for packed := range encoded.repeated(3) {
-		switch kind, detail := string(packed.fields()[1].data), packed.fields()[2].data; kind {
-		case "type.googleapis.com/google.rpc.ErrorInfo":
-			reason = string(detail.fields()[1].data)
-			for pair := range detail.repeated(3) {
-				details[string(pair.fields()[1].data)] = string(pair.fields()[2].data)
-			}
-		case "type.googleapis.com/google.rpc.RetryInfo":
-			parts := detail.fields()[1].data.fields()
-			delay = time.Duration(parts[1].number*1e9 + parts[2].number)
+// statusError translates a node's status. It uses the fallback if the status names no reason.
+func statusError(address string, s *statuspb.Status, fallback string) *Error {
+	e := newError(fallback, "%s: %s", address, s.GetMessage())
+	e.Details = map[string]string{}
+	for _, detail := range status.FromProto(s).Details() {
+		switch detail := detail.(type) {
+		case *errdetails.ErrorInfo:
+			e.Reason = detail.GetReason()
+			e.Retryable = retryable(e.Reason)
+			maps.Copy(e.Details, detail.GetMetadata())
+		case *errdetails.RetryInfo:
+			e.retryAfter = detail.GetRetryDelay().AsDuration()
 		}
 	}
-	e := newError(reason, "%s: %s", address, encoded.fields()[2].data)
-	e.Details, e.retryAfter = details, delay
 	return e
 }
 
 func grpcError(address string, err error, fallback string) *Error {
-	encoded := message{}.bytes(2, []byte(status.Convert(err).Message()))
-	for _, detail := range status.Convert(err).Proto().GetDetails() {
-		encoded = encoded.bytes(3, message{}.bytes(1, []byte(detail.GetTypeUrl())).bytes(2, detail.GetValue()))
-	}
-	return statusError(address, encoded, fallback)
+	return statusError(address, status.Convert(err).Proto(), fallback)
 }

@@ -9,10 +9,20 @@ import (
 	"unicode/utf8"
 )
 
-// maxCheckedDepth also ends a cycle through a field that JSON leaves out, such as an embedded pointer to the same type.
+// maxCheckedDepth ends a cycle through a field that JSON leaves out, such as an embedded pointer to
+// the same type.
 const maxCheckedDepth = 100
 
-var jsonMarshaler, textMarshaler = reflect.TypeFor[json.Marshaler](), reflect.TypeFor[encoding.TextMarshaler]()
+var (
+	jsonMarshaler = reflect.TypeFor[json.Marshaler]()
+	textMarshaler = reflect.TypeFor[encoding.TextMarshaler]()
+)
+
+func decodeJSON[T any](data []byte) (T, error) {
+	var value T
+	err := json.Unmarshal(data, &value)
+	return value, err
+}
 
 func encodeJSON[T any](value T) ([]byte, error) {
 	data, err := json.Marshal(value)
@@ -22,8 +32,9 @@ func encodeJSON[T any](value T) ([]byte, error) {
 	return data, lossInJSON(reflect.ValueOf(value), 0, false)
 }
 
-// lossInJSON finds what encoding/json changes without an error: strings that are not UTF-8, and structs without exported fields.
-// Such a struct is allowed within another one, where it may be a mutex.
+// lossInJSON finds what encoding/json changes without an error: strings that are not UTF-8, and
+// structs without exported fields. Such a struct is allowed within another one, where it may
+// be a mutex.
 func lossInJSON(v reflect.Value, depth int, withinStruct bool) (err error) {
 	if !v.IsValid() || depth > maxCheckedDepth || marshalsItself(v) {
 		return nil
@@ -53,7 +64,8 @@ func lossInJSON(v reflect.Value, depth int, withinStruct bool) (err error) {
 		exported := false
 		for i := range v.NumField() {
 			if f := v.Type().Field(i); f.IsExported() || f.Anonymous {
-				if exported = true; f.Tag.Get("json") != "-" {
+				exported = true
+				if f.Tag.Get("json") != "-" {
 					visit(v.Field(i))
 				}
 			}

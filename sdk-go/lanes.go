@@ -5,42 +5,26 @@ import (
 	"sync"
 )
 
-const maxContexts = 65536
+type bucketKey struct{ bucket, key string }
 
-type laneKey struct{ bucket, key string }
-
-// lanes sends a client's writes of one key one after the other, each with the context of the last, so they never conflict.
+// lanes lets a client's writes of one key run one after the other, in the order of their arrival.
+// Each write then knows the context of the one before, so they never conflict with each other.
 type lanes struct {
-	mu              sync.Mutex
-	last            map[laneKey]chan struct{} // closed when all writes of the key so far have ended
-	contexts, older map[laneKey][]byte        // when contexts is half full it becomes older
+	mu sync.Mutex
+	// last holds, for each busy key, a channel that is closed when its latest write has ended.
+	last map[bucketKey]chan struct{}
 }
 
-// inLane runs a write, which gets the carried context and returns the next. The wait counts towards its deadline.
-func (c *Client) inLane(ctx context.Context, key laneKey, write func(ctx context.Context, carried []byte) ([]byte, error)) error {
-	ctx, cancel := context.WithDeadline(ctx, c.deadline(ctx))
-	defer cancel()
-	earlier, leave := c.lanes.enter(key)
-	if earlier != nil {
-		if err := wait(ctx, c, earlier); err != nil {
-			go func() { <-earlier; leave() }()
-			err.Key, err.cause = key.key, ctx.Err()
-			return err
-		}
-	}
-	defer leave()
-	next, err := write(ctx, c.lanes.carried(key))
-	if err == nil {
-		c.Counters.ContextsForgotten.Add(c.lanes.remember(key, next))
-	}
-	return err
-}
-
-func (l *lanes) enter(key laneKey) (earlier chan struct{}, leave func()) {
+// join queues for a key. The caller's turn comes when earlier is closed, or at once if it is nil.
+func (l *lanes) join(key bucketKey) (earlier <-chan struct{}, leave func()) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if l.last == nil {
+		l.last = map[bucketKey]chan struct{}{}
+	}
 	own := make(chan struct{})
-	earlier, l.last[key] = l.last[key], own
+	earlier = l.last[key]
+	l.last[key] = own
 	return earlier, func() {
 		l.mu.Lock()
 		defer l.mu.Unlock()
@@ -51,21 +35,32 @@ func (l *lanes) enter(key laneKey) (earlier chan struct{}, leave func()) {
 	}
 }
 
-func (l *lanes) carried(key laneKey) []byte {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if recent, known := l.contexts[key]; known {
-		return recent
+// enterLane waits for the caller's turn, which lasts until it calls the returned function. The
+// returned context has one deadline for the wait and for all that the caller does in its turn.
+func (c *Client) enterLane(ctx context.Context, key bucketKey) (context.Context, func(), error) {
+	ctx, cancel := context.WithDeadline(ctx, c.deadline(ctx))
+	earlier, leave := c.lanes.join(key)
+	endTurn := func() {
+		leave()
+		cancel()
 	}
-	return l.older[key]
-}
+	if earlier == nil {
+		return ctx, endTurn, nil
+	}
+	select {
+	case <-earlier:
+		return ctx, endTurn, nil
+	case <-ctx.Done():
+	case <-c.lifetime.Done():
+	}
 
-func (l *lanes) remember(key laneKey, context []byte) (forgotten int64) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.contexts[key] = context
-	if len(l.contexts) == maxContexts/2 {
-		forgotten, l.contexts, l.older = int64(len(l.older)), map[laneKey][]byte{}, l.contexts
-	}
-	return forgotten
+	err := c.interruption(ctx)
+	err.Key = key.key
+	err.cause = ctx.Err()
+	// Later writes must not overtake the one that is still running.
+	go func() {
+		<-earlier
+		endTurn()
+	}()
+	return nil, nil, err
 }

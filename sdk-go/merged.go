@@ -1,106 +1,113 @@
 package quorate
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"maps"
-	"math/big"
 	"slices"
-	"time"
-	"unicode/utf8"
+
+	"google.golang.org/protobuf/proto"
+
+	"quorate.dev/sdk-go/internal/kvpb"
 )
 
-const counterKind, removalBytes = 3, 4096
+// A value keeps maxRemovalBytes of removals. Each counts as its name plus removalOverheadBytes.
+const (
+	maxRemovalBytes      = 4096
+	removalOverheadBytes = 16
+)
 
-func merged[T any](kind uint64, view func(map[string]string) T, entries func(T, map[string]string, string) map[string]string) Codec[T] {
-	return Codec[T]{kind: kind, entries: entries, Decode: func(data []byte) (none T, _ error) {
-		f := message(data).fields()
-		valid, entries := f[0].number == 0 && f[1].number == kind, join([]message{data}).live()
-		for name, value := range entries {
-			valid = valid && utf8.ValidString(name) && utf8.ValidString(value)
-		}
-		if !valid {
-			return none, errors.New("the value is of another type, or has a string that is not UTF-8")
-		}
-		if kind == counterKind && !fitsInt64(entries) {
-			return none, errors.New("the counter, or one writer's share of it, is not an integer of 64 bits")
-		}
-		return view(entries), nil
-	}}
-}
+// entries is the visible content of a set, map or counter, as values by name.
+type entries map[string]string
 
-func fitsInt64(sums map[string]string) bool {
-	var total, sum big.Int
-	for _, digits := range sums {
-		if _, valid := sum.SetString(digits, 10); !valid || !sum.IsInt64() {
-			return false
-		}
-		total.Add(&total, &sum)
-	}
-	return total.IsInt64()
-}
+// mergedValue holds the latest change of each name, in which a removal has no value. All SDKs follow
+// the rules in merged_value.proto, so that they write the same bytes.
+type mergedValue map[string]*kvpb.MergedValue_Entry
 
-// mergedValue has the latest change of each name, by the rules in merged_value.proto. A removal has no data.
-type mergedValue map[string]field
-
-func join(siblings []message) mergedValue {
-	all := mergedValue{}
+func mergeSiblings(kind kvpb.MergedValue_Kind, siblings []*kvpb.Sibling) (mergedValue, error) {
+	v := mergedValue{}
 	for _, sibling := range siblings {
-		for entry := range sibling.repeated(2) {
-			f := entry.fields()
-			old, next := all[string(f[1].data)], field{f[2].number, f[3].data}
-			winsTie := old.data == nil || bytes.Compare(next.data, old.data) > 0
-			if next.number > old.number || next.number == old.number && winsTie {
-				all[string(f[1].data)] = next
-			}
+		if err := v.merge(kind, sibling.GetValue()); err != nil {
+			return nil, err
 		}
 	}
-	return all
+	return v, nil
 }
 
-func (v mergedValue) live() map[string]string {
-	entries := map[string]string{}
+// merge adds the changes of a stored value.
+func (v mergedValue) merge(kind kvpb.MergedValue_Kind, data []byte) error {
+	var stored kvpb.MergedValue
+	if err := proto.Unmarshal(data, &stored); err != nil || stored.GetKind() != kind {
+		return errors.New("the value is of another type, or has a string that is not UTF-8")
+	}
+	for _, entry := range stored.GetEntries() {
+		if old, ok := v[entry.GetName()]; !ok || supersedes(entry, old) {
+			v[entry.GetName()] = entry
+		}
+	}
+	return nil
+}
+
+// supersedes prefers the higher stamp, then a value to a removal, and then the higher value.
+func supersedes(entry, old *kvpb.MergedValue_Entry) bool {
+	if entry.GetStamp() != old.GetStamp() {
+		return entry.GetStamp() > old.GetStamp()
+	}
+	return old.Value == nil || entry.GetValue() > old.GetValue()
+}
+
+func (v mergedValue) live() entries {
+	live := entries{}
 	for name, entry := range v {
-		if entry.data != nil {
-			entries[name] = string(entry.data)
+		if entry.Value != nil {
+			live[name] = entry.GetValue()
 		}
 	}
-	return entries
+	return live
 }
 
-// become stamps what differs from these entries, and drops the oldest removals.
-func (v mergedValue) become(entries map[string]string) {
-	now, before := uint64(time.Now().UnixMicro()), v.live()
-	for name, value := range entries {
-		if old, had := before[name]; !had || old != value {
-			v[name] = field{max(now, v[name].number+1), append(message{}, value...)}
+// changeTo records a change for each name that differs from the wanted entries.
+func (v mergedValue) changeTo(wanted entries, nowMicros uint64) {
+	// A change must supersede what it has read, even if this client's clock is behind.
+	change := func(name string, value *string) {
+		v[name] = &kvpb.MergedValue_Entry{Name: &name, Stamp: max(nowMicros, v[name].GetStamp()+1), Value: value}
+	}
+	before := v.live()
+	for name, value := range wanted {
+		if old, ok := before[name]; !ok || old != value {
+			change(name, &value)
 		}
 	}
 	for name := range before {
-		if _, kept := entries[name]; !kept {
-			v[name] = field{number: max(now, v[name].number+1)}
+		if _, ok := wanted[name]; !ok {
+			change(name, nil)
 		}
 	}
-	room, newestFirst := removalBytes, func(a, b string) int { return cmp.Or(cmp.Compare(v[b].number, v[a].number), cmp.Compare(a, b)) }
+	v.dropOldRemovals(before)
+}
+
+// dropOldRemovals keeps the newest removals that fit, and in any case those of the current change.
+func (v mergedValue) dropOldRemovals(liveBefore entries) {
+	newestFirst := func(a, b string) int {
+		return cmp.Or(cmp.Compare(v[b].GetStamp(), v[a].GetStamp()), cmp.Compare(a, b))
+	}
+	room := maxRemovalBytes
 	for _, name := range slices.SortedFunc(maps.Keys(v), newestFirst) {
-		if v[name].data == nil {
-			room -= 16 + len(name)
-			if _, removedNow := before[name]; room < 0 && !removedNow {
-				delete(v, name)
-			}
+		if v[name].Value != nil {
+			continue
+		}
+		room -= removalOverheadBytes + len(name)
+		if _, removedNow := liveBefore[name]; room < 0 && !removedNow {
+			delete(v, name)
 		}
 	}
 }
 
-func (v mergedValue) encode(kind uint64) []byte {
-	encoded := message{}.number(1, kind)
+// encode fails if a name or a value is not UTF-8.
+func (v mergedValue) encode(kind kvpb.MergedValue_Kind) ([]byte, error) {
+	stored := &kvpb.MergedValue{Kind: kind}
 	for _, name := range slices.Sorted(maps.Keys(v)) {
-		entry := message{}.bytes(1, []byte(name)).number(2, v[name].number)
-		if v[name].data != nil {
-			entry = entry.bytes(3, v[name].data)
-		}
-		encoded = encoded.bytes(2, entry)
+		stored.Entries = append(stored.Entries, v[name])
 	}
-	return encoded
+	return proto.Marshal(stored)
 }

@@ -6,23 +6,33 @@ import (
 	"time"
 )
 
-// Consistency says how many replicas take part; 0 leaves it to the bucket.
-type Consistency uint64
-
-// The levels of consistency. LocalQuorum needs [Config.Datacenter] if the cluster has several.
-const One, Quorum, All, LocalQuorum Consistency = 1, 2, 3, 4
-
-// Options apply to all calls of a bucket that [Bucket.With] has made. A field with its zero value is not set. Reads use only Consistency.
+// Options adjust the calls of a bucket; see [Bucket.With]. A field with its zero value is not set.
+// Reads ignore the options of writes, so one set of options can serve both.
 type Options struct {
+	// Consistency says how many replicas take part in reads and writes.
 	Consistency Consistency
-	TTL         time.Duration // written values expire after it, rounded up to seconds
-	Context     []byte        // of a read: Put and Delete replace exactly what that has seen
-	IfAbsent    bool          // fail with PRECONDITION_FAILED if the key has a value; of concurrent puts, at most one succeeds
-	IfCurrent   bool          // fail with PRECONDITION_FAILED if the key has a value that Context has not seen; no lock
-	KeepTTL     bool          // the new value expires when the key's present value does; TTL then applies only if the key has no value
+
+	// TTL makes written values expire after this time, which is rounded up to seconds.
+	TTL time.Duration
+
+	// Context comes from a read of the key. Put and Delete replace exactly what that read has seen.
+	Context []byte
+
+	// IfAbsent makes a write fail with [ReasonPreconditionFailed] if the key has a value. Of
+	// concurrent puts with this option, at most one succeeds.
+	IfAbsent bool
+
+	// IfCurrent makes a write fail with [ReasonPreconditionFailed] if the key has a value that Context
+	// has not seen. It is not a lock: two concurrent writers may both pass.
+	IfCurrent bool
+
+	// KeepTTL makes the new value expire when the key's present value would have. TTL then applies only
+	// if the key has no value.
+	KeepTTL bool
 }
 
-// With returns the same bucket with these options added. Fields that are not set keep the values of earlier calls of With.
+// With returns a copy of the bucket with these options added. Fields that are not set keep their
+// values from earlier calls of With.
 func (b Bucket[T]) With(options Options) Bucket[T] {
 	b.options.Consistency = cmp.Or(options.Consistency, b.options.Consistency)
 	b.options.TTL = cmp.Or(options.TTL, b.options.TTL)
@@ -35,7 +45,8 @@ func (b Bucket[T]) With(options Options) Bucket[T] {
 	return b
 }
 
-// WithOnly returns the same bucket with exactly these options, and none from earlier calls of [Bucket.With].
+// WithOnly returns a copy of the bucket with exactly these options, and none from earlier calls of
+// [Bucket.With].
 func (b Bucket[T]) WithOnly(options Options) Bucket[T] {
 	b.options = Options{}
 	return b.With(options)

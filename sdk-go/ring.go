@@ -1,86 +1,85 @@
 package quorate
 
 import (
-	"encoding/binary"
-	"math/bits"
 	"slices"
+
+	"quorate.dev/sdk-go/internal/kvpb"
 )
 
-// ring is a Topology; before the first one it has only the seeds, and epoch 0. It never changes.
+// ring says which nodes own which keys. It is immutable. Until the first topology arrives, it has
+// epoch 0 and knows only the seeds.
 type ring struct {
-	clusterID                         string
-	epoch, log2Slots, rowWidth, level uint64
-	seed                              []byte
-	nodes, table                      []*node
-	far                               map[*node]int        // 1 for other datacenters, and for seeds that are no members
-	buckets                           map[string][2]uint64 // id and replicas
+	clusterID string
+	epoch     uint64
+	level     uint32
+	hashSeed  []byte
+	log2Slots uint32
+	buckets   map[string]*kvpb.Topology_Bucket
+
+	// nodes lists the members, followed by the seeds that are not members.
+	nodes []*node
+	// far marks the members in other datacenters, and the seeds that are not members.
+	far map[*node]bool
+	// table has a row of rowWidth owners for each slot, in the order of preference.
+	table    []*node
+	rowWidth int
 }
 
-// newRing keeps the streams to nodes that stay. A node that has left ends its stream when it stops.
-func newRing(c *Client, topology message, before []*node) *ring {
-	f := topology.fields()
-	r := &ring{clusterID: string(f[1].data), epoch: f[2].number, log2Slots: f[3].number, seed: f[4].data, rowWidth: f[7].number,
-		level: f[9].number, far: map[*node]int{}, buckets: map[string][2]uint64{}}
+// newRing builds the ring of a topology, which may be nil. Nodes that stay keep their connections.
+// A node that has left closes its connection when it stops.
+func newRing(client *Client, topology *kvpb.Topology, previous []*node) *ring {
+	r := &ring{
+		clusterID: topology.GetClusterId(),
+		epoch:     topology.GetEpoch(),
+		level:     topology.GetLevel(),
+		hashSeed:  topology.GetHashSeed(),
+		log2Slots: topology.GetLog2Slots(),
+		buckets:   map[string]*kvpb.Topology_Bucket{},
+		far:       map[*node]bool{},
+		rowWidth:  int(topology.GetRowWidth()),
+	}
 	add := func(address string, far bool) {
-		n := &node{client: c, address: address}
-		if i := slices.IndexFunc(before, n.sameAddress); i >= 0 {
-			n = before[i]
+		n := findNode(previous, address)
+		if n == nil {
+			n = &node{client: client, address: address}
 		}
 		r.nodes = append(r.nodes, n)
 		if far {
-			r.far[n] = 1
+			r.far[n] = true
 		}
 	}
-	for member := range topology.repeated(5) {
-		add(string(member.fields()[2].data), c.config.Datacenter != "" && c.config.Datacenter != string(member.fields()[4].data))
+	home := client.config.Datacenter
+	for _, member := range topology.GetNodes() {
+		add(member.GetClientAddress(), home != "" && home != member.GetDatacenter())
 	}
-	for _, seed := range c.config.Seeds {
-		if !slices.ContainsFunc(r.nodes, (&node{address: seed}).sameAddress) {
+	// Behind a forwarded port or a load balancer, a seed is the only address that answers.
+	for _, seed := range client.config.Seeds {
+		if findNode(r.nodes, seed) == nil {
 			add(seed, true)
 		}
 	}
-	for packed := f[6].data; len(packed) > 0; {
-		position, size := binary.Uvarint(packed)
-		r.table, packed = append(r.table, r.nodes[position]), packed[size:]
+	for _, position := range topology.GetOwners() {
+		r.table = append(r.table, r.nodes[position])
 	}
-	for bucket := range topology.repeated(8) {
-		b := bucket.fields()
-		r.buckets[string(b[1].data)] = [2]uint64{b[2].number, b[3].number}
+	for _, bucket := range topology.GetBuckets() {
+		r.buckets[bucket.GetName()] = bucket
 	}
 	return r
 }
 
-// owners is empty for a bucket that this ring does not know yet.
-func (r *ring) owners(bucket, key string) []*node {
-	b, known := r.buckets[bucket]
-	if !known {
-		return nil
+func findNode(nodes []*node, address string) *node {
+	if i := slices.IndexFunc(nodes, func(n *node) bool { return n.address == address }); i >= 0 {
+		return nodes[i]
 	}
-	return r.table[slot(r.seed, uint32(b[0]), key, r.log2Slots)*r.rowWidth:][:b[1]:b[1]]
+	return nil
 }
 
-// slot takes the first bits of SipHash-2-4-128, so the second half of the hash is not computed.
-func slot(seed []byte, bucketID uint32, key string, log2Slots uint64) uint64 {
-	k0, k1 := binary.LittleEndian.Uint64(seed), binary.LittleEndian.Uint64(seed[8:])
-	v0, v1, v2, v3 := k0^0x736f6d6570736575, k1^0x646f72616e646f6d^0xee, k0^0x6c7967656e657261, k1^0x7465646279746573
-	rounds := func(count int) {
-		for range count {
-			v0, v2 = v0+v1, v2+v3
-			v1, v3, v0 = bits.RotateLeft64(v1, 13)^v0, bits.RotateLeft64(v3, 16)^v2, bits.RotateLeft64(v0, 32)
-			v0, v2 = v0+v3, v2+v1
-			v1, v3, v2 = bits.RotateLeft64(v1, 17)^v2, bits.RotateLeft64(v3, 21)^v0, bits.RotateLeft64(v2, 32)
-		}
+// owners returns the replicas of a key, or nil if this ring does not know the bucket yet.
+func (r *ring) owners(bucketName, key string) []*node {
+	bucket, ok := r.buckets[bucketName]
+	if !ok {
+		return nil
 	}
-	text := append(binary.BigEndian.AppendUint32(make([]byte, 0, 64), bucketID), key...)
-	size := len(text)
-	text = append(append(text, make([]byte, 7-size%8)...), byte(size))
-	for ; len(text) > 0; text = text[8:] {
-		word := binary.LittleEndian.Uint64(text)
-		v3 ^= word
-		rounds(2)
-		v0 ^= word
-	}
-	v2 ^= 0xee
-	rounds(4)
-	return bits.ReverseBytes64(v0^v1^v2^v3) >> (64 - log2Slots)
+	row := hashKey(r.hashSeed, bucket.GetId(), key).slot(r.log2Slots) * r.rowWidth
+	return r.table[row : row+int(bucket.GetN())]
 }

@@ -1,109 +1,86 @@
 package quorate
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
-	"reflect"
 	"slices"
+
+	"quorate.dev/sdk-go/internal/kvpb"
 )
 
-// Versioned is what a key holds: usually one value or none, and several siblings after concurrent writes.
+// Versioned is what a key holds. That is usually one value or none, but concurrent writes leave
+// several values, which are called siblings.
 type Versioned[T any] struct {
-	Key     string
-	Context []byte // for [Options.Context]
-	Partial bool   // there are more siblings than an answer can carry; an update merges all
+	// Key holds the exact bytes of the key, which need not be UTF-8.
+	Key string
+	// Context identifies the siblings. A write with it in [Options.Context] replaces exactly these.
+	Context []byte
+	// Partial is true if the key has more siblings than one response can carry. [Bucket.Update] merges
+	// them in several rounds.
+	Partial bool
 
-	codec  Codec[T]
-	stored []message // oldest first
-	expiry expiry
+	codec Codec[T]
+	// siblings is sorted from the oldest to the newest.
+	siblings []*kvpb.Sibling
+	report   *kvpb.Report
 }
 
-func newVersioned[T any](codec Codec[T], key string, answer message, siblingsField, contextField uint64) Versioned[T] {
-	v := Versioned[T]{Key: key, codec: codec}
-	for number, value := range answer.each {
-		switch number {
-		case siblingsField:
-			v.stored = append(v.stored, value.data)
-		case contextField:
-			v.Context = value.data
-		case 5:
-			v.Partial = true
-		}
-	}
-	slices.SortFunc(v.stored, func(a, b message) int {
-		timeA, timeB := a.fields()[3].data.fields(), b.fields()[3].data.fields()
-		return cmp.Or(cmp.Compare(timeA[1].number, timeB[1].number), cmp.Compare(timeA[2].number, timeB[2].number),
-			bytes.Compare(a.fields()[2].data, b.fields()[2].data))
-	})
-	for i, sibling := range v.stored {
-		f := sibling.fields()
-		v.stored[i], v.expiry = f[1].data, v.expiry.including(f[4].data)
-	}
-	return v
+// record is a GetResponse or an entry of a ScanResponse.
+type record interface {
+	GetSiblings() []*kvpb.Sibling
+	GetContext() []byte
+	GetPartial() bool
 }
 
-// Found says whether the key has a value.
-func (v Versioned[T]) Found() bool { return len(v.stored) > 0 }
+func newVersioned[T any](codec Codec[T], key string, r record) Versioned[T] {
+	siblings := r.GetSiblings()
+	slices.SortFunc(siblings, oldestFirst)
+	return Versioned[T]{Key: key, Context: r.GetContext(), Partial: r.GetPartial(), codec: codec, siblings: siblings}
+}
 
-// Siblings returns the concurrent values, oldest first.
+// oldestFirst breaks ties by the version id, so that all clients see the same order.
+func oldestFirst(a, b *kvpb.Sibling) int {
+	return cmp.Or(
+		a.GetUpdateTime().AsTime().Compare(b.GetUpdateTime().AsTime()),
+		cmp.Compare(a.GetVersionId(), b.GetVersionId()),
+	)
+}
+
+// Found reports whether the key has a value.
+func (v Versioned[T]) Found() bool {
+	return len(v.siblings) > 0
+}
+
+// Siblings decodes all values of the key, and returns the oldest first.
 func (v Versioned[T]) Siblings() (values []T, err error) {
-	values = make([]T, len(v.stored))
-	for i, data := range v.stored {
-		if values[i], err = v.codec.Decode(data); err != nil {
-			return nil, keyError(v.Key, "CODEC_FAILED", err)
+	values = make([]T, len(v.siblings))
+	for i, sibling := range v.siblings {
+		if values[i], err = v.codec.Decode(sibling.GetValue()); err != nil {
+			return nil, keyError(v.Key, ReasonCodecFailed, err)
 		}
 	}
 	return values, nil
 }
 
-// Value returns the one value, what the codec makes of several, or the zero value. Sets and maps are never nil.
+// Value returns the value of the key. Several siblings go to the codec's resolver, and without one
+// Value fails with [ReasonConflict]. An absent key gives the zero value, or an empty [Set] or [Map].
 func (v Versioned[T]) Value() (value T, err error) {
-	siblings, err := v.Siblings()
+	values, err := v.Siblings()
 	switch {
 	case err != nil:
-	case len(siblings) == 1:
-		value = siblings[0]
-	case v.codec.kind != 0:
-		if value, err = v.codec.Decode(join(v.stored).encode(v.codec.kind)); err != nil {
-			err = keyError(v.Key, "CODEC_FAILED", err)
+		return value, err
+	case len(values) == 1:
+		return values[0], nil
+	case v.codec.merges():
+		if value, err = v.codec.decodeMerged(v.siblings); err != nil {
+			return value, keyError(v.Key, ReasonCodecFailed, err)
 		}
-	case len(siblings) > 1 && v.codec.Resolve != nil:
-		value = v.codec.Resolve(siblings)
-	case len(siblings) > 1:
-		err = keyError(v.Key, "CONFLICT", fmt.Errorf("the key has %d concurrent values; give the codec a resolver, or use Read", len(siblings)))
+		return value, nil
+	case len(values) == 0:
+		return value, nil
+	case v.codec.Resolve != nil:
+		return v.codec.Resolve(values), nil
 	}
-	return value, err
-}
-
-// changed returns the new value, and its bytes.
-func (v Versioned[T]) changed(change func(T) (T, error), writer string) (none T, data []byte, err error) {
-	value, err := v.Value()
-	if err == nil {
-		value, err = change(value)
-	}
-	if err != nil {
-		return none, nil, err
-	}
-	if v.codec.kind == 0 {
-		data, err = v.codec.Encode(value)
-	} else {
-		all := join(v.stored)
-		all.become(v.codec.entries(value, all.live(), writer))
-		data = all.encode(v.codec.kind)
-		value, err = v.codec.Decode(data)
-	}
-	if err != nil {
-		return none, nil, keyError(v.Key, "CODEC_FAILED", err)
-	}
-	return value, data, nil
-}
-
-// survives says whether the result of a change stays as it is if the change is made again, or the key comes to hold it twice.
-func (c Codec[T]) survives(change func(T) (T, error), data []byte) bool {
-	once, twice := Versioned[T]{codec: c, stored: []message{data}}, Versioned[T]{codec: c, stored: []message{data, data}}
-	value, _ := once.Value()
-	again, _, changeErr := once.changed(change, "")
-	resolved, resolveErr := twice.Value()
-	return changeErr == nil && resolveErr == nil && reflect.DeepEqual(value, again) && reflect.DeepEqual(value, resolved)
+	return value, keyError(v.Key, ReasonConflict,
+		fmt.Errorf("the key has %d concurrent values; give the codec a resolver, or use Read", len(values)))
 }

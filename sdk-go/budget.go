@@ -1,0 +1,36 @@
+package quorate
+
+import "sync/atomic"
+
+const (
+	callsPerRetry = 10
+	retryReserve  = 100
+)
+
+// retryBudget limits retries to a tenth of the calls, plus a reserve. Without it, clients would
+// multiply the load of a cluster that already has too much. The zero value is a full budget.
+type retryBudget struct {
+	// debt is the number of calls that it takes to fill the reserve again.
+	debt atomic.Int64
+}
+
+// earn credits one call.
+func (b *retryBudget) earn() {
+	if b.debt.Load() > 0 {
+		b.debt.Add(-1)
+	}
+}
+
+// available reports whether the budget could pay for a retry.
+func (b *retryBudget) available() bool {
+	return b.debt.Load()+callsPerRetry <= retryReserve*callsPerRetry
+}
+
+// spend pays for one retry, or returns false.
+func (b *retryBudget) spend() bool {
+	if b.debt.Add(callsPerRetry) > retryReserve*callsPerRetry {
+		b.debt.Add(-callsPerRetry)
+		return false
+	}
+	return true
+}

@@ -1,0 +1,121 @@
+package quorate
+
+import (
+	"errors"
+	"maps"
+	"math/big"
+	"slices"
+	"strconv"
+	"time"
+
+	"quorate.dev/sdk-go/internal/kvpb"
+)
+
+var errCounterRange = errors.New("the counter, or one writer's share of it, is not an integer of 64 bits")
+
+// Set returns a codec for a sorted set of strings, in which concurrent additions and removals merge.
+// Of concurrent changes to one item, the later one by the clients' clocks wins. Change a set with
+// [Bucket.Update].
+func Set() Codec[[]string] {
+	fromEntries := func(live entries) ([]string, error) {
+		items := slices.AppendSeq(make([]string, 0, len(live)), maps.Keys(live))
+		slices.Sort(items)
+		return items, nil
+	}
+	toEntries := func(items []string, _ entries, _ string) entries {
+		live := entries{}
+		for _, item := range items {
+			live[item] = ""
+		}
+		return live
+	}
+	return mergingCodec(kvpb.MergedValue_KIND_SET, fromEntries, toEntries)
+}
+
+// Map returns a codec for a map of strings, in which concurrent changes merge name by name. Of
+// concurrent changes to one name, the later one by the clients' clocks wins. Change a map with
+// [Bucket.Update].
+func Map() Codec[map[string]string] {
+	fromEntries := func(live entries) (map[string]string, error) { return live, nil }
+	toEntries := func(value map[string]string, _ entries, _ string) entries { return value }
+	return mergingCodec(kvpb.MergedValue_KIND_MAP, fromEntries, toEntries)
+}
+
+// Counter returns a codec for a number whose concurrent changes add up. It stores one share for each
+// [Config.Writer]. Change a counter with [Bucket.Update].
+func Counter() Codec[int64] {
+	return mergingCodec(kvpb.MergedValue_KIND_COUNTER, sumOfShares, withOwnShare)
+}
+
+func sumOfShares(shares entries) (int64, error) {
+	var sum big.Int
+	for _, digits := range shares {
+		share, err := strconv.ParseInt(digits, 10, 64)
+		if err != nil {
+			return 0, errCounterRange
+		}
+		sum.Add(&sum, big.NewInt(share))
+	}
+	if !sum.IsInt64() {
+		return 0, errCounterRange
+	}
+	return sum.Int64(), nil
+}
+
+// withOwnShare sets the writer's share so that all shares add up to the total.
+func withOwnShare(total int64, shares entries, writer string) entries {
+	own := total
+	for name, digits := range shares {
+		if name != writer {
+			// The read has already checked the digits.
+			share, _ := strconv.ParseInt(digits, 10, 64)
+			own -= share
+		}
+	}
+	shares[writer] = strconv.FormatInt(own, 10)
+	return shares
+}
+
+func mergingCodec[T any](
+	kind kvpb.MergedValue_Kind, fromEntries func(entries) (T, error), toEntries func(T, entries, string) entries,
+) Codec[T] {
+	decode := func(data []byte) (zero T, err error) {
+		state := mergedValue{}
+		if err := state.merge(kind, data); err != nil {
+			return zero, err
+		}
+		return fromEntries(state.live())
+	}
+	return Codec[T]{Decode: decode, kind: kind, toEntries: toEntries}
+}
+
+// merges reports whether this is the codec of a set, map or counter.
+func (c Codec[T]) merges() bool {
+	return c.kind != kvpb.MergedValue_KIND_UNSPECIFIED
+}
+
+func (c Codec[T]) decodeMerged(siblings []*kvpb.Sibling) (zero T, err error) {
+	state, err := mergeSiblings(c.kind, siblings)
+	if err != nil {
+		return zero, err
+	}
+	data, err := state.encode(c.kind)
+	if err != nil {
+		return zero, err
+	}
+	return c.Decode(data)
+}
+
+// encodeChange returns the bytes that replace the siblings, and the value that a reader gets from them.
+func (c Codec[T]) encodeChange(siblings []*kvpb.Sibling, value T, writer string) (stored T, data []byte, err error) {
+	state, err := mergeSiblings(c.kind, siblings)
+	if err != nil {
+		return stored, nil, err
+	}
+	state.changeTo(c.toEntries(value, state.live(), writer), uint64(time.Now().UnixMicro()))
+	if data, err = state.encode(c.kind); err != nil {
+		return stored, nil, err
+	}
+	stored, err = c.Decode(data)
+	return stored, data, err
+}

@@ -1,0 +1,208 @@
+package quorate
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/durationpb"
+
+	"quorate.dev/sdk-go/internal/kvpb"
+)
+
+const (
+	pipelineMethod = "/quorate.kv.v1.KvService/Pipeline"
+	scanMethod     = "/quorate.kv.v1.KvService/Scan"
+	topologyMethod = "/quorate.kv.v1.TopologyService/GetTopology"
+)
+
+// A batch is sent as soon as it reaches one of these sizes.
+const (
+	maxBatchOperations = 1024
+	maxBatchBytes      = 1 << 20
+)
+
+// pipeline is one Pipeline stream, on which the requests of many callers share messages. The
+// goroutine of its connection sends, and a goroutine of its own receives.
+type pipeline struct {
+	node    *node
+	channel *grpc.ClientConn
+	stream  grpc.ClientStream
+	// ctx carries the token, and ends with the connection.
+	ctx       context.Context
+	boot      bootID
+	clusterID string
+
+	// Only the sending goroutine uses these fields.
+	lastID     uint64
+	batch      []*kvpb.PipelineRequest_Operation
+	batchBytes int
+
+	mu sync.Mutex
+	// unanswered is bounded by the flow control of the stream.
+	unanswered map[uint64]*attempt
+
+	// ended is closed when the stream has ended with err.
+	ended chan struct{}
+	err   error
+}
+
+// openPipeline opens a stream and waits for the node's greeting.
+func openPipeline(ctx context.Context, n *node, channel *grpc.ClientConn, token string) (*pipeline, error) {
+	if token != "" {
+		if !n.client.protectsToken(n.address) {
+			return nil, errors.New("the token would travel in plaintext; set Config.TLS")
+		}
+		ctx = metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+token)
+	}
+	stream, err := channel.NewStream(ctx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, pipelineMethod)
+	if err != nil {
+		return nil, err
+	}
+	var first kvpb.PipelineResponse
+	if err := stream.RecvMsg(&first); err != nil {
+		return nil, err
+	}
+	p := &pipeline{
+		node:       n,
+		channel:    channel,
+		stream:     stream,
+		ctx:        ctx,
+		boot:       bootID(first.GetGreeting().GetBoot()),
+		clusterID:  first.GetGreeting().GetClusterId(),
+		unanswered: map[uint64]*attempt{},
+		ended:      make(chan struct{}),
+	}
+	p.deliver(&first)
+	go p.receive()
+	return p, nil
+}
+
+// add puts an attempt into the next batch. A request that streams cannot carry gets a unary call.
+func (p *pipeline) add(a *attempt) {
+	if !a.claim() {
+		return
+	}
+	if err := p.checkIdentity(a); err != nil {
+		a.reject(err)
+		return
+	}
+	p.lastID++
+	operation := &kvpb.PipelineRequest_Operation{
+		Id:      p.lastID,
+		Timeout: durationpb.New(max(time.Until(a.deadline), time.Nanosecond)),
+	}
+	switch request := a.request.(type) {
+	case *kvpb.GetRequest:
+		operation.Op = &kvpb.PipelineRequest_Operation_Get{Get: request}
+	case *kvpb.PutRequest:
+		operation.Op = &kvpb.PipelineRequest_Operation_Put{Put: request}
+	case *kvpb.DeleteRequest:
+		operation.Op = &kvpb.PipelineRequest_Operation_Delete{Delete: request}
+	case *kvpb.ScanRequest:
+		go p.invoke(a, scanMethod, &kvpb.ScanResponse{})
+		return
+	case *kvpb.GetTopologyRequest:
+		go p.invoke(a, topologyMethod, &kvpb.GetTopologyResponse{})
+		return
+	}
+
+	p.mu.Lock()
+	p.unanswered[operation.Id] = a
+	p.mu.Unlock()
+	p.batch = append(p.batch, operation)
+	p.batchBytes += proto.Size(a.request)
+	if len(p.batch) == maxBatchOperations || p.batchBytes >= maxBatchBytes {
+		p.flush()
+	}
+}
+
+// checkIdentity returns an error if the node that has greeted is not the one that the attempt needs.
+func (p *pipeline) checkIdentity(a *attempt) *Error {
+	if own := p.node.client.ring.Load().clusterID; own != "" && own != p.clusterID {
+		return newError(ReasonClusterMismatch, "%s belongs to cluster %s, not to %s", p.node.address, p.clusterID, own)
+	}
+	if a.pinnedTo != nil && *a.pinnedTo != p.boot {
+		return newError(ReasonConnectFailed, "%s has restarted", p.node.address)
+	}
+	return nil
+}
+
+// flush sends the batch as one message.
+func (p *pipeline) flush() {
+	if len(p.batch) == 0 {
+		return
+	}
+	// An error ends the stream, and the receiving goroutine learns its cause.
+	_ = p.stream.SendMsg(&kvpb.PipelineRequest{Operations: p.batch})
+	p.batch, p.batchBytes = nil, 0
+}
+
+func (p *pipeline) invoke(a *attempt, method string, response proto.Message) {
+	ctx, cancel := context.WithDeadline(p.ctx, a.deadline)
+	defer cancel()
+	if err := p.channel.Invoke(ctx, method, a.request, response); err != nil {
+		a.finish(p.boot, nil, grpcError(p.node.address, err, ReasonConnectionLost))
+		return
+	}
+	p.node.heard()
+	a.finish(p.boot, response, nil)
+}
+
+func (p *pipeline) receive() {
+	defer close(p.ended)
+	for {
+		var message kvpb.PipelineResponse
+		if p.err = p.stream.RecvMsg(&message); p.err != nil {
+			return
+		}
+		p.deliver(&message)
+	}
+}
+
+// deliver hands the outcomes in a message to their callers.
+func (p *pipeline) deliver(message *kvpb.PipelineResponse) {
+	p.node.heard()
+	client := p.node.client
+	if max(message.GetEpoch(), message.GetGreeting().GetEpoch()) > client.ring.Load().epoch {
+		client.refreshRing(p.node)
+	}
+
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, answer := range message.GetOutcomes() {
+		a, ok := p.unanswered[answer.GetId()]
+		if !ok {
+			continue
+		}
+		delete(p.unanswered, answer.GetId())
+		switch result := answer.GetOutcome().(type) {
+		case *kvpb.PipelineResponse_Outcome_Get:
+			a.finish(p.boot, result.Get, nil)
+		case *kvpb.PipelineResponse_Outcome_Put:
+			a.finish(p.boot, result.Put, nil)
+		case *kvpb.PipelineResponse_Outcome_Delete:
+			a.finish(p.boot, result.Delete, nil)
+		default:
+			a.finish(p.boot, nil, statusError(p.node.address, answer.GetError(), ReasonUnknown))
+		}
+	}
+}
+
+// failUnanswered waits for the end of the stream, and fails the attempts that got no outcome. No
+// attempt may be added once it has been called.
+func (p *pipeline) failUnanswered() {
+	<-p.ended
+	err := grpcError(p.node.address, p.err, ReasonConnectionLost)
+	// A draining node answers all that it has begun. After any other end, a write may have been applied.
+	if !err.hasReason(ReasonNodeDraining) {
+		err = newError(ReasonConnectionLost, "the connection ended before the answer: %s", err.Message)
+	}
+	for _, a := range p.unanswered {
+		a.finish(p.boot, nil, err)
+	}
+}

@@ -1,0 +1,51 @@
+package quorate
+
+import (
+	"context"
+	"time"
+
+	"quorate.dev/sdk-go/internal/kvpb"
+)
+
+// refreshInterval is the shortest time between two refreshes. The ring changes far more often than
+// that while slots move.
+const refreshInterval = 250 * time.Millisecond
+
+// topologyLane lets one goroutine at a time fetch the ring. No key shares it, because every bucket
+// has a name.
+var topologyLane = bucketKey{}
+
+// refreshRing fetches the ring in the background. If from is not nil, that node is asked first.
+func (c *Client) refreshRing(from *node) {
+	known := c.ring.Load()
+	if known.epoch == 0 || c.refreshing.Swap(true) {
+		return
+	}
+	go func() {
+		// After an error, the next message from a node or the next lost connection tries again.
+		_ = c.fetchRing(c.lifetime, known, from)
+		time.AfterFunc(refreshInterval, func() { c.refreshing.Store(false) })
+	}()
+}
+
+// fetchRing replaces the known ring, unless another goroutine has already done so.
+func (c *Client) fetchRing(ctx context.Context, known *ring, from *node) error {
+	ctx, leave, err := c.enterLane(ctx, topologyLane)
+	if err != nil {
+		return err
+	}
+	defer leave()
+	if c.ring.Load() != known {
+		return nil
+	}
+
+	fetch := call{client: c, request: &kvpb.GetTopologyRequest{}, node: from}
+	response, err := run[*kvpb.GetTopologyResponse](ctx, &fetch)
+	if err != nil {
+		return err
+	}
+	if topology := response.GetTopology(); topology.GetEpoch() >= known.epoch {
+		c.ring.Store(newRing(c, topology, known.nodes))
+	}
+	return nil
+}

@@ -1,0 +1,158 @@
+package quorate
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"reflect"
+	"sync"
+
+	"quorate.dev/sdk-go/internal/kvpb"
+)
+
+// ErrDelete deletes the key when the function of [Bucket.Update] returns it.
+var ErrDelete = errors.New("quorate: delete the key")
+
+// maxUpdateRounds limits how often an update reads again because of other clients' writes.
+const maxUpdateRounds = 5
+
+// Update reads a key, resolves its siblings, applies change, and writes and returns the result. It
+// replaces the key's expiry, unless [Options.KeepTTL] is set.
+//
+// Update is not atomic. With the resolver [Latest], concurrent updates by other clients are lost.
+// [Counter], [Set] and [Map] merge them.
+//
+// The function gets the zero value for an absent key, and may run several times. It can return
+// [ErrDelete] to delete the key. Any other error ends the update, and is returned as it is.
+//
+// If a node fails during the write, the update continues through another node where that does no
+// harm: for sets, maps and counters, and if a second run of the function and the resolver would leave
+// the result unchanged. Otherwise it fails with [Error.OutcomeUnknown].
+func (b Bucket[T]) Update(ctx context.Context, key string, change func(T) (T, error)) (result T, err error) {
+	if len(b.options.Context) > 0 {
+		return result, invalidRequest(key,
+			"an update uses the context of its own read; nothing was written; give yours to Put")
+	}
+	if err := b.options.checkTTL(key); err != nil {
+		return result, err
+	}
+	result, _, err = b.update(ctx, key, change)
+	return result, err
+}
+
+func (b Bucket[T]) update(ctx context.Context, key string, change func(T) (T, error)) (T, writeResponse, error) {
+	u := updater[T]{bucket: b, key: key, change: change}
+	response, err := b.inLane(ctx, key, u.run)
+	if err != nil {
+		var zero T
+		return zero, nil, cmp.Or(u.unsettled, err)
+	}
+	return u.result, response, nil
+}
+
+// updater holds the state of one update across its rounds of reading and writing.
+type updater[T any] struct {
+	bucket Bucket[T]
+	key    string
+	change func(T) (T, error)
+
+	result T
+	// unsettled is the failure of an earlier write that may have been applied. If the update fails,
+	// the caller must hear of that write.
+	unsettled error
+}
+
+func (u *updater[T]) run(ctx context.Context) (writeResponse, error) {
+	b := u.bucket
+	for round := 1; ; {
+		seen, err := b.read(ctx, u.key, b.getRequest(u.key), retryTerms{persistent: true})
+		if err != nil {
+			return nil, err
+		}
+		// The function should not see only some of the siblings, so a partial read is just merged.
+		mergeOnly := seen.Partial && round < maxUpdateRounds
+		m, err := u.mutate(seen, mergeOnly)
+		if err != nil {
+			return nil, err
+		}
+		if m.deletes && !seen.Found() {
+			return &kvpb.DeleteResponse{Context: seen.Context, Report: seen.report}, nil
+		}
+
+		write := b.newCall(u.key, b.writeRequest(m), retryTerms{
+			idempotent:  b.codec.merges() || m.deletes,
+			persistent:  true,
+			restartable: sync.OnceValue(func() bool { return u.harmlessTwice(m.value) }),
+		})
+		response, err := run[writeResponse](ctx, &write)
+		outdated := refused(err, ReasonTooManySiblings, ReasonContextInvalid, ReasonPreconditionFailed)
+		switch {
+		case write.restart:
+			u.unsettled = cmp.Or(u.unsettled, err)
+		case err == nil && mergeOnly, outdated && round < maxUpdateRounds:
+			round++
+		default:
+			return response, err
+		}
+	}
+}
+
+// mutate computes the result of this round, and returns the write that stores it.
+func (u *updater[T]) mutate(seen Versioned[T], mergeOnly bool) (m mutation, err error) {
+	change := u.change
+	if mergeOnly {
+		change = func(old T) (T, error) { return old, nil }
+	}
+	m = mutation{key: u.key, context: seen.Context, expiry: expiryOf(seen.siblings)}
+	u.result, m.value, err = u.apply(seen, change)
+	if errors.Is(err, ErrDelete) {
+		m.deletes = true
+		return m, nil
+	}
+	return m, err
+}
+
+// apply resolves the siblings, and returns the changed value with its bytes.
+func (u *updater[T]) apply(seen Versioned[T], change func(T) (T, error)) (T, []byte, error) {
+	var zero T
+	value, err := seen.Value()
+	if err != nil {
+		return zero, nil, err
+	}
+	if value, err = change(value); err != nil {
+		return zero, nil, err
+	}
+	var data []byte
+	if codec := u.bucket.codec; codec.merges() {
+		value, data, err = codec.encodeChange(seen.siblings, value, u.bucket.client.config.Writer)
+	} else {
+		data, err = codec.Encode(value)
+	}
+	if err != nil {
+		return zero, nil, keyError(u.key, ReasonCodecFailed, err)
+	}
+	return value, data, nil
+}
+
+// harmlessTwice reports whether a written value stays the same if the update runs again. The second
+// run either reads that value and changes it again, or misses it and adds an equal sibling.
+func (u *updater[T]) harmlessTwice(written []byte) bool {
+	holding := func(copies int) Versioned[T] {
+		v := Versioned[T]{codec: u.bucket.codec}
+		for range copies {
+			v.siblings = append(v.siblings, &kvpb.Sibling{Value: bytes.Clone(written)})
+		}
+		return v
+	}
+	value, err := holding(1).Value()
+	if err != nil {
+		return false
+	}
+	changedAgain, _, err := u.apply(holding(1), u.change)
+	if err != nil || !reflect.DeepEqual(value, changedAgain) {
+		return false
+	}
+	resolved, err := holding(2).Value()
+	return err == nil && reflect.DeepEqual(value, resolved)
+}

@@ -1,0 +1,131 @@
+package quorate
+
+import (
+	"bytes"
+	"context"
+
+	"quorate.dev/sdk-go/internal/kvpb"
+)
+
+// mutation is a put or a delete, together with what it knows of the values that it replaces.
+type mutation struct {
+	key     string
+	value   []byte
+	deletes bool
+	context []byte
+	// carried is true if the context comes from the client's last write, and not from the caller.
+	carried bool
+	// expiry is what a read has shown, for [Options.KeepTTL].
+	expiry expiry
+}
+
+// Put writes a value. Without [Options.Context], it replaces every write of the key that was
+// acknowledged before; docs/guarantees.md has the exact terms. It also replaces the key's expiry,
+// unless [Options.KeepTTL] is set.
+//
+// Sets, maps and counters refuse Put. Change them with [Bucket.Update].
+func (b Bucket[T]) Put(ctx context.Context, key string, value T) error {
+	_, err := b.put(ctx, key, value)
+	return err
+}
+
+// Delete removes what [Bucket.Put] would replace. For a set, map or counter, it reads the key and
+// removes what it has read. Deleting an absent key is not an error.
+func (b Bucket[T]) Delete(ctx context.Context, key string) error {
+	_, err := b.delete(ctx, key)
+	return err
+}
+
+func (b Bucket[T]) put(ctx context.Context, key string, value T) (writeResponse, error) {
+	if b.codec.merges() {
+		return nil, invalidRequest(key, "a put would drop concurrent changes of a set, map or counter; use Update")
+	}
+	if err := b.options.checkTTL(key); err != nil {
+		return nil, err
+	}
+	data, err := b.codec.Encode(value)
+	if err != nil {
+		return nil, keyError(key, ReasonCodecFailed, err)
+	}
+	return b.write(ctx, mutation{key: key, value: data, context: b.options.Context})
+}
+
+func (b Bucket[T]) delete(ctx context.Context, key string) (writeResponse, error) {
+	if b.codec.merges() && b.options.Context == nil {
+		_, response, err := b.update(ctx, key, func(old T) (T, error) { return old, ErrDelete })
+		return response, err
+	}
+	return b.write(ctx, mutation{key: key, deletes: true, context: b.options.Context})
+}
+
+func (b Bucket[T]) write(ctx context.Context, m mutation) (writeResponse, error) {
+	if m.context != nil && len(m.context) == 0 && !b.options.IfAbsent {
+		return nil, invalidRequest(m.key, "the context is empty, but a read never returns an empty one; "+
+			"nothing was written; omit it to replace whatever the key holds")
+	}
+	return b.inLane(ctx, m.key, func(ctx context.Context) (writeResponse, error) {
+		if b.options.IfAbsent && !m.deletes {
+			return b.create(ctx, m)
+		}
+		return b.replace(ctx, m)
+	})
+}
+
+// inLane runs a write after the client's earlier writes of the key, and remembers its context.
+func (b Bucket[T]) inLane(
+	ctx context.Context, key string, write func(context.Context) (writeResponse, error),
+) (writeResponse, error) {
+	lane := bucketKey{b.name, key}
+	turn, leave, err := b.client.enterLane(ctx, lane)
+	if err != nil {
+		return nil, err
+	}
+	defer leave()
+	response, err := write(turn)
+	if err != nil {
+		return nil, err
+	}
+	forgotten := b.client.contexts.put(lane, response.GetContext())
+	b.client.Counters.ContextsForgotten.Add(int64(forgotten))
+	return response, nil
+}
+
+// replace sends a write with the caller's context, or else with that of the client's last write.
+func (b Bucket[T]) replace(ctx context.Context, m mutation) (writeResponse, error) {
+	if m.context == nil && !b.options.IfAbsent && !b.options.IfCurrent {
+		m.context = b.client.contexts.get(bucketKey{b.name, m.key})
+		m.carried = len(m.context) > 0
+	}
+	if b.options.KeepTTL && !m.deletes {
+		seen, err := b.read(ctx, m.key, b.getRequest(m.key), retryTerms{})
+		if err != nil {
+			return nil, err
+		}
+		m.expiry = expiryOf(seen.siblings)
+	}
+	response, err := b.send(ctx, b.writeRequest(m), retryTerms{})
+	if m.carried && refused(err, ReasonContextInvalid) {
+		// The bucket may have been dropped and created again. Nothing was written, so the write without
+		// the context is a first attempt too.
+		m.context, m.carried = nil, false
+		return b.send(ctx, b.writeRequest(m), retryTerms{})
+	}
+	return response, err
+}
+
+func (b Bucket[T]) send(ctx context.Context, request writeRequest, terms retryTerms) (writeResponse, error) {
+	write := b.newCall(string(request.GetKey()), request, terms)
+	return run[writeResponse](ctx, &write)
+}
+
+func (b Bucket[T]) writeRequest(m mutation) writeRequest {
+	options := b.writeOptions()
+	options.Carried = m.carried
+	if m.deletes {
+		return &kvpb.DeleteRequest{Bucket: b.name, Key: []byte(m.key), Context: m.context, Options: options}
+	}
+	options.ExpireAfter, options.KeptExpiry = b.options.expiryFields(m.expiry)
+	// The request may be encoded after a cancelled call has returned, when the caller owns its bytes again.
+	value := bytes.Clone(m.value)
+	return &kvpb.PutRequest{Bucket: b.name, Key: []byte(m.key), Value: value, Context: m.context, Options: options}
+}
