@@ -25,7 +25,8 @@ func expectRefusal(t *testing.T, err error, reason string) {
 }
 
 func TestWithKeepsEveryEarlierOption(t *testing.T) {
-	all := Options{All, time.Hour, []byte("read"), true, true, true} // without names, so that a new field must be added
+	// The fields have no names here, so that this test does not compile until it has a new field too.
+	all := Options{All, time.Hour, []byte("read"), true, true, true, time.Minute, 1, 2, Strict}
 	bucket := seedless(t, Bytes()).With(all)
 	if got := bucket.With(Options{}).options; !reflect.DeepEqual(got, all) {
 		t.Errorf("got %+v", got)
@@ -85,4 +86,32 @@ func TestARequestOwnsItsValue(t *testing.T) {
 	if got := request.(*kvpb.PutRequest).GetValue(); string(got) != "a" {
 		t.Errorf("got %q, want the value at the time of the call", got)
 	}
+}
+
+func TestTouchIsRefusedWhereItCannotApply(t *testing.T) {
+	bucket := seedless(t, Bytes()).With(Options{Touch: time.Hour})
+	_, err := bucket.Update(t.Context(), "key", Bytes().Encode)
+	expectRefusal(t, err, ReasonRequestInvalid)
+	_, err = collectKeys(bucket.Scan(t.Context(), ""))
+	expectRefusal(t, err, ReasonRequestInvalid)
+	_, err = bucket.With(Options{Touch: 1800}).Read(t.Context(), "key")
+	expectRefusal(t, err, ReasonRequestInvalid)
+}
+
+func TestNegativeQuorumsAreRefused(t *testing.T) {
+	_, err := seedless(t, Bytes()).With(Options{R: -1}).Read(t.Context(), "key")
+	expectRefusal(t, err, ReasonQuorumInvalid)
+	expectRefusal(t, seedless(t, Bytes()).With(Options{W: -1}).Delete(t.Context(), "key"), ReasonQuorumInvalid)
+}
+
+func TestACounterRefusesQuorumsThatCouldLoseCounts(t *testing.T) {
+	increment := func(count int64) (int64, error) { return count + 1, nil }
+	for _, options := range []Options{{R: 1}, {W: 1}, {Mode: Sloppy}} {
+		_, err := seedless(t, Counter()).With(options).Update(t.Context(), "key", increment)
+		expectRefusal(t, err, ReasonRequestInvalid)
+	}
+}
+
+func TestTextRefusesAStringThatIsNotUTF8(t *testing.T) {
+	expectRefusal(t, seedless(t, Text(nil)).Put(t.Context(), "key", "\xff"), ReasonCodecFailed)
 }

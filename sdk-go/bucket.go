@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/durationpb"
 
 	"quorate.dev/sdk-go/internal/kvpb"
 )
@@ -35,9 +36,16 @@ func (b Bucket[T]) Get(ctx context.Context, key string) (value T, found bool, er
 	return value, err == nil && seen.Found(), err
 }
 
-// Read returns the siblings of a key, and the context with which a write replaces them.
+// Read returns the siblings of a key, their expiry, and the context with which a write replaces them.
 func (b Bucket[T]) Read(ctx context.Context, key string) (Versioned[T], error) {
-	return b.read(ctx, key, b.getRequest(key), retryTerms{})
+	if err := cmp.Or(checkReplicas(key, "R", b.options.R), checkLifetime(key, "Touch", b.options.Touch)); err != nil {
+		return newVersioned(b.codec, key, &kvpb.GetResponse{}), err
+	}
+	request := b.getRequest(key)
+	if b.options.Touch != 0 {
+		request.Touch = durationpb.New(b.options.Touch)
+	}
+	return b.read(ctx, key, request, retryTerms{})
 }
 
 func (b Bucket[T]) getRequest(key string) *kvpb.GetRequest {

@@ -54,6 +54,7 @@ type call struct {
 	// deadline is a plain time, because a context of its own would cost as much as the rest of a get.
 	deadline time.Time
 	tried    map[*node]tries
+	attempts int
 	failures int
 	// unsettled is the first failure after which the write may have been applied.
 	unsettled *Error
@@ -65,7 +66,16 @@ type call struct {
 
 // run makes a call and returns its response, which has the type R.
 func run[R proto.Message](ctx context.Context, c *call) (R, error) {
+	began := time.Now()
 	response, err := c.do(ctx)
+	c.client.notify(ctx, CallInfo{
+		Operation: operationOf(c.request),
+		Bucket:    c.bucket,
+		Key:       c.key,
+		Start:     began,
+		Attempts:  c.attempts,
+		Err:       err,
+	})
 	typed, _ := response.(R)
 	return typed, err
 }
@@ -83,6 +93,7 @@ func (c *call) do(ctx context.Context) (proto.Message, error) {
 	var last *Error
 	for c.node != nil && c.client.interruption(ctx) == nil {
 		a := newAttempt(c.request, c.deadline, c.pinnedTo)
+		c.attempts++
 		c.node.send(a)
 		result := c.await(ctx, a)
 		if result.err == nil {
@@ -115,7 +126,7 @@ func (c *call) prepare(ctx context.Context) *Error {
 	}
 	if level := c.client.ring.Load().level; level < expiryLevel && needsExpiryLevel(c.request) {
 		return newError(ReasonNotBuilt,
-			"TTL and IfCurrent need cluster level %d, not %d; run 'kvctl cluster upgrade'", expiryLevel, level)
+			"TTL, Touch and IfCurrent need cluster level %d, not %d; run 'kvctl cluster upgrade'", expiryLevel, level)
 	}
 	return nil
 }

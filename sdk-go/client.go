@@ -26,10 +26,12 @@ type Config struct {
 	// Seeds lists some nodes as host:port. The client learns the other nodes from them.
 	Seeds []string
 
-	// TLS encrypts the connections. Its RootCAs must hold the cluster's authority.
+	// TLS encrypts the connections. Its RootCAs must hold the cluster's authority. [LoadTLS] builds
+	// it from files, also with a client certificate.
 	TLS *tls.Config
 
 	// Token identifies a user from "kvctl user add". It needs TLS, except on loopback addresses.
+	// [Client.RotateToken] changes it while the client runs.
 	Token string
 
 	// Timeout limits a call with all its retries if its context has no deadline. The default is 5 s.
@@ -41,6 +43,9 @@ type Config struct {
 	// Writer is this client's name in counters. No two running clients may share a name. The default
 	// is a random one.
 	Writer string
+
+	// Listener is told about each get, put and delete, for metrics and tracing.
+	Listener Listener
 }
 
 // Client is a connection to a cluster. It keeps one stream to each node that it uses, and is safe
@@ -63,6 +68,7 @@ type Client struct {
 	lifetime context.Context
 	cancel   context.CancelFunc
 
+	token      atomic.Pointer[string]
 	ring       atomic.Pointer[ring]
 	refreshing atomic.Bool
 	budget     retryBudget
@@ -79,6 +85,7 @@ func New(config Config) *Client {
 
 	c := &Client{config: config}
 	c.lifetime, c.cancel = context.WithCancel(context.Background())
+	c.token.Store(new(trimToken(config.Token)))
 	c.ring.Store(newRing(c, nil, nil))
 	return c
 }

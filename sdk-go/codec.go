@@ -2,6 +2,8 @@ package quorate
 
 import (
 	"bytes"
+	"errors"
+	"unicode/utf8"
 
 	"quorate.dev/sdk-go/internal/kvpb"
 )
@@ -26,6 +28,26 @@ type Codec[T any] struct {
 func Bytes() Codec[[]byte] {
 	clone := func(value []byte) ([]byte, error) { return bytes.Clone(value), nil }
 	return Codec[[]byte]{Encode: clone, Decode: clone}
+}
+
+var errNotUTF8 = errors.New("the value is not UTF-8; use the codec Bytes for binary values")
+
+// Text returns a codec that stores strings as UTF-8. Other bytes fail with [ReasonCodecFailed], in
+// both directions. The resolver may be nil, [Latest] or a function of your own.
+func Text(resolve func(oldestFirst []string) string) Codec[string] {
+	encode := func(value string) ([]byte, error) {
+		if !utf8.ValidString(value) {
+			return nil, errNotUTF8
+		}
+		return []byte(value), nil
+	}
+	decode := func(data []byte) (string, error) {
+		if !utf8.Valid(data) {
+			return "", errNotUTF8
+		}
+		return string(data), nil
+	}
+	return Codec[string]{Encode: encode, Decode: decode, Resolve: resolve}
 }
 
 // JSON returns a codec that stores values with [encoding/json]. The resolver may be nil, [Latest] or

@@ -2,8 +2,8 @@ package quorate
 
 import (
 	"context"
+	"log/slog"
 	"runtime"
-	"strings"
 	"time"
 
 	"google.golang.org/grpc"
@@ -18,6 +18,9 @@ const (
 	keepaliveTimeout  = 5 * time.Second
 )
 
+// tokenRetryInterval is how long a connection waits before it presents a refused token again.
+const tokenRetryInterval = time.Second
+
 // connection moves attempts from a node's queue to its pipeline. It belongs to one goroutine.
 type connection struct {
 	node  *node
@@ -26,24 +29,29 @@ type connection struct {
 	channel *grpc.ClientConn
 	// pipeline is nil until the node has greeted.
 	pipeline *pipeline
+	// token holds for all requests of the pipeline.
+	token string
+
+	refusedToken string
+	refusedAt    time.Time
 }
 
 // serve connects, and sends attempts until the stream ends. It returns the cause of that end.
 func (c *connection) serve() (err error) {
-	client := c.node.client
-	ctx, cancel := context.WithCancel(client.lifetime)
+	ctx, cancel := context.WithCancel(c.node.client.lifetime)
 	defer cancel()
 	if c.channel, err = c.dial(); err != nil {
 		return err
 	}
 	defer c.channel.Close()
-	if c.pipeline, err = openPipeline(ctx, c.node, c.channel, strings.TrimSpace(client.config.Token)); err != nil {
+	if c.pipeline, err = openPipeline(ctx, c.node, c.channel, c.token); err != nil {
 		return err
 	}
 
 	for {
 		select {
 		case a := <-c.queue:
+			c.presentNewToken(ctx)
 			c.pipeline.add(a)
 		case <-c.pipeline.ended:
 			return c.pipeline.err
@@ -56,6 +64,27 @@ func (c *connection) serve() (err error) {
 			c.pipeline.flush()
 		}
 	}
+}
+
+// presentNewToken replaces the pipeline if the client's token has changed. The earlier pipeline stays
+// open until the node has answered all its requests.
+func (c *connection) presentNewToken(ctx context.Context) {
+	token := c.node.client.currentToken()
+	if token == c.token || (token == c.refusedToken && time.Since(c.refusedAt) < tokenRetryInterval) {
+		return
+	}
+	c.pipeline.flush()
+	next, err := openPipeline(ctx, c.node, c.channel, token)
+	if err != nil {
+		if token != c.refusedToken && ctx.Err() == nil {
+			slog.Warn("quorate: a node has not accepted the new token; its connection keeps the earlier one for now",
+				"address", c.node.address, "error", err)
+		}
+		c.refusedToken, c.refusedAt = token, time.Now()
+		return
+	}
+	c.pipeline.retire()
+	c.pipeline, c.token = next, token
 }
 
 func (c *connection) dial() (*grpc.ClientConn, error) {

@@ -35,6 +35,11 @@ func (b Bucket[T]) PutMany(ctx context.Context, values map[string]T) error {
 	return forEachKey(keys, func(key string) error { return b.Put(ctx, key, values[key]) })
 }
 
+// DeleteMany deletes keys concurrently. Each key succeeds or fails alone, as in [Bucket.PutMany].
+func (b Bucket[T]) DeleteMany(ctx context.Context, keys ...string) error {
+	return forEachKey(keys, func(key string) error { return b.Delete(ctx, key) })
+}
+
 func forEachKey(keys []string, do func(key string) error) error {
 	failures := make([]error, len(keys))
 	var workers sync.WaitGroup

@@ -72,7 +72,7 @@ func (n *node) send(a *attempt) {
 
 // connect serves the queue for the life of one connection, and then fails the remaining attempts.
 func (n *node) connect(queue chan *attempt) {
-	conn := connection{node: n, queue: queue}
+	conn := connection{node: n, queue: queue, token: n.client.currentToken()}
 	err := grpcError(n.address, conn.serve(), ReasonConnectFailed)
 	n.avoid()
 	n.client.refreshRing(nil)
@@ -82,6 +82,11 @@ func (n *node) connect(queue chan *attempt) {
 	defer n.mu.Unlock()
 	if conn.pipeline != nil {
 		conn.pipeline.failUnanswered()
+	}
+	if err.hasReason(ReasonTokenUnknown) && conn.token != n.client.currentToken() {
+		// The node has refused an earlier token, which says nothing about the calls that wait now.
+		go n.connect(queue)
+		return
 	}
 	for len(queue) > 0 {
 		(<-queue).reject(err)

@@ -7,7 +7,8 @@ import (
 )
 
 // Options adjust the calls of a bucket; see [Bucket.With]. A field with its zero value is not set.
-// Reads ignore the options of writes, so one set of options can serve both.
+// Reads ignore the options of writes, and Put and Delete ignore those of reads, so one set of
+// options can serve both.
 type Options struct {
 	// Consistency says how many replicas take part in reads and writes.
 	Consistency Consistency
@@ -15,7 +16,7 @@ type Options struct {
 	// TTL makes written values expire after this time, which is rounded up to seconds.
 	TTL time.Duration
 
-	// Context comes from a read of the key. Put and Delete replace exactly what that read has seen.
+	// Context comes from a read or a write of the key. Put and Delete replace exactly what it has seen.
 	Context []byte
 
 	// IfAbsent makes a write fail with [ReasonPreconditionFailed] if the key has a value. Of
@@ -29,6 +30,19 @@ type Options struct {
 	// KeepTTL makes the new value expire when the key's present value would have. TTL then applies only
 	// if the key has no value.
 	KeepTTL bool
+
+	// Touch makes Get, Read and GetMany extend the life of expiring values to this time from now. Nodes
+	// skip an extension of less than a tenth of it. Updates and scans refuse Touch.
+	Touch time.Duration
+
+	// R is the number of replicas that must answer a read. It overrides Consistency.
+	R int
+
+	// W is the number of replicas that must store a write. It overrides Consistency.
+	W int
+
+	// Mode says whether fallback nodes count towards R and W. Scans are always strict.
+	Mode Mode
 }
 
 // With returns a copy of the bucket with these options added. Fields that are not set keep their
@@ -42,6 +56,10 @@ func (b Bucket[T]) With(options Options) Bucket[T] {
 	b.options.IfAbsent = options.IfAbsent || b.options.IfAbsent
 	b.options.IfCurrent = options.IfCurrent || b.options.IfCurrent
 	b.options.KeepTTL = options.KeepTTL || b.options.KeepTTL
+	b.options.Touch = cmp.Or(options.Touch, b.options.Touch)
+	b.options.R = cmp.Or(options.R, b.options.R)
+	b.options.W = cmp.Or(options.W, b.options.W)
+	b.options.Mode = cmp.Or(options.Mode, b.options.Mode)
 	return b
 }
 

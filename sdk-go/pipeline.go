@@ -193,6 +193,13 @@ func (p *pipeline) deliver(message *kvpb.PipelineResponse) {
 	}
 }
 
+// retire lets the node end the stream once it has answered all that was sent.
+func (p *pipeline) retire() {
+	// CloseSend reports no errors; the receiving goroutine gets them.
+	_ = p.stream.CloseSend()
+	go p.failUnanswered()
+}
+
 // failUnanswered waits for the end of the stream, and fails the attempts that got no outcome. No
 // attempt may be added once it has been called.
 func (p *pipeline) failUnanswered() {

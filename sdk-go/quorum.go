@@ -1,7 +1,10 @@
 package quorate
 
 import (
+	"cmp"
 	"crypto/rand"
+	"fmt"
+	"math"
 
 	"quorate.dev/sdk-go/internal/kvpb"
 )
@@ -21,18 +24,54 @@ const (
 	LocalQuorum Consistency = 4
 )
 
+// Mode says which nodes count towards a quorum. Zero leaves that to the bucket.
+type Mode int32
+
+const (
+	// Strict counts only the owners of the key.
+	Strict Mode = 1
+	// Sloppy also counts a fallback node for each owner that is unreachable.
+	Sloppy Mode = 2
+)
+
+// checkReplicas refuses a count that a request cannot carry. The node compares the others with N.
+func checkReplicas(key, option string, count int) error {
+	if count < 0 || count > math.MaxInt32 {
+		return keyError(key, ReasonQuorumInvalid,
+			fmt.Errorf("%s must be from 1 to the bucket's number of replicas, not %d; nothing was sent", option, count))
+	}
+	return nil
+}
+
+// checkWriteQuorum refuses the quorums that a write, or the read before it, must not use.
+func (b Bucket[T]) checkWriteQuorum(key string) error {
+	o := b.options
+	if b.codec.kind == kvpb.MergedValue_KIND_COUNTER && (o.R != 0 || o.W != 0 || o.Mode == Sloppy) {
+		return invalidRequest(key, "a counter needs strict majorities, or it would lose counts; "+
+			"nothing was written; leave out R, W and Sloppy")
+	}
+	return cmp.Or(checkReplicas(key, "R", o.R), checkReplicas(key, "W", o.W))
+}
+
+func optionalCount(count int) *uint32 {
+	if count == 0 {
+		return nil
+	}
+	return new(uint32(count))
+}
+
 // quorum returns the level and the mode of the bucket's requests. The writer of a counter must read
 // its own last write, so counters use at least a strict majority.
 func (b Bucket[T]) quorum() (kvpb.Consistency, kvpb.Mode) {
 	if b.codec.kind == kvpb.MergedValue_KIND_COUNTER {
-		return kvpb.Consistency(max(b.options.Consistency, Quorum)), kvpb.Mode_MODE_STRICT
+		return kvpb.Consistency(max(b.options.Consistency, Quorum)), kvpb.Mode(cmp.Or(b.options.Mode, Strict))
 	}
-	return kvpb.Consistency(b.options.Consistency), kvpb.Mode_MODE_UNSPECIFIED
+	return kvpb.Consistency(b.options.Consistency), kvpb.Mode(b.options.Mode)
 }
 
 func (b Bucket[T]) readOptions() *kvpb.ReadOptions {
 	consistency, mode := b.quorum()
-	return &kvpb.ReadOptions{Consistency: consistency, Mode: mode}
+	return &kvpb.ReadOptions{Consistency: consistency, Mode: mode, R: optionalCount(b.options.R)}
 }
 
 // writeOptions returns the options for the first attempt of a new write.
@@ -41,6 +80,7 @@ func (b Bucket[T]) writeOptions() *kvpb.WriteOptions {
 	return &kvpb.WriteOptions{
 		Consistency: consistency,
 		Mode:        mode,
+		W:           optionalCount(b.options.W),
 		IfAbsent:    b.options.IfAbsent,
 		IfCurrent:   b.options.IfCurrent,
 		RequestId:   []byte(rand.Text()),

@@ -38,6 +38,8 @@ func withNextAttempt(write proto.Message) proto.Message {
 // needsExpiryLevel reports whether the request has an option that older nodes would silently ignore.
 func needsExpiryLevel(request proto.Message) bool {
 	switch request := request.(type) {
+	case *kvpb.GetRequest:
+		return request.GetTouch() != nil
 	case writeRequest:
 		return request.GetOptions().GetExpireAfter() != nil || request.GetOptions().GetIfCurrent()
 	}

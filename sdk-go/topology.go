@@ -28,14 +28,16 @@ func (c *Client) refreshRing(from *node) {
 	}()
 }
 
-// fetchRing replaces the known ring, unless another goroutine has already done so.
-func (c *Client) fetchRing(ctx context.Context, known *ring, from *node) error {
+// fetchRing replaces the outdated ring, unless another goroutine has already done so. If outdated is
+// nil, it fetches the ring in any case.
+func (c *Client) fetchRing(ctx context.Context, outdated *ring, from *node) error {
 	ctx, leave, err := c.enterLane(ctx, topologyLane)
 	if err != nil {
 		return err
 	}
 	defer leave()
-	if c.ring.Load() != known {
+	known := c.ring.Load()
+	if outdated != nil && known != outdated {
 		return nil
 	}
 

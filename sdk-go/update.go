@@ -34,6 +34,10 @@ func (b Bucket[T]) Update(ctx context.Context, key string, change func(T) (T, er
 		return result, invalidRequest(key,
 			"an update uses the context of its own read; nothing was written; give yours to Put")
 	}
+	if b.options.Touch != 0 {
+		return result, invalidRequest(key,
+			"an update replaces the values that it would touch; nothing was written; use TTL in place of Touch")
+	}
 	if err := b.options.checkTTL(key); err != nil {
 		return result, err
 	}
@@ -43,7 +47,7 @@ func (b Bucket[T]) Update(ctx context.Context, key string, change func(T) (T, er
 
 func (b Bucket[T]) update(ctx context.Context, key string, change func(T) (T, error)) (T, writeResponse, error) {
 	u := updater[T]{bucket: b, key: key, change: change}
-	response, err := b.inLane(ctx, key, u.run)
+	response, err := b.inLane(ctx, OperationGet, key, u.run)
 	if err != nil {
 		var zero T
 		return zero, nil, cmp.Or(u.unsettled, err)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"quorate.dev/sdk-go/internal/kvpb"
 )
@@ -23,6 +24,8 @@ type Versioned[T any] struct {
 	// siblings is sorted from the oldest to the newest.
 	siblings []*kvpb.Sibling
 	report   *kvpb.Report
+	// keyOnly is true if the key has values, but the scan has not fetched them.
+	keyOnly bool
 }
 
 // record is a GetResponse or an entry of a ScanResponse.
@@ -48,11 +51,26 @@ func oldestFirst(a, b *kvpb.Sibling) int {
 
 // Found reports whether the key has a value.
 func (v Versioned[T]) Found() bool {
-	return len(v.siblings) > 0
+	return v.keyOnly || len(v.siblings) > 0
+}
+
+// ExpiresAt returns the time at which the last value of the key expires. It returns false if a value
+// never expires, if the key is absent, and in a scan with [ScanOptions.KeysOnly].
+func (v Versioned[T]) ExpiresAt() (at time.Time, expires bool) {
+	at = expiryOf(v.siblings).at
+	return at, !at.IsZero()
+}
+
+// Report says which replicas have answered the read. It is zero for the entry of a scan.
+func (v Versioned[T]) Report() Report {
+	return newReport(v.report)
 }
 
 // Siblings decodes all values of the key, and returns the oldest first.
 func (v Versioned[T]) Siblings() (values []T, err error) {
+	if v.keyOnly {
+		return nil, invalidRequest(v.Key, "a scan with KeysOnly has no values; get the key, or scan without that option")
+	}
 	values = make([]T, len(v.siblings))
 	for i, sibling := range v.siblings {
 		if values[i], err = v.codec.Decode(sibling.GetValue()); err != nil {

@@ -3,6 +3,7 @@ package quorate
 import (
 	"bytes"
 	"context"
+	"time"
 
 	"quorate.dev/sdk-go/internal/kvpb"
 )
@@ -36,6 +37,17 @@ func (b Bucket[T]) Delete(ctx context.Context, key string) error {
 	return err
 }
 
+// PutWithResult is like [Bucket.Put], and also returns the write's context and report.
+func (b Bucket[T]) PutWithResult(ctx context.Context, key string, value T) (WriteResult, error) {
+	return newWriteResult(b.put(ctx, key, value))
+}
+
+// DeleteWithResult is like [Bucket.Delete], and also returns the write's context and report. An absent
+// set, map or counter needs no write, so the result then describes the read.
+func (b Bucket[T]) DeleteWithResult(ctx context.Context, key string) (WriteResult, error) {
+	return newWriteResult(b.delete(ctx, key))
+}
+
 func (b Bucket[T]) put(ctx context.Context, key string, value T) (writeResponse, error) {
 	if b.codec.merges() {
 		return nil, invalidRequest(key, "a put would drop concurrent changes of a set, map or counter; use Update")
@@ -63,7 +75,11 @@ func (b Bucket[T]) write(ctx context.Context, m mutation) (writeResponse, error)
 		return nil, invalidRequest(m.key, "the context is empty, but a read never returns an empty one; "+
 			"nothing was written; omit it to replace whatever the key holds")
 	}
-	return b.inLane(ctx, m.key, func(ctx context.Context) (writeResponse, error) {
+	operation := OperationPut
+	if m.deletes {
+		operation = OperationDelete
+	}
+	return b.inLane(ctx, operation, m.key, func(ctx context.Context) (writeResponse, error) {
 		if b.options.IfAbsent && !m.deletes {
 			return b.create(ctx, m)
 		}
@@ -71,13 +87,19 @@ func (b Bucket[T]) write(ctx context.Context, m mutation) (writeResponse, error)
 	})
 }
 
-// inLane runs a write after the client's earlier writes of the key, and remembers its context.
+// inLane runs a write after the client's earlier writes of the key, and remembers its context. If
+// its turn never comes, the listener hears that the first operation has failed.
 func (b Bucket[T]) inLane(
-	ctx context.Context, key string, write func(context.Context) (writeResponse, error),
+	ctx context.Context, first Operation, key string, write func(context.Context) (writeResponse, error),
 ) (writeResponse, error) {
+	if err := b.checkWriteQuorum(key); err != nil {
+		return nil, err
+	}
+	began := time.Now()
 	lane := bucketKey{b.name, key}
 	turn, leave, err := b.client.enterLane(ctx, lane)
 	if err != nil {
+		b.client.notify(ctx, CallInfo{Operation: first, Bucket: b.name, Key: key, Start: began, Err: err})
 		return nil, err
 	}
 	defer leave()

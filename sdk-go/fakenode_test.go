@@ -1,0 +1,154 @@
+package quorate
+
+import (
+	"context"
+	"errors"
+	"io"
+	"log/slog"
+	"net"
+	"strings"
+	"testing"
+	"time"
+
+	"google.golang.org/genproto/googleapis/rpc/errdetails"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/status"
+
+	"quorate.dev/sdk-go/internal/kvpb"
+)
+
+// fakeNode is a cluster of one node, for orders of events that a real node cannot be made to follow.
+// The value of every key is the token of the stream that reads it. All functions are optional.
+type fakeNode struct {
+	admits    func(token string) bool
+	beforePut func()
+	scan      func(*kvpb.ScanRequest) (*kvpb.ScanResponse, error)
+
+	address string
+}
+
+const fakeBucketID = 1
+
+var fakeHashSeed = make([]byte, 16)
+
+// start serves until the end of the test, and returns the bucket of a new client.
+func (f fakeNode) start(t testing.TB, config Config) Bucket[string] {
+	t.Helper()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	f.address = listener.Addr().String()
+	server := grpc.NewServer(grpc.UnknownServiceHandler(f.handle))
+	go server.Serve(listener)
+	t.Cleanup(server.Stop)
+
+	config.Seeds, config.Timeout = []string{f.address}, time.Minute
+	client := New(config)
+	t.Cleanup(client.Close)
+	return NewBucket(client, "default", Text(nil))
+}
+
+func (f fakeNode) handle(_ any, stream grpc.ServerStream) error {
+	switch method, _ := grpc.MethodFromServerStream(stream); method {
+	case topologyMethod:
+		return stream.SendMsg(&kvpb.GetTopologyResponse{Topology: &kvpb.Topology{
+			Epoch:    1,
+			Level:    expiryLevel,
+			HashSeed: fakeHashSeed,
+			Nodes:    []*kvpb.Topology_Node{{ClientAddress: f.address}},
+			Owners:   []uint32{0},
+			RowWidth: 1,
+			Buckets:  []*kvpb.Topology_Bucket{{Name: "default", Id: fakeBucketID, N: 1}},
+		}})
+	case scanMethod:
+		var request kvpb.ScanRequest
+		if err := stream.RecvMsg(&request); err != nil {
+			return err
+		}
+		page, err := f.scan(&request)
+		if err != nil {
+			return err
+		}
+		return stream.SendMsg(page)
+	}
+	return f.servePipeline(stream)
+}
+
+func (f fakeNode) servePipeline(stream grpc.ServerStream) error {
+	header := strings.Join(metadata.ValueFromIncomingContext(stream.Context(), "authorization"), "")
+	token := strings.TrimPrefix(header, "Bearer ")
+	if f.admits != nil && !f.admits(token) {
+		return refusal(ReasonTokenUnknown)
+	}
+	response := &kvpb.PipelineResponse{Greeting: &kvpb.PipelineResponse_Greeting{Boot: 1}}
+	for {
+		if err := stream.SendMsg(response); err != nil {
+			return err
+		}
+		var request kvpb.PipelineRequest
+		if err := stream.RecvMsg(&request); errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		response = &kvpb.PipelineResponse{}
+		for _, operation := range request.GetOperations() {
+			response.Outcomes = append(response.Outcomes, f.answer(operation, token))
+		}
+	}
+}
+
+func (f fakeNode) answer(operation *kvpb.PipelineRequest_Operation, token string) *kvpb.PipelineResponse_Outcome {
+	answer := &kvpb.PipelineResponse_Outcome{Id: operation.GetId()}
+	if operation.GetGet() != nil {
+		siblings := []*kvpb.Sibling{{Value: []byte(token)}}
+		answer.Outcome = &kvpb.PipelineResponse_Outcome_Get{Get: &kvpb.GetResponse{Siblings: siblings}}
+		return answer
+	}
+	if f.beforePut != nil {
+		f.beforePut()
+	}
+	answer.Outcome = &kvpb.PipelineResponse_Outcome_Put{Put: &kvpb.PutResponse{}}
+	return answer
+}
+
+func refusal(reason string) error {
+	s, err := status.New(codes.FailedPrecondition, "refused").WithDetails(&errdetails.ErrorInfo{Reason: reason})
+	if err != nil {
+		return err
+	}
+	return s.Err()
+}
+
+// gate holds the goroutines that pass it until the test opens it, or ends.
+type gate struct {
+	reached    <-chan struct{}
+	pass, open func()
+}
+
+func newGate(t *testing.T) gate {
+	reached, reach := context.WithCancel(t.Context())
+	opened, open := context.WithCancel(t.Context())
+	return gate{reached: reached.Done(), open: open, pass: func() {
+		reach()
+		<-opened.Done()
+	}}
+}
+
+func captureLog(t *testing.T) *strings.Builder {
+	var text strings.Builder
+	original := slog.Default()
+	slog.SetDefault(slog.New(slog.NewTextHandler(&text, nil)))
+	t.Cleanup(func() { slog.SetDefault(original) })
+	return &text
+}
+
+func noError(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}

@@ -1,0 +1,133 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"sync"
+	"time"
+
+	quorate "quorate.dev/sdk-go"
+)
+
+func onBucket[T any](s step, codec quorate.Codec[T], change func(T) (T, error)) (result, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), millis(s.Timeout))
+	defer cancel()
+	bucket := bucketOf(s, s.Client, codec)
+	switch s.Op {
+	case "get":
+		value, found, err := bucket.Get(ctx, s.parseKey(s.Key))
+		if !found {
+			return result{"value": nil}, err
+		}
+		return result{"value": value}, nil
+	case "read":
+		return read(ctx, s, bucket)
+	case "put":
+		return written(bucket.PutWithResult(ctx, s.parseKey(s.Key), decode[T](s.Value)))
+	case "delete":
+		return written(bucket.DeleteWithResult(ctx, s.parseKey(s.Key)))
+	case "race":
+		return race(ctx, s, codec), nil
+	case "update":
+		return update(ctx, s, bucket, change)
+	case "getMany":
+		values, err := bucket.GetMany(ctx, s.Keys...)
+		return result{"values": values}, err
+	case "putMany":
+		return result{}, bucket.PutMany(ctx, decode[map[string]T](s.Values))
+	case "deleteMany":
+		return result{}, bucket.DeleteMany(ctx, s.Keys...)
+	case "scan":
+		return scan(ctx, s, bucket)
+	}
+	return nil, fmt.Errorf("unknown operation %q", s.Op)
+}
+
+func reported(r quorate.Report) result {
+	return result{"required": r.Required, "acknowledgements": r.Acknowledgements, "strict": r.Strict, "overwrote": r.Overwrote}
+}
+
+func written(write quorate.WriteResult, err error) (result, error) {
+	answer := reported(write.Report)
+	answer["written"] = hex.EncodeToString(write.Context)
+	return answer, err
+}
+
+func read[T any](ctx context.Context, s step, bucket quorate.Bucket[T]) (result, error) {
+	seen, err := bucket.Read(ctx, s.parseKey(s.Key))
+	if err != nil {
+		return nil, err
+	}
+	answer := reported(seen.Report())
+	answer["context"] = hex.EncodeToString(seen.Context)
+	answer["expiresIn"] = nil
+	if at, expires := seen.ExpiresAt(); expires {
+		answer["expiresIn"] = time.Until(at).Milliseconds()
+	}
+	answer["siblings"], err = seen.Siblings()
+	return answer, err
+}
+
+func race[T any](ctx context.Context, s step, codec quorate.Codec[T]) result {
+	outcomes := make([]string, len(s.Clients))
+	var racers sync.WaitGroup
+	for i, name := range s.Clients {
+		value := decode[T](must(json.Marshal(name)))
+		racers.Go(func() { outcomes[i] = reasonOrOK(bucketOf(s, name, codec).Put(ctx, s.Key, value)) })
+	}
+	racers.Wait()
+	return result{"outcomes": outcomes}
+}
+
+func update[T any](ctx context.Context, s step, bucket quorate.Bucket[T], change func(T) (T, error)) (result, error) {
+	times := max(s.Times, 1)
+	values, failures := make([]T, times), make([]error, times)
+	// The token changes when the first update has ended, while the others are under way.
+	rotate := sync.OnceFunc(func() {
+		if s.RotateTo != "" {
+			check(clients[s.Client].RotateToken(s.RotateTo))
+		}
+	})
+	var updates sync.WaitGroup
+	for i := range times {
+		updates.Go(func() {
+			values[i], failures[i] = bucket.Update(ctx, s.parseKey(s.Key), change)
+			rotate()
+		})
+	}
+	updates.Wait()
+	return result{"value": values[0]}, cmp.Or(failures...)
+}
+
+func scan[T any](ctx context.Context, s step, bucket quorate.Bucket[T]) (result, error) {
+	scanner, err := bucket.Scanner(quorate.ScanOptions{
+		Prefix: s.parseKey(s.Prefix), KeysOnly: s.KeysOnly, PageSize: s.PageSize, ResumeAfter: s.Resume,
+	})
+	if err != nil {
+		return nil, err
+	}
+	keys, values := []string{}, map[string]T{}
+	for entry, err := range scanner.All(ctx) {
+		if err != nil {
+			return nil, err
+		}
+		key := s.formatKey(entry.Key)
+		keys = append(keys, key)
+		if !s.KeysOnly {
+			if values[key], err = entry.Value(); err != nil {
+				return nil, err
+			}
+		}
+		if len(keys) == s.Limit {
+			break
+		}
+	}
+	answer := result{"keys": keys, "count": len(keys), "position": scanner.Position()}
+	if !s.KeysOnly {
+		answer["values"] = values
+	}
+	return answer, nil
+}

@@ -1,0 +1,69 @@
+package quorate
+
+import (
+	"bytes"
+
+	"quorate.dev/sdk-go/internal/kvpb"
+)
+
+// WriteResult describes a put or a delete that has reached its quorum.
+type WriteResult struct {
+	// Context covers this write and what it has replaced. Pass it in [Options.Context] to replace exactly
+	// this write, without reading the key first.
+	Context []byte
+	// Report says which replicas have stored the write.
+	Report Report
+}
+
+// Report says what a read or a write had achieved when its coordinator answered.
+type Report struct {
+	// Coordinator is the id of the node that has coordinated the request, such as "n2".
+	Coordinator string
+	// Required is the R or W of the request.
+	Required int
+	// Acknowledgements counts the replicas that have answered the read, or have stored the write durably.
+	Acknowledgements int
+	// Primaries counts the owners of the key among those replicas.
+	Primaries int
+	// Fallbacks counts the other nodes among those replicas.
+	Fallbacks int
+	// Nodes lists the ids of those replicas.
+	Nodes []string
+	// Hinted lists the unreachable owners for which another node keeps the write as a hint.
+	Hinted []string
+	// Strict is true if the owners alone have made up the quorum.
+	Strict bool
+	// Alone is true if a majority of the owners stored a conditional write, and none held another value.
+	Alone bool
+	// Contested is true if a conditional write met another value, which is now its sibling.
+	Contested bool
+	// Overwrote is true if a plain write has replaced all that a majority had acknowledged before.
+	Overwrote bool
+	// Rewritten is true if a plain write was made twice, to replace a value that its coordinator lacked.
+	Rewritten bool
+}
+
+func newWriteResult(response writeResponse, err error) (WriteResult, error) {
+	if err != nil {
+		return WriteResult{}, err
+	}
+	// The client keeps the original context for its next write of the key.
+	return WriteResult{Context: bytes.Clone(response.GetContext()), Report: newReport(response.GetReport())}, nil
+}
+
+func newReport(r *kvpb.Report) Report {
+	return Report{
+		Coordinator:      r.GetCoordinator(),
+		Required:         int(r.GetRequired()),
+		Acknowledgements: int(r.GetAcknowledgements()),
+		Primaries:        int(r.GetPrimaries()),
+		Fallbacks:        int(r.GetFallbacks()),
+		Nodes:            r.GetNodes(),
+		Hinted:           r.GetHinted(),
+		Strict:           r.GetStrict(),
+		Alone:            r.GetAlone(),
+		Contested:        r.GetContested(),
+		Overwrote:        r.GetOverwrote(),
+		Rewritten:        r.GetRewritten(),
+	}
+}

@@ -1,0 +1,91 @@
+package quorate
+
+import (
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/pem"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"golang.org/x/text/encoding/unicode"
+)
+
+func selfSigned(t *testing.T, user string) (certificate, key string) {
+	public, private, err := ed25519.GenerateKey(nil)
+	noError(t, err)
+	template := &x509.Certificate{Subject: pkix.Name{CommonName: user}}
+	certificateDER, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
+	noError(t, err)
+	keyDER, err := x509.MarshalPKCS8PrivateKey(private)
+	noError(t, err)
+	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificateDER})),
+		string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: keyDER}))
+}
+
+func fileWith(t *testing.T, text string) string {
+	path := filepath.Join(t.TempDir(), "file.pem")
+	noError(t, os.WriteFile(path, []byte(text), 0o600))
+	return path
+}
+
+func expectUser(t *testing.T, config *tls.Config, want string) {
+	t.Helper()
+	certificate, err := config.GetClientCertificate(&tls.CertificateRequestInfo{})
+	noError(t, err)
+	if got := certificate.Leaf.Subject.CommonName; got != want {
+		t.Errorf("got the certificate of %q, want that of %q", got, want)
+	}
+}
+
+func TestANewConnectionReadsTheCertificateAgain(t *testing.T) {
+	certificate, key := selfSigned(t, "first")
+	files := TLSFiles{CA: fileWith(t, certificate), Certificate: fileWith(t, certificate+key)}
+	config, err := LoadTLS(files)
+	noError(t, err)
+	expectUser(t, config, "first")
+
+	certificate, key = selfSigned(t, "renewed")
+	noError(t, os.WriteFile(files.Certificate, []byte(certificate+key), 0o600))
+	expectUser(t, config, "renewed")
+}
+
+func TestCertificatesLoadAsPeopleSaveThem(t *testing.T) {
+	certificate, key := selfSigned(t, "shop")
+	utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(certificate + key)
+	noError(t, err)
+	for name, files := range map[string]TLSFiles{
+		"two files":  {Certificate: fileWith(t, certificate), Key: fileWith(t, key)},
+		"key first":  {Certificate: fileWith(t, key+certificate)},
+		"Notepad":    {Certificate: fileWith(t, "\ufeff"+strings.ReplaceAll(certificate+key, "\n", "\r\n"))},
+		"PowerShell": {Certificate: fileWith(t, utf16)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			files.CA = files.Certificate
+			config, err := LoadTLS(files)
+			noError(t, err)
+			expectUser(t, config, "shop")
+		})
+	}
+}
+
+func TestUnusableFilesAreRefusedBeforeAnyConnection(t *testing.T) {
+	certificate, key := selfSigned(t, "shop")
+	_, otherKey := selfSigned(t, "other")
+	ca := fileWith(t, certificate)
+	for want, files := range map[string]TLSFiles{
+		"cannot read the authority":    {},
+		"has no certificate":           {CA: fileWith(t, key)},
+		"without TLSFiles.Certificate": {CA: ca, Key: fileWith(t, key)},
+		"with the key in " + ca:        {CA: ca, Certificate: ca},
+		"does not match":               {CA: ca, Certificate: ca, Key: fileWith(t, otherKey)},
+	} {
+		if _, err := LoadTLS(files); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want an error with %q", err, want)
+		}
+	}
+}
