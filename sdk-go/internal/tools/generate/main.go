@@ -1,7 +1,7 @@
 // Generate writes the Go types for the messages of the key-value API. Run it through scripts/generate.
 //
-// It is a module of its own, so that its compiler is no dependency of the SDK. Its go.mod pins every
-// tool, which makes the output the same on all machines.
+// The tools are a module of their own, so that the SDK does not depend on them. Its go.mod pins every
+// version, which makes the output the same on all machines.
 package main
 
 import (

@@ -1,4 +1,4 @@
-module quorate.dev/sdk-go/internal/generate
+module quorate.dev/sdk-go/internal/tools
 
 go 1.26.0
 
@@ -6,6 +6,7 @@ tool google.golang.org/protobuf/cmd/protoc-gen-go
 
 require (
 	github.com/bufbuild/protocompile v0.14.1
+	golang.org/x/mod v0.44.0
 	google.golang.org/protobuf v1.36.12
 )
 
