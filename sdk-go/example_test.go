@@ -2,11 +2,10 @@ package quorate_test
 
 import (
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"log"
+	"log/slog"
 	"os"
 	"slices"
 	"time"
@@ -18,106 +17,183 @@ type Profile struct{ Name, City string }
 
 var (
 	ctx      = context.Background()
-	client   = quorate.New(quorate.Config{Seeds: []string{"127.0.0.1:7400"}})
-	profiles = quorate.NewBucket(client, "profiles", quorate.JSON[Profile](nil))
+	seeds    = []string{os.Getenv("QUORATE_TEST_SEED")}
+	client   = quorate.New(quorate.Config{Seeds: seeds, Timeout: time.Minute})
+	profiles = quorate.NewBucket(client, "default", quorate.JSON(quorate.Latest[Profile]))
 )
 
-func ExampleNew() {
-	authority, err := os.ReadFile("ca.crt")
-	roots := x509.NewCertPool()
-	if err != nil || !roots.AppendCertsFromPEM(authority) {
-		log.Fatal("ca.crt has no certificate: ", err)
+func ExampleLoadTLS() {
+	tlsConfig, err := quorate.LoadTLS(quorate.TLSFiles{CA: "ca.crt"})
+	if err != nil {
+		log.Fatal(err)
 	}
-	client := quorate.New(quorate.Config{Seeds: []string{"n1:7400", "n2:7400"}, TLS: &tls.Config{RootCAs: roots}, Token: os.Getenv("TOKEN")})
+	client := quorate.New(quorate.Config{
+		Seeds: []string{"n1:7400", "n2:7400"},
+		TLS:   tlsConfig,
+		Token: os.Getenv("QUORATE_TOKEN"),
+	})
 	defer client.Close()
 }
 
-func ExampleNewBucket() {
-	images := quorate.NewBucket(client, "images", quorate.Bytes())
-	fmt.Println(images.Put(ctx, "logo", []byte{1, 2, 3}))
+func ExampleClient_RotateToken() {
+	token, err := os.ReadFile("shop.token")
+	if err != nil {
+		log.Fatal(err)
+	}
+	if err := client.RotateToken(string(token)); err != nil {
+		log.Fatal(err)
+	}
 }
 
-func ExampleJSON() {
-	profiles := quorate.NewBucket(client, "profiles", quorate.JSON(quorate.Latest[Profile]))
-	fmt.Println(profiles.Get(ctx, "alice"))
-}
+func ExampleBucket() {
+	type Profile struct{ Name, City string }
+	profiles := quorate.NewBucket(client, "default", quorate.JSON(quorate.Latest[Profile]))
 
-func ExampleSet() {
-	carts := quorate.NewBucket(client, "carts", quorate.Set())
-	fmt.Println(carts.Update(ctx, "alice", func(cart []string) ([]string, error) {
-		return slices.DeleteFunc(append(cart, "book"), func(item string) bool { return item == "lamp" }), nil
-	}))
-}
-
-func ExampleMap() {
-	users := quorate.NewBucket(client, "users", quorate.Map())
-	fmt.Println(users.Update(ctx, "alice", func(user map[string]string) (map[string]string, error) {
-		user["city"] = "Oslo"
-		return user, nil
-	}))
-}
-
-func ExampleCounter() {
-	visits := quorate.NewBucket(client, "visits", quorate.Counter())
-	fmt.Println(visits.Update(ctx, "home", func(count int64) (int64, error) { return count + 1, nil }))
-}
-
-func ExampleBucket_Get() {
-	if profile, found, err := profiles.Get(ctx, "alice"); err == nil && found {
+	if err := profiles.Put(ctx, "gophers/ada", Profile{Name: "Ada", City: "Oslo"}); err != nil {
+		log.Fatal(err)
+	}
+	profile, found, err := profiles.Get(ctx, "gophers/ada")
+	if err != nil {
+		log.Fatal(err)
+	}
+	if found {
 		fmt.Println(profile.City)
 	}
+	if err := profiles.Delete(ctx, "gophers/ada"); err != nil {
+		log.Fatal(err)
+	}
 }
 
-func ExampleBucket_Put() {
+func ExampleError() {
+	err := profiles.With(quorate.Options{IfAbsent: true}).Put(ctx, "gophers/ken", Profile{Name: "Ken"})
 	var failure *quorate.Error
-	if err := profiles.Put(ctx, "alice", Profile{"Alice", "Oslo"}); errors.As(err, &failure) {
-		fmt.Println(failure.Reason, failure.OutcomeUnknown)
+	switch {
+	case err == nil:
+		fmt.Println("The name is yours.")
+	case errors.As(err, &failure) && failure.OutcomeUnknown:
+		fmt.Println("The profile may have been stored. Read it before you try again.")
+	case errors.As(err, &failure) && failure.Reason == quorate.ReasonPreconditionFailed:
+		fmt.Println("The name is taken.")
+	default:
+		log.Fatal(err)
 	}
-}
-
-func ExampleBucket_With() {
-	fmt.Println(profiles.With(quorate.Options{TTL: time.Hour, IfAbsent: true}).Put(ctx, "guest", Profile{}))
-}
-
-func ExampleBucket_WithOnly() {
-	guests := profiles.With(quorate.Options{TTL: time.Hour})
-	fmt.Println(guests.WithOnly(quorate.Options{Consistency: quorate.All}).Put(ctx, "member", Profile{})) // without the TTL
-}
-
-func ExampleBucket_Read() {
-	seen, _ := profiles.Read(ctx, "alice")
-	if siblings, err := seen.Siblings(); err == nil && seen.Found() {
-		fmt.Println(profiles.With(quorate.Options{Context: seen.Context}).Put(ctx, "alice", siblings[0]))
-	}
-}
-
-func ExampleBucket_Delete() {
-	fmt.Println(profiles.Delete(ctx, "alice"))
 }
 
 func ExampleBucket_Update() {
-	fmt.Println(profiles.Update(ctx, "alice", func(old Profile) (Profile, error) {
-		if old.Name == "" {
-			return old, quorate.ErrDelete
-		}
-		return Profile{old.Name, "Bergen"}, nil
-	}))
+	carts := quorate.NewBucket(client, "default", quorate.Set())
+	cart, err := carts.Update(ctx, "gopher-carts/ada", func(items []string) ([]string, error) {
+		items = slices.DeleteFunc(items, func(item string) bool { return item == "lamp" })
+		return append(items, "book"), nil
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(cart)
+}
+
+func ExampleMap() {
+	settings := quorate.NewBucket(client, "default", quorate.Map())
+	_, err := settings.Update(ctx, "gopher-settings/ada", func(own map[string]string) (map[string]string, error) {
+		own["theme"] = "dark"
+		return own, nil
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+}
+
+func ExampleCounter() {
+	visits := quorate.NewBucket(client, "default", quorate.Counter())
+	count, err := visits.Update(ctx, "gopher-visits", func(count int64) (int64, error) { return count + 1, nil })
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(count)
+}
+
+func ExampleBucket_With() {
+	sessions := quorate.NewBucket(client, "default", quorate.Text(quorate.Latest[string])).
+		With(quorate.Options{TTL: 30 * time.Minute, Touch: 30 * time.Minute})
+
+	if err := sessions.Put(ctx, "gopher-sessions/7f3a", "ada"); err != nil {
+		log.Fatal(err)
+	}
+	session, err := sessions.Read(ctx, "gopher-sessions/7f3a")
+	if err != nil {
+		log.Fatal(err)
+	}
+	if at, expires := session.ExpiresAt(); expires {
+		fmt.Println("The session ends at", at)
+	}
+}
+
+func ExampleBucket_Read() {
+	scores := quorate.NewBucket(client, "default", quorate.JSON(slices.Max[[]int]))
+	seen, err := scores.Read(ctx, "gopher-record")
+	if err != nil {
+		log.Fatal(err)
+	}
+	siblings, err := seen.Siblings()
+	if err != nil {
+		log.Fatal(err)
+	}
+	best := slices.Max(append(siblings, 420))
+	written, err := scores.With(quorate.Options{Context: seen.Context}).PutWithResult(ctx, seen.Key, best)
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println("Stored on", written.Report.Nodes)
 }
 
 func ExampleBucket_GetMany() {
-	fmt.Println(profiles.GetMany(ctx, "alice", "bob"))
-}
-
-func ExampleBucket_PutMany() {
-	fmt.Println(profiles.PutMany(ctx, map[string]Profile{"alice": {City: "Oslo"}, "bob": {City: "Rome"}}))
+	found, err := profiles.GetMany(ctx, "gophers/ada", "gophers/ken")
+	if joined, ok := err.(interface{ Unwrap() []error }); ok {
+		for _, each := range joined.Unwrap() {
+			var failure *quorate.Error
+			if errors.As(each, &failure) {
+				log.Printf("%s could not be read: %s", failure.Key, failure.Reason)
+			}
+		}
+	}
+	fmt.Println(len(found), "profiles")
 }
 
 func ExampleBucket_Scan() {
-	for entry, err := range profiles.Scan(ctx, "eu/") {
+	for entry, err := range profiles.Scan(ctx, "gophers/") {
 		if err != nil {
 			log.Fatal(err)
 		}
 		profile, err := entry.Value()
-		fmt.Println(entry.Key, profile, err)
+		if err != nil {
+			log.Fatal(err)
+		}
+		fmt.Println(entry.Key, profile.Name)
 	}
+}
+
+func ExampleScanner() {
+	scanner, err := profiles.Scanner(quorate.ScanOptions{
+		Prefix:      "gophers/",
+		KeysOnly:    true,
+		ResumeAfter: os.Getenv("RESUME_AFTER"),
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+	for entry, err := range scanner.All(ctx) {
+		if err != nil {
+			log.Fatalf("%v; continue with RESUME_AFTER=%s", err, scanner.Position())
+		}
+		fmt.Println(entry.Key)
+	}
+}
+
+func ExampleListener() {
+	logSlowCalls := func(ctx context.Context, call quorate.CallInfo) {
+		if call.Duration > 100*time.Millisecond {
+			slog.WarnContext(ctx, "slow call", "operation", call.Operation, "attempts", call.Attempts, "error", call.Err)
+		}
+	}
+	client := quorate.New(quorate.Config{Seeds: seeds, Listener: logSlowCalls})
+	defer client.Close()
 }
