@@ -18,6 +18,10 @@ const (
 	keepaliveTimeout  = 5 * time.Second
 )
 
+// windowBytes is the flow-control window, at the size to which gRPC would let it grow. A fixed window
+// saves the ping with which gRPC otherwise measures the bandwidth after nearly every response.
+const windowBytes = 16 << 20
+
 // tokenRetryInterval is how long a connection waits before it presents a refused token again.
 const tokenRetryInterval = time.Second
 
@@ -95,6 +99,8 @@ func (c *connection) dial() (*grpc.ClientConn, error) {
 	return grpc.NewClient("dns:///"+c.node.address,
 		grpc.WithTransportCredentials(security),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: keepaliveInterval, Timeout: keepaliveTimeout}),
+		grpc.WithStaticStreamWindowSize(windowBytes),
+		grpc.WithStaticConnWindowSize(windowBytes),
 		grpc.WithNoProxy(),
 		grpc.WithDisableServiceConfig(),
 	)

@@ -139,7 +139,8 @@ func (p *pipeline) flush() {
 	}
 	// An error ends the stream, and the receiving goroutine learns its cause.
 	_ = p.stream.SendMsg(&kvpb.PipelineRequest{Operations: p.batch})
-	p.batch, p.batchBytes = nil, 0
+	p.batch = make([]*kvpb.PipelineRequest_Operation, 0, len(p.batch))
+	p.batchBytes = 0
 }
 
 func (p *pipeline) invoke(a *attempt, method string, response proto.Message) {

@@ -69,8 +69,12 @@ func (b Bucket[T]) quorum() (kvpb.Consistency, kvpb.Mode) {
 	return kvpb.Consistency(b.options.Consistency), kvpb.Mode(b.options.Mode)
 }
 
+// readOptions returns nil if the bucket's defaults apply, as they do for most reads.
 func (b Bucket[T]) readOptions() *kvpb.ReadOptions {
 	consistency, mode := b.quorum()
+	if consistency == 0 && mode == 0 && b.options.R == 0 {
+		return nil
+	}
 	return &kvpb.ReadOptions{Consistency: consistency, Mode: mode, R: optionalCount(b.options.R)}
 }
 

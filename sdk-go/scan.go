@@ -111,7 +111,7 @@ func (s *Scanner[T]) leaveFinishedPage() {
 }
 
 func (s *Scanner[T]) fetchPage(ctx context.Context) error {
-	b := s.bucket
+	b := s.bucket.With(Options{Mode: Strict})
 	request := &kvpb.ScanRequest{
 		Bucket:    b.name,
 		Prefix:    []byte(s.options.Prefix),
@@ -120,7 +120,6 @@ func (s *Scanner[T]) fetchPage(ctx context.Context) error {
 		PageToken: s.position.pageToken,
 		Options:   b.readOptions(),
 	}
-	request.Options.Mode = kvpb.Mode_MODE_UNSPECIFIED
 	fetch := call{client: b.client, bucket: b.name, request: request}
 	page, err := run[*kvpb.ScanResponse](ctx, &fetch)
 	if err != nil {

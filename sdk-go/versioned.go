@@ -73,8 +73,8 @@ func (v Versioned[T]) Siblings() (values []T, err error) {
 	}
 	values = make([]T, len(v.siblings))
 	for i, sibling := range v.siblings {
-		if values[i], err = v.codec.Decode(sibling.GetValue()); err != nil {
-			return nil, keyError(v.Key, ReasonCodecFailed, err)
+		if values[i], err = v.decode(sibling); err != nil {
+			return nil, err
 		}
 	}
 	return values, nil
@@ -83,12 +83,13 @@ func (v Versioned[T]) Siblings() (values []T, err error) {
 // Value returns the value of the key. Several siblings go to the codec's resolver, and without one
 // Value fails with [ReasonConflict]. An absent key gives the zero value, or an empty [Set] or [Map].
 func (v Versioned[T]) Value() (value T, err error) {
+	if len(v.siblings) == 1 {
+		return v.decode(v.siblings[0])
+	}
 	values, err := v.Siblings()
 	switch {
 	case err != nil:
 		return value, err
-	case len(values) == 1:
-		return values[0], nil
 	case v.codec.merges():
 		if value, err = v.codec.decodeMerged(v.siblings); err != nil {
 			return value, keyError(v.Key, ReasonCodecFailed, err)
@@ -101,4 +102,13 @@ func (v Versioned[T]) Value() (value T, err error) {
 	}
 	return value, keyError(v.Key, ReasonConflict,
 		fmt.Errorf("the key has %d concurrent values; give the codec a resolver, or use Read", len(values)))
+}
+
+func (v Versioned[T]) decode(sibling *kvpb.Sibling) (T, error) {
+	value, err := v.codec.Decode(sibling.GetValue())
+	if err != nil {
+		var zero T
+		return zero, keyError(v.Key, ReasonCodecFailed, err)
+	}
+	return value, nil
 }
