@@ -47,7 +47,7 @@ class FakeNode:
         options = [("grpc.so_reuseport", 0), ("grpc.max_concurrent_streams", max_calls)]
         self._server = grpc.server(ThreadPoolExecutor(64), handlers, options=options)
         port = self._server.add_secure_port("127.0.0.1:0", tls) if tls else self._server.add_insecure_port("127.0.0.1:0")
-        self.address = f"localhost:{port}"
+        self.address = f"localhost:{port}" if tls else f"127.0.0.1:{port}"
 
     def __enter__(self) -> Self:
         self._server.start()

@@ -1,11 +1,13 @@
 import asyncio
 import math
 import socket
+import threading
 import unittest
 from collections.abc import Awaitable
 from typing import Any
+from unittest import mock
 
-from fake_node import FakeNode, NodeTestCase, refusal
+from fake_node import PATIENCE_SECONDS, FakeNode, NodeTestCase, refusal
 
 import quorate
 
@@ -92,3 +94,31 @@ class ClientTest(NodeTestCase):
         self.node.before_answer = partial_until_written
         await self.bucket.update("key", lambda number: number + 1)
         self.assertEqual([put.value for put in self.node.writes], [b"1", b"2"])
+
+    async def test_a_failing_function_does_not_hide_an_earlier_unknown_outcome(self) -> None:
+        self.node.before_answer = lambda outcome: outcome.HasField("put") and outcome.error.CopyFrom(refusal("QUORUM_NOT_MET"))
+        with self.assertRaisesRegex(quorate.QuorateError, "may have been applied"):
+            await self.bucket.update("key", mock.Mock(side_effect=[1, 1, ValueError()]))
+
+    async def test_a_silent_address_of_a_name_does_not_hide_the_others(self) -> None:
+        loop = asyncio.get_running_loop()
+        silent = self.enterContext(socket.create_server(("127.0.0.1", 0))).getsockname()[1]
+        connect = loop.create_connection
+
+        def redirect(protocol: Any, ip: str, port: int, **options: Any) -> Any:
+            return connect(protocol, "127.0.0.1", silent if ip == "silent" else port, **options)
+
+        with mock.patch("quorate._grpc.resolve", return_value=["silent", "well"]), mock.patch.object(loop, "create_connection", redirect):
+            self.assertIsNone(await self.bucket.get("key"))
+
+    async def test_a_stalled_stream_is_replaced_although_its_connection_lives(self) -> None:
+        stalled, ended = threading.Event(), threading.Event()
+        self.addCleanup(ended.set)
+        await self.bucket.get("key")
+        self.node.before_answer = lambda _: (stalled.set(), ended.wait())
+        with self.assertRaisesRegex(quorate.QuorateError, "DEADLINE"):
+            await self.bucket.get("key", timeout=0.05)
+        await asyncio.to_thread(stalled.wait, PATIENCE_SECONDS)
+        self.node.before_answer = lambda _: None
+        with mock.patch("quorate._pipeline.STALL_SECONDS", 0):
+            self.assertIsNone(await self.bucket.get("key"))

@@ -80,7 +80,7 @@ class ProcessesTest(unittest.TestCase):
         self.assertRegex(self.output_of("forks event_loops"), r"^this event loop was used before a fork.*asyncio.run.*\nb'value'\n$")
 
     def test_a_client_connects_while_the_program_exits(self) -> None:
-        self.assertEqual(self.output_of("forks at_exit"), "")
+        self.assertEqual(self.output_of("forks at_exit", SEED=self.node.address.replace("127.0.0.1", "localhost")), "")
         self.assertIn(b"last", self.node.siblings)
 
     def test_each_process_is_a_writer_of_its_own(self) -> None:
@@ -141,6 +141,11 @@ class ThreadsAndLoopsTest(unittest.TestCase):
         with ThreadPoolExecutor(8) as threads:
             counts = sorted(threads.map(lambda _: asyncio.run(self.async_counter.update("visits", plus_one)), range(80)))
         self.assertEqual(counts, list(range(1, 81)))
+
+    def test_event_loops_that_are_left_open_cause_a_warning(self) -> None:
+        with mock.patch("quorate._sessions.MANY_IDLE_LOOPS", 2), self.assertLogs("quorate", "WARNING"):
+            for _ in range(3):
+                self.enterContext(asyncio.Runner()).run(self.async_counter.get("visits"))
 
     def test_the_function_of_an_update_cannot_call_the_client(self) -> None:
         self.assertRaisesRegex(RuntimeError, "read what it needs before", self.counter.update, "key", lambda _: self.counter.get("other"))

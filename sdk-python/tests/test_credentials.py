@@ -2,6 +2,7 @@ import asyncio
 import tempfile
 import threading
 from pathlib import Path
+from unittest import mock
 
 import grpc
 import trustme
@@ -76,6 +77,7 @@ class TokenTest(NodeTestCase):
                 arrived.set()
                 may_answer.wait(PATIENCE_SECONDS)
 
+        self.enterContext(mock.patch("quorate._node.RENEW_PATIENCE_SECONDS", PATIENCE_SECONDS))
         self.node.before_answer = delay_the_first
         self.client.rotate_token("old")
         earlier = asyncio.create_task(self.bucket.put("earlier", 1))
@@ -101,3 +103,18 @@ class TokenTest(NodeTestCase):
 
     async def test_a_token_of_several_lines_is_refused(self) -> None:
         self.assertRaisesRegex(ValueError, "one line", self.client.rotate_token, "Token:\nsecret")
+
+    async def test_an_empty_or_exposed_token_is_refused(self) -> None:
+        self.assertRaisesRegex(ValueError, "empty", self.client.rotate_token, "\n")
+        self.assertRaisesRegex(ValueError, "plaintext", quorate.Client("never-called.invalid:1").rotate_token, "token")
+
+    async def test_the_earlier_token_serves_while_the_new_connection_hangs(self) -> None:
+        async def never(_: str) -> None:
+            await asyncio.Event().wait()
+
+        self.client.rotate_token("old")
+        await self.bucket.get("key")
+        self.client.rotate_token("new")
+        with mock.patch("quorate._grpc.resolve", never), self.assertLogs("quorate", "WARNING"):
+            await self.bucket.get("key")
+        self.assertEqual(self.node.callers, ["old", "old"])

@@ -67,6 +67,10 @@ class ConnectionTest(unittest.IsolatedAsyncioTestCase):
         self.assert_ended("n1 stops")
         self.assertEqual((self.messages, self.stream.ended.result().status), ([b"last"], b"\x01"))
 
+    async def test_a_call_that_a_stopping_server_has_not_accepted_ends(self) -> None:
+        self.connection.data_received(GoAwayFrame(last_stream_id=0).serialize())
+        self.assert_ended("has not accepted the call")
+
     async def test_sending_obeys_flow_control(self) -> None:
         self.connection.send(self.stream, bytes(100_000))
         self.assertEqual(len(self.stream.unsent), 100_005 - 65_535)

@@ -9,7 +9,6 @@ from . import _writes as writes
 from ._call import Target
 from ._codecs import COUNTER, Codec, Merged, T, decode, encode
 from ._creation import create
-from ._credentials import checked_token
 from ._keys import Key, key_bytes, key_text
 from ._many import K, for_each_key
 from ._options import Options, Settings, check_count, check_flag, checked_options, checked_settings, warn_of_write_options
@@ -46,7 +45,7 @@ class AsyncClient:
 
     def rotate_token(self, token: str) -> None:
         """Makes later calls use this token, like `Client.rotate_token`. It returns at once, and is not awaited."""
-        self._state.credentials.token = checked_token(token)
+        self._state.credentials.rotate(token, self._state.seeds)
 
     async def close(self) -> None:
         """Closes the connections. Calls under way, and all later ones, fail with CLIENT_CLOSED."""

@@ -26,6 +26,14 @@ class Credentials:
         self._identity_files = [Path(file).absolute() for file in identity if file is not None]
         self._tls = self._load_tls() if self._authority else None
 
+    def rotate(self, token: str, seeds: list[str]) -> None:
+        token = checked_token(token)
+        if not token:
+            raise ValueError("the new token is empty; the client keeps the earlier one")
+        if self._tls is None and not all(map(_is_loopback, seeds)):
+            raise ValueError("the token would travel in plaintext, and was not set; give the client a ca")
+        self.token = token
+
     def tls_for(self, address: str) -> ssl.SSLContext | None:
         """Returns the TLS settings for a new connection. Raises ValueError if the connection would expose the token."""
         if self._tls is None and self.token is not None and not _is_loopback(address):

@@ -6,6 +6,7 @@ state here belongs to one event loop.
 
 import asyncio
 import base64
+import ipaddress
 import math
 import socket
 import ssl
@@ -13,7 +14,7 @@ import struct
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import Any, cast
+from typing import cast
 from urllib.parse import unquote, urlsplit
 
 import h2.config
@@ -66,14 +67,20 @@ def split_address(address: str) -> tuple[str, int]:
     return parts.hostname, 443 if parts.port is None else parts.port
 
 
-async def connect(address: str, tls: ssl.SSLContext | None, on_writable: Callable[[], None]) -> "Connection":
-    """Opens a connection, which calls `on_writable` whenever flow control may have made room."""
-    loop = asyncio.get_running_loop()
+async def resolve(address: str) -> list[str]:
+    """Returns the IP addresses of the host, in the resolver's order."""
     host, port = split_address(address)
-    # A name may stand for several nodes, and a dead one must not hold up the others. uvloop lacks this option.
-    options: dict[str, Any] = {"happy_eyeballs_delay": 0.25} if isinstance(loop, asyncio.BaseEventLoop) else {}
-    scheme = "https" if tls else "http"
-    _, connection = await loop.create_connection(lambda: Connection(scheme, address, on_writable), host, port, ssl=tls, **options)
+    with suppress(ValueError):
+        return [str(ipaddress.ip_address(host))]
+    found = await asyncio.get_running_loop().getaddrinfo(host, port, type=socket.SOCK_STREAM)
+    return list(dict.fromkeys(str(socket_address[0]) for *_, socket_address in found))
+
+
+async def connect(address: str, ip: str, tls: ssl.SSLContext | None, on_change: Callable[[], None]) -> "Connection":
+    """Opens a connection. It calls `on_change` when flow control may have made room, and when the server stops accepting calls."""
+    host, port = split_address(address)
+    connection = Connection("https" if tls else "http", address, on_change)
+    await asyncio.get_running_loop().create_connection(lambda: connection, ip, port, ssl=tls, server_hostname=host if tls else None)
     return connection
 
 
@@ -83,10 +90,10 @@ class Connection(asyncio.Protocol):
     _transport: asyncio.Transport
     _keepalive: asyncio.TimerHandle
 
-    def __init__(self, scheme: str, authority: str, on_writable: Callable[[], None]) -> None:
+    def __init__(self, scheme: str, authority: str, on_change: Callable[[], None]) -> None:
         self.accepts_calls = True
         self._origin = [(":scheme", scheme), (":authority", authority)]
-        self._on_writable = on_writable
+        self._on_change = on_change
         self._loop = asyncio.get_running_loop()
         self._http = h2.connection.H2Connection(h2.config.H2Configuration(client_side=True))
         self._streams: dict[int, Stream] = {}
@@ -172,14 +179,22 @@ class Connection(asyncio.Protocol):
         try:
             while not self._closed and (frame := self._next_frame()):
                 if frame[3] == _GOAWAY_FRAME:
-                    # Servers and proxies that stop gracefully still answer the calls under way, but h2 would reject those answers.
-                    self.accepts_calls = False
+                    self._go_away(last_stream_id=int.from_bytes(frame[_FRAME_HEADER_BYTES:][:4]))
                     continue
                 for event in self._http.receive_data(frame):
                     self._handle(event)
         except Exception as error:
             self.close(f"cannot read the answer; check that this is a node's client port, and whether it needs TLS: {error!r}")
         self._flush()
+
+    def _go_away(self, last_stream_id: int) -> None:
+        """A server that stops gracefully still answers the calls that it has accepted. h2 would reject those answers if it knew."""
+        self.accepts_calls = False
+        for stream in list(self._streams.values()):
+            if stream.id > last_stream_id:
+                self._end(stream, RpcError("the server is closing the connection, and has not accepted the call"))
+        self._stream_ended.set()
+        self._on_change()
 
     def _next_frame(self) -> bytes | None:
         if len(self._received) < _FRAME_HEADER_BYTES:
@@ -212,7 +227,7 @@ class Connection(asyncio.Protocol):
             case h2.events.WindowUpdated() | h2.events.RemoteSettingsChanged():
                 for waiting in self._streams.values():
                     self._transmit(waiting)
-                self._on_writable()
+                self._on_change()
 
     def _transmit(self, stream: Stream) -> None:
         while stream.unsent:

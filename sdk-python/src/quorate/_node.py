@@ -16,6 +16,7 @@ from ._tasks import Tasks
 MAX_QUEUED = 4096
 PROBE_INTERVAL_SECONDS = 1.0
 RENEW_INTERVAL_SECONDS = 1.0
+RENEW_PATIENCE_SECONDS = 1.0
 GATHER_SECONDS = 0.001
 MAX_GATHERS = 3
 FEW_OPERATIONS = 16
@@ -50,6 +51,7 @@ class Node:
         """Queues an attempt. Those of one turn of the event loop share a message."""
         if len(self._queue) >= MAX_QUEUED:
             self._state.client.counters["queue_full"] += 1
+            self._schedule_flush()  # This notices a stream that has stalled.
             attempt.end(QuorateError("OVERLOADED", f"{MAX_QUEUED} calls of this client wait for {self.address}; make fewer at once"))
             return
         self._queue.append(attempt)
@@ -73,6 +75,7 @@ class Node:
     def on_greeting(self, pipeline: Pipeline) -> None:
         if self._current:
             self._current.retire()
+            self._refresh_ring(self)  # A ring lists only the buckets that the token may use.
         self._current = pipeline
         self._opening = None
         self._refused_token = None
@@ -88,8 +91,14 @@ class Node:
         if epoch > self._state.ring.epoch:
             self._refresh_ring(self)
 
-    def on_writable(self) -> None:
+    def on_change(self) -> None:
+        self._retire_if_unusable()
         self._schedule_flush()
+
+    def _retire_if_unusable(self) -> None:
+        if self._current and not self._current.usable:
+            self._current.retire()
+            self._current = None
 
     def _schedule_flush(self) -> None:
         if self._queue and not self._flush_scheduled:
@@ -107,9 +116,9 @@ class Node:
 
     def _ready_pipeline(self) -> Pipeline | None:
         """Returns the pipeline for the queued attempts, or None if they must wait for a new one."""
-        if self._current and not self._current.usable:
-            self._current.retire()
-            self._current = None
+        if self._current:
+            self._current.close_if_stalled()
+        self._retire_if_unusable()
         if self._current is None:
             self._open()
         elif self._current.token != self._credentials.token:
@@ -127,6 +136,8 @@ class Node:
         elif self._opening is None:
             self._opening = Pipeline(self.address, self._credentials, self._tasks, self)
             self._tasks.spawn(self._run(self._opening))
+            if self._current:
+                self._loop.call_later(RENEW_PATIENCE_SECONDS, self._stop_waiting_for, self._opening)
 
     async def _run(self, pipeline: Pipeline) -> None:
         try:
@@ -151,7 +162,15 @@ class Node:
             return  # The queued attempts get another connection, with the token that has been set meanwhile.
         if self._current is None:
             self._fail_queued(cause)
-            return
+        else:
+            self._keep_earlier_token(pipeline, cause)
+
+    def _stop_waiting_for(self, pipeline: Pipeline) -> None:
+        if pipeline is self._opening and self._current:
+            self._keep_earlier_token(pipeline, TimeoutError("the new connection is not ready yet"))
+            self._schedule_flush()
+
+    def _keep_earlier_token(self, pipeline: Pipeline, cause: Exception) -> None:
         if self._refused_token != pipeline.token:
             _log.warning("%s has not accepted the new token, so the client uses the earlier one until it does: %s", self.address, cause)
         self._refused_token = pipeline.token

@@ -3,6 +3,7 @@
 import asyncio
 import functools
 import itertools
+import ssl
 import time
 from collections import deque
 from typing import Protocol
@@ -18,6 +19,8 @@ from ._expiry import duration
 from ._tasks import Tasks
 
 CONNECT_TIMEOUT_SECONDS = 20
+NEXT_ADDRESS_SECONDS = 1
+STALL_SECONDS = grpc.PING_AFTER_SECONDS + grpc.PING_TIMEOUT_SECONDS
 MAX_BATCH_OPERATIONS = 1024
 MAX_BATCH_BYTES = 1 << 20
 
@@ -35,7 +38,7 @@ class PipelineEvents(Protocol):
 
     def on_answer(self, epoch: int) -> None: ...
 
-    def on_writable(self) -> None: ...
+    def on_change(self) -> None: ...
 
 
 class Pipeline:
@@ -58,7 +61,9 @@ class Pipeline:
         self._unanswered: dict[int, Attempt] = {}  # Flow control bounds their number.
         self._unary_calls = 0
         self._connected = False
+        self._greeted = False
         self._retired = False
+        self._silent_since = 0.0
 
     @property
     def usable(self) -> bool:
@@ -73,8 +78,6 @@ class Pipeline:
         # A finally block would also run when a forked process discards this coroutine, and would close the parent's connection.
         try:
             cause = await self._connect_and_serve()
-        except TimeoutError:
-            cause = TimeoutError(f"no node has answered within {CONNECT_TIMEOUT_SECONDS} s")
         except Exception as error:
             cause = error
         except asyncio.CancelledError:
@@ -85,6 +88,8 @@ class Pipeline:
 
     def send(self, queue: deque[Attempt], cluster_id: str) -> None:
         """Takes attempts from the queue until it is empty, or flow control stops the stream."""
+        if not self._unanswered:
+            self._silent_since = time.monotonic()
         while queue and not self._stream.unsent:
             batch = self._next_batch(queue, cluster_id)
             if batch.operations:
@@ -95,12 +100,43 @@ class Pipeline:
         self._retired = True
         self._close_if_retired()
 
+    def close_if_stalled(self) -> None:
+        """A proxy answers pings even if the node behind it is frozen, so only the stream's own silence shows that."""
+        now = time.monotonic()
+        if now - self._silent_since >= STALL_SECONDS and any(attempt.deadline < now for attempt in self._unanswered.values()):
+            self._connection.close(f"the node has answered no operation for {now - self._silent_since:.0f} s")
+
     async def _connect_and_serve(self) -> Exception:
-        async with asyncio.timeout(CONNECT_TIMEOUT_SECONDS) as self._connect_timeout:
-            self._connection = await grpc.connect(self._address, self._credentials.tls_for(self._address), self._events.on_writable)
-            self._connected = True
-            self._stream = self._connection.open(_PIPELINE_METHOD, self._metadata, self._receive)
-            return await self._stream.ended or ConnectionError("the node has ended the stream")
+        """A name may stand for several nodes. Each gets a short time to greet, and then the slow ones get the full time."""
+        tls = self._credentials.tls_for(self._address)
+        ips = await grpc.resolve(self._address)
+        candidates = deque((ip, NEXT_ADDRESS_SECONDS if len(ips) > 1 else CONNECT_TIMEOUT_SECONDS) for ip in ips)
+        failures = []
+        while candidates:
+            ip, seconds = candidates.popleft()
+            cause = await self._serve(ip, tls, seconds)
+            if self._greeted or len(ips) == 1:
+                return cause
+            if self._connected:
+                self._connection.close()
+            if isinstance(cause, TimeoutError) and seconds < CONNECT_TIMEOUT_SECONDS:
+                candidates.append((ip, CONNECT_TIMEOUT_SECONDS))
+            else:
+                failures.append(cause)
+        refusals = (failure for failure in failures if isinstance(failure, grpc.RpcError) and failure.status)
+        return next(refusals, ConnectionError("; ".join(map(str, failures))))
+
+    async def _serve(self, ip: str, tls: ssl.SSLContext | None, greeting_seconds: float) -> Exception:
+        try:
+            async with asyncio.timeout(greeting_seconds) as self._connect_timeout:
+                self._connection = await grpc.connect(self._address, ip, tls, self._events.on_change)
+                self._connected = True
+                self._stream = self._connection.open(_PIPELINE_METHOD, self._metadata, self._receive)
+                return await self._stream.ended or ConnectionError("the node has ended the stream")
+        except TimeoutError:
+            return TimeoutError(f"no node has answered within {greeting_seconds} s")
+        except (OSError, grpc.RpcError) as error:
+            return error
 
     def _next_batch(self, queue: deque[Attempt], cluster_id: str) -> pb.PipelineRequest:
         batch = pb.PipelineRequest()
@@ -130,8 +166,10 @@ class Pipeline:
 
     def _receive(self, message: bytes) -> None:
         response = pb.PipelineResponse.FromString(message)
+        self._silent_since = time.monotonic()
         if response.HasField("greeting"):
             self._connect_timeout.reschedule(None)
+            self._greeted = True
             self._boot = response.greeting.boot
             self._cluster_id = response.greeting.cluster_id
             self._events.on_greeting(self)

@@ -1,12 +1,17 @@
 """Finds the session for the process and the event loop in which a call is made."""
 
 import asyncio
+import logging
 from contextlib import suppress
 from typing import NoReturn
 
 from ._process import PerProcess
 from ._session import Session
 from ._state import ClientState, ProcessState
+
+MANY_IDLE_LOOPS = 32
+
+_log = logging.getLogger("quorate")
 
 
 class Sessions:
@@ -46,5 +51,7 @@ class Sessions:
         for other in sessions.copy():
             if other.is_closed():
                 sessions.pop(other, None)
+        if sum(not other.is_running() for other in sessions.copy()) == MANY_IDLE_LOOPS:
+            _log.warning("the client has connections in %d event loops that neither run nor are closed; use asyncio.run()", MANY_IDLE_LOOPS)
         session = sessions[loop] = Session(self._state.get())
         return session

@@ -59,6 +59,11 @@ class Update(Generic[T]):
                     continue
                 if error.outcome_unknown or error.reason not in _CURED_BY_READING_AGAIN or rounds == MAX_ROUNDS:
                     raise (unsettled or error) from error.__cause__
+            except Exception as error:
+                # The failure of the function must not hide that an earlier round may have written.
+                if unsettled:
+                    raise unsettled from error
+                raise
             rounds += 1
 
     def _must_start_over(self) -> bool:
