@@ -1,5 +1,7 @@
 package dev.quorate.integration;
 
+import java.time.Duration;
+import static org.awaitility.Awaitility.await;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
@@ -72,6 +74,9 @@ final class SteadyDeletes implements AutoCloseable {
     @Override
     public void close() {
         timer.shutdownNow();
-        client.close();
+        try (client) {
+            // A key that was written must also be deleted.
+            await().atMost(Duration.ofMinutes(2)).until(() -> timer.isTerminated() && room.availablePermits() == MOST_IN_FLIGHT);
+        }
     }
 }
