@@ -1,12 +1,13 @@
 package dev.quorate.integration;
 
-import java.time.Duration;
 import static org.awaitility.Awaitility.await;
+
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.WriteOptions;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
@@ -76,7 +77,8 @@ final class SteadyDeletes implements AutoCloseable {
         timer.shutdownNow();
         try (client) {
             // A key that was written must also be deleted.
-            await().atMost(Duration.ofMinutes(2)).until(() -> timer.isTerminated() && room.availablePermits() == MOST_IN_FLIGHT);
+            await().atMost(Duration.ofMinutes(2))
+                    .until(() -> timer.isTerminated() && room.availablePermits() == MOST_IN_FLIGHT);
         }
     }
 }

@@ -31,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -163,6 +164,8 @@ class ClusterTest {
             for (int node = 1; node <= 4; node++) {
                 awaitReachable(nodes, node, 4);
             }
+            await().atMost(SOON)
+                    .until(() -> IntStream.rangeClosed(1, 4).allMatch(node -> recovering(nodes, node) == 0));
             KvServiceGrpc.KvServiceBlockingStub through = nodes.kv(4);
             int elsewhere = 0;
             for (int i = 0; i < 50; i++) {

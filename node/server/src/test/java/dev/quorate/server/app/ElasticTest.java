@@ -45,6 +45,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,6 +87,11 @@ class ElasticTest {
         }
     }
 
+    private static boolean reachesTheFounders(LocalNodes nodes, int number) {
+        return Stream.of("n1", "n2", "n3")
+                .allMatch(founder -> member(nodes, number, founder).getReachable());
+    }
+
     private static void assertAllThere(LocalNodes nodes, int number) {
         for (int i = 0; i < KEYS; i++) {
             GetRequest all = GetRequest.newBuilder()
@@ -120,9 +126,7 @@ class ElasticTest {
             assertThat(joined.node()).hasToString("n4");
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve("n4/data/joined"))))
                     .isEqualTo("rw-------");
-            await().atMost(SOON)
-                    .until(() -> member(nodes, 1, "n4").getReachable()
-                            && member(nodes, 4, "n1").getReachable());
+            await().atMost(SOON).until(() -> member(nodes, 1, "n4").getReachable() && reachesTheFounders(nodes, 4));
             assertThat(member(nodes, 1, "n4").getStatus()).isEqualTo(MemberStatus.MEMBER_STATUS_JOINING);
             assertThat(member(nodes, 1, "n4").getSlots()).isZero();
             assertThat(topologyEpoch(nodes, 1)).isGreaterThan(before);
@@ -136,6 +140,7 @@ class ElasticTest {
             assertThat(plan.getFlowsList()).allMatch(flow -> flow.getTo().equals("n4"));
 
             commitAndAwait(nodes, 2);
+            await().atMost(SOON).until(() -> topologyEpoch(nodes, 4) >= topologyEpoch(nodes, 2));
             assertThat(member(nodes, 4, "n4").getStatus()).isEqualTo(MemberStatus.MEMBER_STATUS_NORMAL);
             assertThat(member(nodes, 4, "n4").getSlots()).isEqualTo(48);
             assertAllThere(nodes, 4);
@@ -144,7 +149,7 @@ class ElasticTest {
             nodes.stop(4);
             assertThat(nodes.startJoining(4, "another-token-than-theirs").node())
                     .hasToString("n4");
-            await().atMost(SOON).until(() -> member(nodes, 4, "n1").getReachable());
+            await().atMost(SOON).until(() -> reachesTheFounders(nodes, 4));
             assertAllThere(nodes, 4);
 
             admin(nodes, 1)
