@@ -7,6 +7,11 @@ import dev.quorate.certificates.Authority;
 import dev.quorate.cli.local.SecretFile;
 import dev.quorate.core.FreePorts;
 import dev.quorate.integration.Situation.Line;
+import dev.quorate.sdk.Bucket;
+import dev.quorate.sdk.Codec;
+import dev.quorate.sdk.Outcome;
+import dev.quorate.sdk.QuorateClient;
+import dev.quorate.sdk.QuorateException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +25,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The nodes against which the conformance suite runs. All drivers take each step at the same time, so that a node is killed once for all. */
 final class ConformanceCluster implements AutoCloseable {
@@ -44,6 +51,7 @@ final class ConformanceCluster implements AutoCloseable {
             Programs.Ended ended = InProcessKvctl.run(folder, Map.of(), words);
             assertThat(ended.exitCode()).as("%s", ended).isZero();
         }
+        warmUp();
         secure = SecureNode.start(folder.resolve("secure"));
         Path otherCa = Files.writeString(
                 folder.resolve("other.crt"), Authority.create(Instant.now()).publicPem());
@@ -70,6 +78,21 @@ final class ConformanceCluster implements AutoCloseable {
                 secure.administer("user add reader --read default"),
                 "%CERTIFICATE",
                 certificate.toString());
+    }
+
+    /** On a busy machine, a node's first burst of writes can take so long that its peers avoid it, and refuse strict writes. */
+    private void warmUp() {
+        Map<String, String> values =
+                IntStream.range(0, 500).boxed().collect(Collectors.toMap(key -> "warm-up/" + key, key -> "v"));
+        try (QuorateClient client = cluster.client()) {
+            Bucket<String> bucket = client.bucket("default", Codec.utf8());
+            for (int round = 0; round < 4; round++) {
+                await().atMost(PATIENCE).ignoreException(QuorateException.class).untilAsserted(() -> {
+                    bucket.multiPut(values).values().forEach(Outcome::orElseThrow);
+                    bucket.multiGet(values.keySet()).values().forEach(Outcome::orElseThrow);
+                });
+            }
+        }
     }
 
     Cluster cluster() {
