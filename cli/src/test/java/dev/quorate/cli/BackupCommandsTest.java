@@ -8,6 +8,8 @@ import dev.quorate.proto.admin.v1.TokenHash;
 import dev.quorate.proto.admin.v1.User;
 import dev.quorate.proto.kv.v1.PutRequest;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -89,6 +91,19 @@ class BackupCommandsTest {
                                         target.received(PutRequest.class).get(0)))
                         .toString())
                 .doesNotContain("86400");
+    }
+
+    @Test
+    void restoreThroughAForwardedClientPortAsksForTheAdminAddresses() throws IOException {
+        create();
+        try (Socket notListening = new Socket()) {
+            notListening.bind(new InetSocketAddress("127.0.0.1", 0));
+            target.adminAddress = "127.0.0.1:" + notListening.getLocalPort();
+
+            assertThat(restore().err())
+                    .contains(target.adminAddress, "admin addresses must be reachable")
+                    .doesNotContain("dev up");
+        }
     }
 
     @Test

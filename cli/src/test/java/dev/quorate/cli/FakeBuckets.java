@@ -95,6 +95,9 @@ final class FakeBuckets implements AutoCloseable {
     /** The peer n2 in the next answers about repair; the last one stays. */
     final Queue<GetRepairStatusResponse.Peer> comparisons = new ConcurrentLinkedQueue<>();
 
+    /** In the topology; empty for the address at which it listens. */
+    volatile String adminAddress = "";
+
     volatile int level = 3;
     volatile int maxRecordBytes;
     volatile int pageKeys = 2;
@@ -226,7 +229,10 @@ final class FakeBuckets implements AutoCloseable {
     private GetTopologyResponse topology() {
         Topology.Builder topology =
                 Topology.newBuilder().setClusterId(endpoint()).setLevel(level).setRowWidth(3);
-        topology.addNodesBuilder().setId("n1").setAdminAddress(endpoint()).setReachable(true);
+        topology.addNodesBuilder()
+                .setId("n1")
+                .setAdminAddress(adminAddress.isEmpty() ? endpoint() : adminAddress)
+                .setReachable(true);
         buckets.forEach(
                 (name, bucket) -> topology.addBucketsBuilder().setName(name).setId(bucket.getId()));
         return GetTopologyResponse.newBuilder()

@@ -44,7 +44,7 @@ public final class AdminConnection implements AutoCloseable {
             throw new CommandFailure(
                     ExitCode.FAILURE, "the cluster does not publish its administration addresses", null);
         }
-        return new AdminConnection(topology, new ClusterConnection(endpoints, timeout));
+        return new AdminConnection(topology, ClusterConnection.toAdminAddresses(endpoints, timeout));
     }
 
     /** Empty for an invalid address, so that one member with such an address does not prevent calls to the others. */

@@ -22,6 +22,13 @@ import java.util.concurrent.TimeUnit;
  * the expected one get no request.
  */
 public final class ClusterConnection implements AutoCloseable {
+    private static final String NO_CLIENT_ADDRESS =
+            "start a local cluster with 'kvctl dev up', check it with 'kvctl dev status', or name a node with -e HOST:PORT";
+    private static final String NO_ADMIN_ADDRESS =
+            "the nodes' admin addresses must be reachable for this command, and a forwarded client port is not enough:"
+                    + " check that the nodes run, and use kvctl on a machine that reaches those addresses";
+
+    private final String whenUnreachable;
     private final List<Endpoint> endpoints;
     private final Duration timeout;
     private final Channels channels;
@@ -47,11 +54,22 @@ public final class ClusterConnection implements AutoCloseable {
     }
 
     ClusterConnection(List<Endpoint> endpoints, Duration timeout, Channels.Names names) {
+        this(endpoints, timeout, names, NO_CLIENT_ADDRESS);
+    }
+
+    private ClusterConnection(
+            List<Endpoint> endpoints, Duration timeout, Channels.Names names, String whenUnreachable) {
+        this.whenUnreachable = whenUnreachable;
         this.endpoints = List.copyOf(endpoints);
         this.timeout = timeout;
         this.channels = new Channels(names);
         // Reads the files now, so that this does not use up the time limit of the first call.
         endpoints.forEach(endpoint -> endpoint.credentials().tls(endpoint));
+    }
+
+    /** For the admin addresses that a running cluster has named. */
+    static ClusterConnection toAdminAddresses(List<Endpoint> endpoints, Duration timeout) {
+        return new ClusterConnection(endpoints, timeout, InetAddress::getAllByName, NO_ADMIN_ADDRESS);
     }
 
     /** @throws CommandFailure if no node answered with success; it names every endpoint with its error */
@@ -100,13 +118,13 @@ public final class ClusterConnection implements AutoCloseable {
                 }
                 failures.add(failure);
                 if (!failure.nothingDone()) {
-                    throw RpcFailure.summary(failures, effect);
+                    throw RpcFailure.summary(failures, effect, whenUnreachable);
                 }
                 answered |= failure.answered();
             }
         }
         failures.addAll(connecting.failures());
-        throw RpcFailure.summary(failures, effect);
+        throw RpcFailure.summary(failures, effect, whenUnreachable);
     }
 
     private <T> T callOne(Channels.Route route, Connecting connecting, Effect effect, Call<T> call) throws RpcFailure {

@@ -303,17 +303,19 @@ final class RpcFailure extends Exception {
         return new RpcFailure(endpoint, ExitCode.CANNOT_CONNECT, true, what, nextStep, cause);
     }
 
-    /** One message from the errors of all endpoints. The last node that answered decides the exit code. */
-    static CommandFailure summary(List<RpcFailure> failures, Effect effect) {
+    /**
+     * One message from the errors of all endpoints. The last node that answered decides the exit code.
+     *
+     * @param whenUnreachable the next step if no node was reached and the error has none of its own
+     */
+    static CommandFailure summary(List<RpcFailure> failures, Effect effect, String whenUnreachable) {
         RpcFailure decisive = failures.stream()
                 .filter(failure -> failure.exitCode != ExitCode.CANNOT_CONNECT)
                 .reduce((first, second) -> second)
                 .orElse(failures.get(failures.size() - 1));
         String nextStep = decisive.nextStep;
         if (nextStep == null && decisive.exitCode == ExitCode.CANNOT_CONNECT) {
-            nextStep =
-                    "start a local cluster with 'kvctl dev up', check it with 'kvctl dev status', or name a node with"
-                            + " -e HOST:PORT";
+            nextStep = whenUnreachable;
         }
         StringBuilder message = new StringBuilder();
         if (failures.size() == 1) {
