@@ -361,6 +361,7 @@ final class Engine implements Cluster.Listener {
             call.answeredAttempts++;
             if (node != null) {
                 node.avoid(RetryPolicy.reason(failure), failure.retryAfterNanos());
+                cluster.gateways().refused(node, failure);
             }
         }
         if (dropsRefusedContext(call, failure)) {
@@ -384,7 +385,8 @@ final class Engine implements Cluster.Listener {
                         call.persistent),
                 failure);
         long nowNanos = System.nanoTime();
-        boolean inTime = nowNanos + decision.delayNanos() < call.deadlineNanos;
+        long delayNanos = Math.max(decision.delayNanos(), cluster.gateways().pauseNanos(call, failure));
+        boolean inTime = nowNanos + delayNanos < call.deadlineNanos;
         if (decision.next() == RetryPolicy.Next.FAIL || !inTime || (decision.costsBudget() && !budget.tryRetry())) {
             fail(call, call.failure());
             return;
@@ -398,9 +400,9 @@ final class Engine implements Cluster.Listener {
             }
         }
         call.resumesAtSameBoot = decision.next() == RetryPolicy.Next.SAME_BOOT;
-        if (decision.delayNanos() > 0) {
+        if (delayNanos > 0) {
             call.stage = Call.Stage.DELAY;
-            call.resumeAtNanos = nowNanos + decision.delayNanos();
+            call.resumeAtNanos = nowNanos + delayNanos;
         } else {
             resume(call);
         }
@@ -427,13 +429,15 @@ final class Engine implements Cluster.Listener {
 
     private void sendToSameBoot(Call<?> call) {
         Node node = call.pinnedNode;
+        boolean sameNode =
+                node != null && call.uncertain != null && node.connection.node().equals(call.uncertain.node());
         if (node == null || node.connection.state() == NodeConnection.State.CLOSED) {
             fail(call, call.failure());
         } else if (node.connection.state() != NodeConnection.State.READY) {
             call.stage = Call.Stage.RECONNECT;
             node.awaitingReturn.add(call);
             node.connection.connect();
-        } else if (node.connection.boot() == call.pinnedBoot) {
+        } else if (sameNode && node.connection.boot() == call.pinnedBoot) {
             send(call, node);
         } else {
             observer.attemptFailed(
@@ -441,7 +445,9 @@ final class Engine implements Cluster.Listener {
                     new QuorateException.Attempt(
                             node.idOrGreeted(),
                             node.connection.address(),
-                            "restarted since, and no longer knows the request",
+                            sameNode
+                                    ? "restarted since, and no longer knows the request"
+                                    : node.connection.node() + " answers there now, and does not know the request",
                             false));
             fail(call, call.failure());
         }

@@ -121,6 +121,20 @@ final class Gateways {
                 && (failure.kind() == Failure.Kind.ANSWERED || call.gatewayReconnects++ < MAX_RECONNECTS_PER_CALL);
     }
 
+    /** A draining node keeps its connections until its last operation is complete, which can take seconds. */
+    void refused(Node node, Failure failure) {
+        if (contains(node.connection) && RetryPolicy.reason(failure) == QuorateException.Reason.NODE_DRAINING) {
+            node.connection.reconnect();
+        }
+    }
+
+    /** The shortest delay before the call's next attempt, which through a gateway may meet the node that has just refused it. */
+    long pauseNanos(Call<?> call, Failure failure) {
+        return failure.kind() == Failure.Kind.ANSWERED && addresses.contains(failure.address())
+                ? RetryPolicy.backoffNanos(call.answeredAttempts)
+                : 0;
+    }
+
     /** Explains, for the call's error, why it could not use gateways that answer. */
     List<Failure> tooFarFor(Call<?> call) {
         return open().stream()

@@ -89,7 +89,7 @@ final class RetryPolicy {
         return new Decision(pinned ? Next.SAME_BOOT : Next.OTHER_NODE, delayNanos, true);
     }
 
-    private static long backoffNanos(int attempts) {
+    static long backoffNanos(int attempts) {
         return Math.min(LONGEST_DELAY_NANOS, BASE_DELAY_NANOS << Math.min(10, Math.max(0, attempts - 1)));
     }
 

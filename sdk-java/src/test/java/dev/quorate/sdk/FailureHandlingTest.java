@@ -88,6 +88,21 @@ class FailureHandlingTest {
         }
     }
 
+    @Test
+    void aWriteIsNotSentAgainToAnotherNodeWithTheSameAddressAndBoot() throws Exception {
+        try (FakeCluster cluster = new FakeCluster(3);
+                QuorateClient client = client(cluster, Transport.PIPELINE)) {
+            breakFirstWriteAfterServing(cluster, () -> cluster.nodes.forEach(node -> node.greetsAsNode = "n9"));
+            Bucket<String> bucket = client.bucket("default", Codec.utf8());
+
+            QuorateException failure = failure(() -> bucket.put("k", "v"));
+
+            assertThat(failure.outcomeUnknown()).isTrue();
+            assertThat(failure).hasMessageContaining("n9 answers there now");
+            assertThat(writes(cluster)).hasSize(1);
+        }
+    }
+
     /** A node of the row that does not own the bucket's keys passed the write on: whoever coordinated it, a retry might meet another. */
     @Test
     void aWriteThatANodeOfTheRowPassedOnIsNotRetried() throws Exception {

@@ -144,6 +144,7 @@ final class FakeNode {
     private final AtomicLong sequence = new AtomicLong();
     private final Map<ByteString, FakeStore.Written> known = new HashMap<>();
     private final List<StreamObserver<PipelineResponse>> streams = new CopyOnWriteArrayList<>();
+    private final List<StreamObserver<PipelineResponse>> frozen = new CopyOnWriteArrayList<>();
     private volatile Server server;
     /** Free at the first start, and the same after it. */
     private volatile int port;
@@ -234,6 +235,12 @@ final class FakeNode {
         }
         server = build();
         start();
+    }
+
+    /** The present streams stay open and answer nothing, as behind a proxy whose backend has frozen. New streams and calls are served. */
+    void freezeStreams() {
+        frozen.addAll(streams);
+        streams.clear();
     }
 
     void breakStreams() {
@@ -583,7 +590,9 @@ final class FakeNode {
                 @Override
                 public void onCompleted() {
                     streams.remove(responses);
-                    responses.onCompleted();
+                    if (!frozen.contains(responses)) {
+                        responses.onCompleted();
+                    }
                 }
             };
         }

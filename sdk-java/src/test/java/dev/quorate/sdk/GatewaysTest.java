@@ -192,6 +192,82 @@ class GatewaysTest {
     }
 
     @Test
+    void aFrozenStreamIsReplacedAlthoughProbesAreAnswered() {
+        builder.requestTimeout(Duration.ofSeconds(2));
+        Bucket<String> bucket = connect();
+        await().ignoreException(QuorateException.class).untilAsserted(() -> bucket.put("k", "v"));
+
+        cluster.nodes.forEach(FakeNode::freezeStreams);
+
+        await().ignoreException(QuorateException.class)
+                .until(() -> bucket.get("k").isPresent());
+    }
+
+    @Test
+    void aStreamThatIsNeverGreetedIsReplaced() {
+        Bucket<String> bucket = connect();
+        bucket.put("k", "v");
+        first.greets = false;
+        first.breakStreams();
+        await().until(() -> first.streamsOpened() == 2);
+
+        await().ignoreException(QuorateException.class)
+                .until(() -> bucket.get("k").isPresent());
+    }
+
+    @Test
+    void callsGoOnWhenTheStreamOfANewTokenIsNeverGreeted() {
+        Bucket<String> bucket = connect();
+        bucket.put("k", "v");
+        first.greets = false;
+
+        client.rotateToken("next");
+
+        assertThat(bucket.get("k").value()).isEqualTo("v");
+        assertThat(client.counters().connectionsLost()).isZero();
+    }
+
+    @Test
+    void aFrozenStreamOfAnEarlierTokenDoesNotHoldUpTheNextToken() {
+        builder.requestTimeout(Duration.ofSeconds(2));
+        Bucket<String> bucket = connect();
+        await().ignoreException(QuorateException.class).untilAsserted(() -> bucket.put("k", "v"));
+        first.freezeStreams();
+        client.rotateToken("second");
+        await().until(() -> first.streamsOpened() >= 2);
+
+        client.rotateToken("third");
+
+        await().until(() -> first.streamsOpened() >= 3);
+        assertThat(client.counters().connectionsLost()).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aWriteLeavesADrainingNodeThatKeepsItsConnection(Transport transport) {
+        builder.transport(transport);
+        first.reaction = request -> FakeNode.refuse(Code.UNAVAILABLE, "NODE_DRAINING");
+
+        connect().put("k", "v");
+
+        assertThat(first.count("put")).isEqualTo(1);
+        assertThat(cluster.node("n2").count("put")).isEqualTo(1);
+    }
+
+    @Test
+    void retriesPauseWhileTheSeedLeadsOnlyToDrainingNodes() {
+        List<Long> times = new CopyOnWriteArrayList<>();
+        cluster.nodes.forEach(node -> node.reaction = request -> {
+            times.add(System.nanoTime());
+            return FakeNode.refuse(Code.UNAVAILABLE, "NODE_DRAINING");
+        });
+
+        assertThatThrownBy(() -> connect().put("k", "v")).hasMessageContaining("NODE_DRAINING");
+
+        assertThat(Duration.ofNanos(times.get(4) - times.get(3))).isGreaterThanOrEqualTo(Duration.ofMillis(80));
+    }
+
+    @Test
     void callsGoToTheOwnersOnceTheseCanBeReached() {
         Bucket<String> bucket = connect();
         bucket.put("k", "v");

@@ -139,6 +139,12 @@ final class LoopStreams {
         retire();
     }
 
+    List<PipelineStream> stalled(long nowNanos) {
+        return open.keySet().stream()
+                .filter(stream -> stream.isStalled(nowNanos))
+                .toList();
+    }
+
     void retireIfIdle(long nowNanos) {
         if (nowNanos - busyAtNanos > IDLE_NANOS) {
             retire();

@@ -67,6 +67,9 @@ public final class NodeConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger("dev.quorate.sdk.QuorateClient");
     private static final long KNOCK_NANOS = SECOND_TRY_NANOS / 5;
+    private static final int GREETING_SECONDS = 20;
+    /** Shorter, because operations wait meanwhile that the present stream could carry. */
+    private static final int SUCCESSOR_GREETING_SECONDS = 5;
 
     private final ClientLoop loop;
     private final ConnectionSettings settings;
@@ -83,9 +86,9 @@ public final class NodeConnection {
     private @Nullable Failure lastFailure;
     private @Nullable PipelineStream stream;
 
-    /** Opened with a new token, and not greeted yet. Operations wait for it. */
+    /** Opened with a new token or by {@link #reconnect}, and not greeted yet. Operations wait for it. */
     private @Nullable PipelineStream successor;
-    /** Opened with the token before; it only answers what was sent on it. */
+    /** Replaced by its successor; it only answers what was sent on it. */
     private @Nullable PipelineStream predecessor;
     /** The node did not know it when it was last presented, so {@link #stream} is still in use. */
     private @Nullable Token refusedToken;
@@ -165,6 +168,22 @@ public final class NodeConnection {
         if (nowNanos - lastReceivedNanos > TimeUnit.SECONDS.toNanos(1)) {
             latency.fade();
         }
+        if (watcher.isGateway(this)) {
+            endStalledStreams(nowNanos);
+        }
+    }
+
+    /** A proxy answers pings itself and passes probes to any node, so only a stream's own silence shows that its node has frozen. */
+    private void endStalledStreams(long nowNanos) {
+        String text = "the node behind this address has stopped answering";
+        loopStreams.stalled(nowNanos).forEach(stalled -> stalled.cancel(text));
+        if (predecessor != null && predecessor.isStalled(nowNanos)) {
+            predecessor.cancel(text);
+        }
+        if (state == State.READY && stream != null && stream.isStalled(nowNanos)) {
+            channel.enterIdle();
+            down(Failure.local(Failure.Kind.LOST, node(), address, boot(), text, null));
+        }
     }
 
     public long lastReceivedNanos() {
@@ -181,10 +200,25 @@ public final class NodeConnection {
         channel.resetConnectBackoff();
         PipelineStream opened = newStream(failedBefore ? CallOptions.DEFAULT.withWaitForReady() : CallOptions.DEFAULT);
         stream = opened;
+        limitGreeting(opened, GREETING_SECONDS);
         opened.start();
         if (failedBefore) {
             knockAgain(opened, System.nanoTime() + SECOND_TRY_NANOS);
         }
+    }
+
+    private void limitGreeting(PipelineStream opened, int seconds) {
+        var unused = loop.schedule(
+                () -> {
+                    String text = "no greeting within " + seconds + " s";
+                    if (state == State.READY && opened == successor) {
+                        opened.cancel(text);
+                    } else if (state == State.CONNECTING && opened == stream) {
+                        channel.enterIdle();
+                        down(Failure.local(Failure.Kind.NOT_CONNECTED, node(), address, 0, text, null));
+                    }
+                },
+                TimeUnit.SECONDS.toNanos(seconds));
     }
 
     private PipelineStream newStream(CallOptions options) {
@@ -209,15 +243,28 @@ public final class NodeConnection {
 
     /** Opens a second stream if the present one has an earlier token. It takes over at its greeting, so that no operation fails. */
     public void presentToken() {
-        if (state == State.READY
-                && stream != null
-                && stream.token != token()
-                && successor == null
-                && predecessor == null) {
-            PipelineStream opened = newStream(CallOptions.DEFAULT);
-            successor = opened;
-            opened.start();
+        if (mayOpenSuccessor() && stream != null && stream.token != token()) {
+            openSuccessor();
         }
+    }
+
+    /** Moves to a new connection, which a load balancer may pass to another node. What was sent is still answered on the old one. */
+    public void reconnect() {
+        if (mayOpenSuccessor()) {
+            channel.enterIdle();
+            openSuccessor();
+        }
+    }
+
+    private boolean mayOpenSuccessor() {
+        return state == State.READY && successor == null && predecessor == null;
+    }
+
+    private void openSuccessor() {
+        PipelineStream opened = newStream(CallOptions.DEFAULT);
+        successor = opened;
+        limitGreeting(opened, SUCCESSOR_GREETING_SECONDS);
+        opened.start();
     }
 
     private void successorGreeted(PipelineStream greeted, PipelineResponse.Greeting message) {
@@ -249,7 +296,7 @@ public final class NodeConnection {
     /** A new token takes a moment to reach all nodes: the client presents it again at each upkeep. */
     private void successorEnded(PipelineStream ended, Failure failure) {
         successor = null;
-        if (refusedToken != ended.token) {
+        if (stream != null && stream.token != ended.token && refusedToken != ended.token) {
             LOG.warn("{} {} keeps the stream of the earlier token for now: {}", node(), address, failure.text());
             refusedToken = ended.token;
         }
@@ -554,6 +601,10 @@ public final class NodeConnection {
             successorEnded(from, notConnected(status, trailers));
         } else if (from == predecessor && status.isOk()) {
             predecessor = null;
+        } else if (from == predecessor && watcher.isGateway(this)) {
+            // The present stream may lead to another node, which this failure says nothing about.
+            predecessor = null;
+            fail(outstanding.takeOf(from::equals), Failures.ofStream(status, trailers, "", address, 0), from);
         } else if (state == State.CONNECTING && from.token != token()) {
             state = State.IDLE;
             connect();
@@ -580,7 +631,7 @@ public final class NodeConnection {
                     if (stream != opened || state != State.CONNECTING) {
                         return;
                     }
-                    // A node that has accepted the connection is back, however long its greeting takes.
+                    // A node that has accepted the connection is back, and gets the full time for its greeting.
                     if (System.nanoTime() - endNanos >= 0 && channel.getState(false) != ConnectivityState.READY) {
                         endSecondTry(opened);
                     } else {

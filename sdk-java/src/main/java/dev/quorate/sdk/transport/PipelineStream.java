@@ -12,6 +12,7 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.net.SocketAddress;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** One pipeline stream of a connection, which may have opened another since. Makes batches; what they mean is the connection's business. */
@@ -19,6 +20,9 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     private static final int BATCH_OPERATIONS = 512; // the server takes 1024
     private static final int BATCH_BYTES =
             256 << 10; // answers to the first operations need not wait for the last to be read
+
+    /** A node answers each operation by its deadline. This much is added for a slow node or network. */
+    private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final NodeConnection connection;
     private final ClientCall<PipelineRequest, PipelineResponse> call;
@@ -29,6 +33,14 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     private int batchBytes;
     private long durationMillis = -1;
     private Duration duration = Duration.getDefaultInstance();
+
+    private boolean sentSinceLastMessage;
+    /** The earliest deadline of the operations that were sent since the last message. */
+    private long messageDueNanos;
+
+    private long lastMessageNanos = System.nanoTime();
+    private boolean finished;
+    private long lastDeadlineNanos = System.nanoTime();
 
     PipelineStream(
             NodeConnection connection, ClientCall<PipelineRequest, PipelineResponse> call, @Nullable Token token) {
@@ -50,7 +62,30 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
 
     /** The node answers the operations that it has, and then ends the stream. */
     void finish() {
+        finished = true;
+        expectMessageBy(System.nanoTime());
         call.halfClose();
+    }
+
+    /** Whether an answer, or the end after {@link #finish}, is long overdue. */
+    boolean isStalled(long nowNanos) {
+        if (sentSinceLastMessage && !finished) {
+            return nowNanos - messageDueNanos > GRACE_NANOS;
+        }
+        // A stream that is finished or full gets no further operation that could show its silence.
+        return (finished || !isReady())
+                && nowNanos - lastDeadlineNanos > GRACE_NANOS
+                && nowNanos - lastMessageNanos > GRACE_NANOS;
+    }
+
+    private void expectMessageBy(long deadlineNanos) {
+        if (!sentSinceLastMessage || deadlineNanos - messageDueNanos < 0) {
+            messageDueNanos = deadlineNanos;
+        }
+        if (deadlineNanos - lastDeadlineNanos > 0) {
+            lastDeadlineNanos = deadlineNanos;
+        }
+        sentSinceLastMessage = true;
     }
 
     void cancel(String reason) {
@@ -67,6 +102,7 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
         PipelineRequest.Builder next = batch == null ? PipelineRequest.newBuilder() : batch;
         batch = next;
         exchange.stream = this;
+        expectMessageBy(exchange.deadlineNanos());
         PipelineRequest.Operation.Builder operation =
                 PipelineRequest.Operation.newBuilder().setId(exchange.id).setTimeout(timeLeft(exchange, nowNanos));
         MessageLite request = exchange.request();
@@ -112,6 +148,8 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     @Override
     public void onMessage(PipelineResponse message) {
         call.request(1);
+        sentSinceLastMessage = false;
+        lastMessageNanos = System.nanoTime();
         connection.received(this, message);
     }
 
