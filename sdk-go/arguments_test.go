@@ -90,6 +90,7 @@ func TestARequestOwnsItsValue(t *testing.T) {
 
 func TestTouchIsRefusedWhereItCannotApply(t *testing.T) {
 	bucket := seedless(t, Bytes()).With(Options{Touch: time.Hour})
+	expectRefusal(t, bucket.Put(t.Context(), "key", nil), ReasonRequestInvalid)
 	_, err := bucket.Update(t.Context(), "key", Bytes().Encode)
 	expectRefusal(t, err, ReasonRequestInvalid)
 	_, err = collectKeys(bucket.Scan(t.Context(), ""))

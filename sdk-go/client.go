@@ -63,7 +63,8 @@ type Client struct {
 		ContextsForgotten atomic.Int64
 	}
 
-	config Config
+	config         Config
+	streamTimeouts streamTimeouts
 	// lifetime ends when the client is closed.
 	lifetime context.Context
 	cancel   context.CancelFunc
@@ -83,7 +84,7 @@ func New(config Config) *Client {
 	config.Writer = cmp.Or(config.Writer, rand.Text()[:randomWriterLength])
 	config.Seeds = splitSeeds(config.Seeds)
 
-	c := &Client{config: config}
+	c := &Client{config: config, streamTimeouts: defaultStreamTimeouts}
 	c.lifetime, c.cancel = context.WithCancel(context.Background())
 	c.token.Store(new(trimToken(config.Token)))
 	c.ring.Store(newRing(c, nil, nil))

@@ -36,8 +36,8 @@ type connection struct {
 	// token holds for all requests of the pipeline.
 	token string
 
-	refusedToken string
-	refusedAt    time.Time
+	refusedToken   string
+	presentAgainAt time.Time
 }
 
 // serve connects, and sends attempts until the stream ends. It returns the cause of that end.
@@ -48,7 +48,8 @@ func (c *connection) serve() (err error) {
 		return err
 	}
 	defer c.channel.Close()
-	if c.pipeline, err = openPipeline(ctx, c.node, c.channel, c.token); err != nil {
+	c.pipeline, err = openPipeline(ctx, c.node, c.channel, c.token, c.node.client.streamTimeouts.greeting)
+	if err != nil {
 		return err
 	}
 
@@ -74,21 +75,26 @@ func (c *connection) serve() (err error) {
 // open until the node has answered all its requests.
 func (c *connection) presentNewToken(ctx context.Context) {
 	token := c.node.client.currentToken()
-	if token == c.token || (token == c.refusedToken && time.Since(c.refusedAt) < tokenRetryInterval) {
+	if token == c.token || (token == c.refusedToken && time.Now().Before(c.presentAgainAt)) {
 		return
 	}
 	c.pipeline.flush()
-	next, err := openPipeline(ctx, c.node, c.channel, token)
+	began := time.Now()
+	next, err := openPipeline(ctx, c.node, c.channel, token, c.node.client.streamTimeouts.successorGreeting)
 	if err != nil {
 		if token != c.refusedToken && ctx.Err() == nil {
 			slog.Warn("quorate: a node has not accepted the new token; its connection keeps the earlier one for now",
 				"address", c.node.address, "error", err)
 		}
-		c.refusedToken, c.refusedAt = token, time.Now()
+		c.refusedToken = token
+		// Calls wait during each try, so slow tries may take only a tenth of the time.
+		c.presentAgainAt = time.Now().Add(max(tokenRetryInterval, 9*time.Since(began)))
 		return
 	}
 	c.pipeline.retire()
 	c.pipeline, c.token = next, token
+	// The ring lists only the buckets in which the user has a right. Without them, calls cost a hop more.
+	go c.node.client.fetchRing(ctx, nil, c.node)
 }
 
 func (c *connection) dial() (*grpc.ClientConn, error) {

@@ -47,6 +47,7 @@ func (f fakeNode) start(t testing.TB, config Config) Bucket[string] {
 
 	config.Seeds, config.Timeout = []string{f.address}, time.Minute
 	client := New(config)
+	client.streamTimeouts.successorGreeting = time.Minute
 	t.Cleanup(client.Close)
 	return NewBucket(client, "default", Text(nil))
 }

@@ -32,7 +32,8 @@ type Options struct {
 	KeepTTL bool
 
 	// Touch makes Get, Read and GetMany extend the life of expiring values to this time from now. Nodes
-	// skip an extension of less than a tenth of it. Updates and scans refuse Touch.
+	// skip an extension of less than a tenth of it. Updates and scans refuse Touch, and so does a Put
+	// with neither TTL nor KeepTTL, whose value might never expire.
 	Touch time.Duration
 
 	// R is the number of replicas that must answer a read. It overrides Consistency.

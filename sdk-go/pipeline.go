@@ -1,8 +1,10 @@
 package quorate
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 
@@ -26,6 +28,23 @@ const (
 	maxBatchBytes      = 1 << 20
 )
 
+// streamTimeouts limit the silence of a stream. Keepalive pings cannot do that behind a proxy, which
+// answers them even while the stream's node is frozen.
+type streamTimeouts struct {
+	// greeting applies to the first stream of a connection.
+	greeting time.Duration
+	// successorGreeting applies to the stream for a new token. It is short, because calls wait meanwhile.
+	successorGreeting time.Duration
+	// overdue is how long a stream may stay silent after the deadline of an unanswered request.
+	overdue time.Duration
+}
+
+var defaultStreamTimeouts = streamTimeouts{
+	greeting:          25 * time.Second,
+	successorGreeting: 2 * time.Second,
+	overdue:           20 * time.Second,
+}
+
 // pipeline is one Pipeline stream, on which the requests of many callers share messages. The
 // goroutine of its connection sends, and a goroutine of its own receives.
 type pipeline struct {
@@ -44,7 +63,8 @@ type pipeline struct {
 
 	mu sync.Mutex
 	// unanswered is bounded by the flow control of the stream.
-	unanswered map[uint64]*attempt
+	unanswered  map[uint64]*attempt
+	lastMessage time.Time
 
 	// ended is closed when the stream has ended with err.
 	ended chan struct{}
@@ -52,20 +72,27 @@ type pipeline struct {
 }
 
 // openPipeline opens a stream and waits for the node's greeting.
-func openPipeline(ctx context.Context, n *node, channel *grpc.ClientConn, token string) (*pipeline, error) {
+func openPipeline(
+	ctx context.Context, n *node, channel *grpc.ClientConn, token string, timeout time.Duration,
+) (*pipeline, error) {
 	if token != "" {
 		if !n.client.protectsToken(n.address) {
 			return nil, errors.New("the token would travel in plaintext; set Config.TLS")
 		}
 		ctx = metadata.AppendToOutgoingContext(ctx, "authorization", "Bearer "+token)
 	}
-	stream, err := channel.NewStream(ctx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, pipelineMethod)
-	if err != nil {
-		return nil, err
-	}
+	streamCtx, cancel := context.WithCancelCause(ctx)
+	timer := time.AfterFunc(timeout, func() { cancel(fmt.Errorf("the node has not greeted within %v", timeout)) })
+	defer timer.Stop()
 	var first kvpb.PipelineResponse
-	if err := stream.RecvMsg(&first); err != nil {
-		return nil, err
+	stream, err := channel.NewStream(streamCtx, &grpc.StreamDesc{ClientStreams: true, ServerStreams: true}, pipelineMethod)
+	if err == nil {
+		err = stream.RecvMsg(&first)
+	}
+	if err != nil {
+		// If the timer came first, its cause stays.
+		cancel(err)
+		return nil, context.Cause(streamCtx)
 	}
 	p := &pipeline{
 		node:       n,
@@ -78,7 +105,8 @@ func openPipeline(ctx context.Context, n *node, channel *grpc.ClientConn, token 
 		ended:      make(chan struct{}),
 	}
 	p.deliver(&first)
-	go p.receive()
+	go p.receive(streamCtx)
+	go p.watch(cancel)
 	return p, nil
 }
 
@@ -154,15 +182,46 @@ func (p *pipeline) invoke(a *attempt, method string, response proto.Message) {
 	a.finish(p.boot, response, nil)
 }
 
-func (p *pipeline) receive() {
+func (p *pipeline) receive(streamCtx context.Context) {
 	defer close(p.ended)
 	for {
 		var message kvpb.PipelineResponse
-		if p.err = p.stream.RecvMsg(&message); p.err != nil {
+		if err := p.stream.RecvMsg(&message); err != nil {
+			p.err = cmp.Or(context.Cause(streamCtx), err)
 			return
 		}
 		p.deliver(&message)
 	}
+}
+
+// watch cancels the stream when it has stalled or ended.
+func (p *pipeline) watch(cancel context.CancelCauseFunc) {
+	limit := p.node.client.streamTimeouts.overdue
+	ticks := time.Tick(limit / 4)
+	for !p.stalledSince(time.Now().Add(-limit)) {
+		select {
+		case <-ticks:
+		case <-p.ended:
+			cancel(nil)
+			return
+		}
+	}
+	cancel(fmt.Errorf("the stream has been silent for %v after the deadline of a request", limit))
+}
+
+// stalledSince reports whether an answer was already due at that time, and no message has come since.
+func (p *pipeline) stalledSince(since time.Time) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.lastMessage.After(since) {
+		return false
+	}
+	for _, a := range p.unanswered {
+		if a.deadline.Before(since) {
+			return true
+		}
+	}
+	return false
 }
 
 // deliver hands the outcomes in a message to their callers.
@@ -175,6 +234,7 @@ func (p *pipeline) deliver(message *kvpb.PipelineResponse) {
 
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	p.lastMessage = time.Now()
 	for _, answer := range message.GetOutcomes() {
 		a, ok := p.unanswered[answer.GetId()]
 		if !ok {

@@ -6,7 +6,9 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
+	"sync/atomic"
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
@@ -24,7 +26,8 @@ type TLSFiles struct {
 }
 
 // LoadTLS returns a configuration for [Config.TLS]. Each new connection reads the client certificate
-// again, so you can renew it by replacing its file.
+// again, so you can renew it by replacing its file. While the file is unusable, connections log a
+// warning and use the last good certificate.
 func LoadTLS(files TLSFiles) (*tls.Config, error) {
 	authority, err := readPEM(files.CA)
 	if err != nil {
@@ -40,11 +43,20 @@ func LoadTLS(files TLSFiles) (*tls.Config, error) {
 		}
 		return config, nil
 	}
-	if _, err := files.loadCertificate(); err != nil {
+	first, err := files.loadCertificate()
+	if err != nil {
 		return nil, err
 	}
+	var lastGood atomic.Pointer[tls.Certificate]
+	lastGood.Store(first)
 	config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
-		return files.loadCertificate()
+		certificate, err := files.loadCertificate()
+		if err != nil {
+			slog.Warn("quorate: the client keeps its last good certificate", "error", err)
+			return lastGood.Load(), nil
+		}
+		lastGood.Store(certificate)
+		return certificate, nil
 	}
 	return config, nil
 }

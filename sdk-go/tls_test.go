@@ -52,6 +52,13 @@ func TestANewConnectionReadsTheCertificateAgain(t *testing.T) {
 	certificate, key = selfSigned(t, "renewed")
 	noError(t, os.WriteFile(files.Certificate, []byte(certificate+key), 0o600))
 	expectUser(t, config, "renewed")
+
+	logged := captureLog(t)
+	noError(t, os.WriteFile(files.Certificate, []byte(certificate), 0o600))
+	expectUser(t, config, "renewed")
+	if !strings.Contains(logged.String(), "WARN") {
+		t.Errorf("got the log %q, want a warning about the half-written file", logged)
+	}
 }
 
 func TestCertificatesLoadAsPeopleSaveThem(t *testing.T) {

@@ -55,6 +55,9 @@ func (b Bucket[T]) put(ctx context.Context, key string, value T) (writeResponse,
 	if err := b.options.checkTTL(key); err != nil {
 		return nil, err
 	}
+	if b.options.Touch != 0 && b.options.TTL == 0 && !b.options.KeepTTL {
+		return nil, invalidRequest(key, "Touch gives a put no expiry; nothing was written; set TTL too")
+	}
 	data, err := b.codec.Encode(value)
 	if err != nil {
 		return nil, keyError(key, ReasonCodecFailed, err)
