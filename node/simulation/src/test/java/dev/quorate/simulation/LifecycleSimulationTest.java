@@ -20,6 +20,10 @@ import dev.quorate.simulation.plan.LifecyclePlans;
 import dev.quorate.simulation.plan.LinkPlans;
 import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.PlanGenerator;
+import dev.quorate.simulation.workload.ExpiryWorkload;
+import dev.quorate.simulation.workload.Moment;
+import dev.quorate.simulation.workload.RaceWorkload;
+import dev.quorate.simulation.world.SimRandom;
 import dev.quorate.simulation.world.Subject;
 import java.util.Comparator;
 import java.util.List;
@@ -156,9 +160,24 @@ class LifecycleSimulationTest {
                 seed -> caught.test(Simulation.run(crowdedPlan(seed), subject).violations()));
         CATCHING.find(
                 mistake + " (sim links)",
-                seed -> LinkPlans.collects(seed)
-                        && caught.test(
-                                Simulation.run(LinkPlans.plan(seed), subject).violations()));
+                seed -> caught.test(Simulation.run(crowdedLinks(seed), subject).violations()));
+    }
+
+    /** A usual plan of links with expiry, but with only the clients that these mistakes need, and more of them. */
+    private static Plan crowdedLinks(long seed) {
+        Plan usual = LongStream.iterate(seed * 1_000, next -> next + 1)
+                .mapToObj(LinkPlans::plan)
+                .filter(plan -> plan.first().deployment().expires())
+                .findFirst()
+                .orElseThrow();
+        SimRandom random = SimRandom.fork(seed, "crowd", 0);
+        long chaosNanos = usual.first().setup().chaosNanos();
+        return new Plan(
+                usual.clusters(),
+                usual.links(),
+                List.of(
+                        new ExpiryWorkload(Moment.scatter(random, 200, chaosNanos)),
+                        new RaceWorkload(Moment.scatter(random, 8, chaosNanos))));
     }
 
     /**

@@ -28,7 +28,7 @@ public final class LinkPlans {
     public static Plan plan(long seed, int mostLoops) {
         SimRandom random = SimRandom.fork(seed, "links", 0);
         boolean marksAlone = seed % 3 == 0;
-        boolean collects = collects(seed);
+        boolean collects = seed % 3 == 1;
         // Where records are collected, some of them should be before the faults end.
         PlanBuilder builder = new PlanBuilder(seed, random, Duration.ofSeconds(collects ? 6 : 3), mostLoops);
         for (int left = random.chance(0.6) ? 2 : 3; left > 0; left--) {
@@ -64,10 +64,5 @@ public final class LinkPlans {
                 ? plan.plus(new ExpiryWorkload(builder.moments(random.between(10, 40))))
                         .plus(new RaceWorkload(builder.moments(random.between(2, 6))))
                 : plan;
-    }
-
-    /** Whether values expire and are collected in the plan of that seed. */
-    public static boolean collects(long seed) {
-        return seed % 3 == 1;
     }
 }
