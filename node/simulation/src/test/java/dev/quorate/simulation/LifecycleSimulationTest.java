@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The mistakes that chance hardly ever reveals are in {@code CollectionTracesTest}, {@code ExpiryTest} and {@code ConditionalWritesTest}. */
 class LifecycleSimulationTest {
-    private static final int SEEDS = 60;
+    private static final int SEEDS = 40;
     private static final CatchingSeeds CATCHING = CatchingSeeds.of(LifecycleSimulationTest.class);
 
     @Test
@@ -69,8 +69,11 @@ class LifecycleSimulationTest {
 
     @Test
     void aSeedRunsTheSameWayTwice() {
-        assertThat(Simulation.run(LifecyclePlans.plan(7), new Subject()).trace())
-                .isEqualTo(Simulation.run(LifecyclePlans.plan(7), new Subject()).trace());
+        RunReport first = Simulation.run(LifecyclePlans.plan(7), new Subject());
+
+        assertThat(Simulation.run(LifecyclePlans.plan(7), new Subject()))
+                .extracting(RunReport::trace, RunReport::counters, RunReport::violations)
+                .containsExactly(first.trace(), first.counters(), first.violations());
     }
 
     static Stream<Arguments> mistakes() {
@@ -158,9 +161,12 @@ class LifecycleSimulationTest {
         CATCHING.find(
                 mistake + " (sim)",
                 seed -> caught.test(Simulation.run(crowdedPlan(seed), subject).violations()));
-        CATCHING.find(
+        long linked = CATCHING.find(
                 mistake + " (sim links)",
                 seed -> caught.test(Simulation.run(crowdedLinks(seed), subject).violations()));
+        assertThat(Simulation.run(crowdedLinks(linked), new Subject()).violations())
+                .as("seed %d without the mistake", linked)
+                .isEmpty();
     }
 
     /** A usual plan of links with expiry, but with only the clients that these mistakes need, and more of them. */

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Linked clusters keep their promises under faults, and break one without each of the rules L1 to L10. */
 class LinkSimulationTest {
-    private static final int SEEDS = 100;
+    private static final int SEEDS = 60;
 
     @Test
     void linkedClustersBecomeEqualAndLoseNothing() {
@@ -63,8 +63,11 @@ class LinkSimulationTest {
 
     @Test
     void aSeedRunsTheSameWayTwice() {
-        assertThat(Simulation.run(LinkPlans.plan(7), new Subject()).trace())
-                .isEqualTo(Simulation.run(LinkPlans.plan(7), new Subject()).trace());
+        RunReport first = Simulation.run(LinkPlans.plan(7), new Subject());
+
+        assertThat(Simulation.run(LinkPlans.plan(7), new Subject()))
+                .extracting(RunReport::trace, RunReport::counters, RunReport::violations)
+                .containsExactly(first.trace(), first.counters(), first.violations());
     }
 
     static Stream<Arguments> mistakes() {

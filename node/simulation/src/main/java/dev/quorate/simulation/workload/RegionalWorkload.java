@@ -12,6 +12,9 @@ public record RegionalWorkload(List<Moment> steps) implements Workload<Moment> {
     private static final String REGIONAL = "regional";
     private static final String KEY = "home";
 
+    /** Its last byte is odd, so the simulated compression changes it. */
+    private static final String VALUE = "value";
+
     @Override
     public RegionalWorkload withSteps(List<Moment> fewer) {
         return new RegionalWorkload(fewer);
@@ -44,7 +47,7 @@ public record RegionalWorkload(List<Moment> steps) implements Workload<Moment> {
             stage.calls()
                     .write(
                             home,
-                            ApiCalls.request(REGIONAL, KEY, "value", Bytes.EMPTY, false, null),
+                            ApiCalls.request(REGIONAL, KEY, VALUE, Bytes.EMPTY, false, null),
                             answer -> acknowledged = true);
         }
 
@@ -55,6 +58,9 @@ public record RegionalWorkload(List<Moment> steps) implements Workload<Moment> {
                     boolean shown = !answer.siblings().isEmpty();
                     if (cluster != home && shown) {
                         stage.findings().violated(Violation.GARBLED, KEY, cluster + " shows a value of " + home);
+                    } else if (answer.siblings().stream()
+                            .anyMatch(sibling -> !sibling.value().utf8().equals(VALUE))) {
+                        stage.findings().violated(Violation.GARBLED, KEY, home + " shows " + answer.siblings());
                     } else if (cluster == home && acknowledged && !shown) {
                         stage.findings().violated("I1", KEY, home + " has lost an acknowledged value");
                     }
