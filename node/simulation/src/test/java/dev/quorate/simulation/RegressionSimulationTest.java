@@ -41,6 +41,12 @@ class RegressionSimulationTest {
         assertHolds(PlanGenerator.basePlan(40981));
     }
 
+    /** A node learnt of a split while it read its held slots, and stored old and new slot numbers mixed. A later start ran out of memory. */
+    @Test
+    void slotsMayBeSplitWhileANodeStarts() {
+        assertHolds(PlanGenerator.plan(9_202_576, 4));
+    }
+
     /** A read showed a value that its only replica had not synced yet, and a power loss removed it. */
     @Test
     void valuesShownAfterABlockingRepairSurviveAPowerLoss() {

@@ -139,25 +139,33 @@ public final class Transfers implements ChangeForwarder {
      * Call when the stored ring is known, and before the node serves: the receivers of its slots may own them already.
      */
     public CompletionStage<Void> load() {
-        RingState ring = node.ring().state();
-        return held.load(ring.table().log2Slots())
-                .thenCompose(known -> target.load().thenApply(done -> known))
-                .thenCompose(known -> node.storage()
-                        .scan(Table.META, FlipMark.KEYS, new Storage.ScanBudget(1 << 16, Integer.MAX_VALUE))
-                        .thenCompose(page -> {
-                            page.entries().forEach(entry -> resume(FlipMark.of(entry)));
-                            loaded = true;
-                            target.follow(node.ring().state());
-                            if (known) {
-                                takeUp(node.ring().state(), null);
-                            } else {
-                                markOwnedAsHeld(node.ring().state());
-                                doubtMoves(node.ring().state());
-                            }
-                            followMoves(node.ring().state());
-                            return node.storage().commit(held.store(new WriteBatch()));
-                        }))
+        return held.load(node.table().log2Slots())
+                .thenCompose(known -> target.load().thenCompose(done -> loadSources(known)))
                 .thenAccept(durable -> {});
+    }
+
+    /** @param known whether the held slots were stored */
+    private CompletionStage<?> loadSources(boolean known) {
+        int log2SlotsOfTarget = node.table().log2Slots();
+        return node.storage()
+                .scan(Table.META, FlipMark.KEYS, new Storage.ScanBudget(1 << 16, Integer.MAX_VALUE))
+                .thenCompose(page -> {
+                    RingState ring = node.ring().state();
+                    // The ring is not followed until now, and its slots may have been split during the reads.
+                    held.cutInto(ring.table().log2Slots());
+                    target.cut(ring.table().log2Slots() - log2SlotsOfTarget);
+                    page.entries().forEach(entry -> resume(FlipMark.of(entry)));
+                    loaded = true;
+                    target.follow(ring);
+                    if (known) {
+                        takeUp(ring, null);
+                    } else {
+                        markOwnedAsHeld(ring);
+                        doubtMoves(ring);
+                    }
+                    followMoves(ring);
+                    return node.storage().commit(held.store(new WriteBatch()));
+                });
     }
 
     private void resume(FlipMark marked) {
