@@ -47,6 +47,12 @@ class RegressionSimulationTest {
         assertHolds(PlanGenerator.plan(9_202_576, 4));
     }
 
+    /** Two shards of a receiver passed its only permit back and forth, and each got it just after it had refused the move (I13). */
+    @Test
+    void aPermitThatComesTooLateHoldsUpNoOtherShard() {
+        assertHolds(PlanGenerator.plan(9_200_988, 4));
+    }
+
     /** A read showed a value that its only replica had not synced yet, and a power loss removed it. */
     @Test
     void valuesShownAfterABlockingRepairSurviveAPowerLoss() {

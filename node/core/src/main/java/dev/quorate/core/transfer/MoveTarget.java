@@ -78,7 +78,8 @@ final class MoveTarget {
         this.longestWaitNanos = config.callTimeout().toNanos() / 2;
         this.markers = local.moving().markers();
         this.heardAtNanos = local.moving().heardAtNanos();
-        this.permits = new MovePermits(local, NodeServices.MoveSide.TARGET, config);
+        this.permits = new MovePermits(
+                local, NodeServices.MoveSide.TARGET, config, count -> !waiting.isEmpty() || running() > count);
     }
 
     CompletionStage<Void> load() {

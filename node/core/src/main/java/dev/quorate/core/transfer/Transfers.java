@@ -95,7 +95,7 @@ public final class Transfers implements ChangeForwarder {
         this.config = config;
         this.antiEntropy = antiEntropy;
         this.leftovers = local.moving().leftovers();
-        this.permits = new MovePermits(local, NodeServices.MoveSide.SOURCE, config);
+        this.permits = new MovePermits(local, NodeServices.MoveSide.SOURCE, config, count -> true);
         this.throttle = throttle;
         this.groupSize = local.range().share(MOVES_OF_A_GROUP);
         throttle.limit(
