@@ -53,6 +53,12 @@ class RegressionSimulationTest {
         assertHolds(PlanGenerator.plan(9_200_988, 4));
     }
 
+    /** A forwarded write is sent once (rules.md A11), so the first one that meets a silently cut connection has an unknown outcome. */
+    @Test
+    void aPlainWriteMayBeForwardedToALostOwnerOnce() {
+        assertHolds(PlanGenerator.plan(9_300_682, 4));
+    }
+
     /** A read showed a value that its only replica had not synced yet, and a power loss removed it. */
     @Test
     void valuesShownAfterABlockingRepairSurviveAPowerLoss() {

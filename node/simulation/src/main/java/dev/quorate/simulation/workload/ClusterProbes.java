@@ -29,7 +29,7 @@ final class ClusterProbes {
 
     /**
      * With a quorum and no faults, a write is acknowledged within its deadline; the first attempt may meet a connection that
-     * is just opening.
+     * is just opening, or be forwarded over an idle one to a lost owner.
      */
     private static final int ATTEMPTS_WITHOUT_THE_LOST = 2;
 
@@ -114,7 +114,9 @@ final class ClusterProbes {
                 probesOutstanding--;
                 situations.happened(Situation.SERVED_WITHOUT_THE_LOST);
                 if (2 * copies > setup.n() && judgesPlainWrites()) {
-                    overwrite(key, node);
+                    boolean forwards =
+                            cluster.owners(Setup.key(key)).stream().noneMatch(owner -> owner.number() == node);
+                    overwrite(key, node, forwards ? ATTEMPTS_WITHOUT_THE_LOST : 1);
                 }
             } else if (attempt < ATTEMPTS_WITHOUT_THE_LOST) {
                 world.after(
@@ -140,18 +142,22 @@ final class ClusterProbes {
     }
 
     /** I23: while a majority of the owners is healthy, a plain write reports that it overwrote. */
-    private void overwrite(int key, int node) {
+    private void overwrite(int key, int node, int attempts) {
         int majority = setup.n() / 2 + 1;
         probesOutstanding++;
         client.plainWrite(
                 lastOperation(3_000_000 + plainProbes++, key, node, majority, majority), true, acknowledged -> {
                     probesOutstanding--;
-                    if (!acknowledged || !client.lastOverwrote()) {
+                    if (!acknowledged && attempts > 1) {
+                        overwrite(key, node, attempts - 1);
+                    } else if (!acknowledged || !client.lastOverwrote()) {
                         findings.violated(
                                 acknowledged ? "I23" : Violation.AVAILABILITY,
                                 "k" + key,
-                                "a plain write through n" + node
-                                        + " did not overwrite, although a majority is healthy");
+                                "a plain write through n" + node + " did not overwrite, although a majority is healthy"
+                                        + (acknowledged
+                                                ? ""
+                                                : ": " + client.lastFailure() + ";" + cluster.unreachable()));
                     }
                 });
     }
@@ -164,7 +170,7 @@ final class ClusterProbes {
         int key = setup.keys() + cluster.number() - 1;
         long before = metrics.total("plain_writes_read_total");
         for (int i = 0; i < 3; i++) {
-            overwrite(key, cluster.owners(Setup.key(key)).get(0).number());
+            overwrite(key, cluster.owners(Setup.key(key)).get(0).number(), 1);
             runUntilProbed();
         }
         if (metrics.total("plain_writes_read_total") != before) {
