@@ -206,7 +206,7 @@ final class Changes {
         await("all nodes know the same owners")
                 .atMost(SOON)
                 .pollInterval(POLL)
-                .untilAsserted(() -> assertThat(living())
+                .untilAsserted(() -> assertThat(belonging())
                         .allSatisfy(node -> assertThat(ring(node))
                                 .as("ring of %s", node.id())
                                 .isEqualTo(after)));
