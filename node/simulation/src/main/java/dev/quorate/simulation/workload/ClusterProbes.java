@@ -119,11 +119,7 @@ final class ClusterProbes {
                     overwrite(key, node, forwards ? ATTEMPTS_WITHOUT_THE_LOST : 1);
                 }
             } else if (attempt < ATTEMPTS_WITHOUT_THE_LOST) {
-                world.after(
-                        SECOND / 4,
-                        SimWorld.WORLD_LANE,
-                        SimWorld.EventKind.CLIENT,
-                        () -> writeWithoutTheLost(key, node, copies, attempt + 1));
+                retrySoon(() -> writeWithoutTheLost(key, node, copies, attempt + 1));
             } else {
                 probesOutstanding--;
                 findings.violated(
@@ -193,11 +189,7 @@ final class ClusterProbes {
             if (acknowledged) {
                 probesOutstanding--;
             } else if (attempt < LAST_ATTEMPTS) {
-                world.after(
-                        SECOND / 4,
-                        SimWorld.WORLD_LANE,
-                        SimWorld.EventKind.CLIENT,
-                        () -> writeUntilAcknowledged(node, attempt + 1));
+                retrySoon(() -> writeUntilAcknowledged(node, attempt + 1));
             } else {
                 probesOutstanding--;
                 findings.violated(
@@ -225,11 +217,7 @@ final class ClusterProbes {
             if (token != null) {
                 probesOutstanding--;
             } else if (attempt < LAST_ATTEMPTS) {
-                world.after(
-                        SECOND / 4,
-                        SimWorld.WORLD_LANE,
-                        SimWorld.EventKind.CLIENT,
-                        () -> readUntilAnswered(key, attempt + 1));
+                retrySoon(() -> readUntilAnswered(key, attempt + 1));
             } else {
                 probesOutstanding--;
                 findings.violated(
@@ -254,6 +242,10 @@ final class ClusterProbes {
             }
         }
         runUntilProbed();
+    }
+
+    private void retrySoon(Runnable attempt) {
+        world.after(SECOND / 4, SimWorld.WORLD_LANE, SimWorld.EventKind.CLIENT, attempt);
     }
 
     private void runUntilProbed() {
