@@ -7,10 +7,11 @@ import dev.quorate.core.model.Check;
  * One of the concurrent writes of a key. A deletion is a sibling too: only its dot tells a replica that missed it which
  * values were deleted.
  *
- * @param hybridTime the coordinator's hybrid clock at the write, unsigned; no rule orders writes by it
+ * @param hybridTime the coordinator's hybrid clock at the write, unsigned; it orders writes only if {@code latestWins}
  * @param expirySeconds since 2020; from then on the value is not shown. {@link #NO_EXPIRY} for none. A touch raises it, so copies of one write may differ in it
+ * @param latestWins whether a merge keeps only the sibling with the highest time, as in a bucket of the type latest
  */
-public record Sibling(Dot dot, long hybridTime, Content kind, Bytes value, int expirySeconds) {
+public record Sibling(Dot dot, long hybridTime, Content kind, Bytes value, int expirySeconds, boolean latestWins) {
     /** Later than every expiry. */
     public static final int NO_EXPIRY = Integer.MAX_VALUE;
 
@@ -22,7 +23,16 @@ public record Sibling(Dot dot, long hybridTime, Content kind, Bytes value, int e
         VALUE,
         TOMBSTONE,
         /** A compressed value, which only its bucket's compression can read. */
-        COMPRESSED
+        COMPRESSED,
+        /** The accepted state of a key in a linearizable bucket. */
+        REGISTER,
+        /** The state of a counter. Two copies with the same dot merge their contents. */
+        COUNTER;
+
+        /** Whether the bytes are a state that nodes read, and so must not be left out like a client's value. */
+        public boolean isState() {
+            return this == REGISTER || this == COUNTER;
+        }
     }
 
     public Sibling {
@@ -39,17 +49,21 @@ public record Sibling(Dot dot, long hybridTime, Content kind, Bytes value, int e
         this(dot, hybridTime, kind, value, NO_EXPIRY);
     }
 
+    public Sibling(Dot dot, long hybridTime, Content kind, Bytes value, int expirySeconds) {
+        this(dot, hybridTime, kind, value, expirySeconds, false);
+    }
+
     public boolean expires() {
         return expirySeconds != NO_EXPIRY;
     }
 
     public Sibling withExpiry(int seconds) {
-        return new Sibling(dot, hybridTime, kind, value, seconds);
+        return new Sibling(dot, hybridTime, kind, value, seconds, latestWins);
     }
 
     /** The same write with its value in another form. */
     public Sibling withValue(Content otherKind, Bytes other) {
-        return new Sibling(dot, hybridTime, otherKind, other, expirySeconds);
+        return new Sibling(dot, hybridTime, otherKind, other, expirySeconds, latestWins);
     }
 
     /** Whether clients can see it, until it expires. */

@@ -23,6 +23,9 @@ public final class VersionedObject {
     /** In the byte of the kind: the expiry follows. */
     private static final int EXPIRES = 0x80;
 
+    /** In the byte of the kind: {@link Sibling#latestWins}. */
+    private static final int LATEST_WINS = 0x40;
+
     private static final Sibling.Content[] KINDS = Sibling.Content.values();
 
     private final CausalContext context;
@@ -228,7 +231,9 @@ public final class VersionedObject {
             position = Wire.varint(array, position, entryOf(sibling));
             position = Wire.varint(array, position, sibling.dot().sequence());
             position = Wire.fixed64(array, position, sibling.hybridTime());
-            array[position++] = (byte) (sibling.kind().ordinal() | (sibling.expires() ? EXPIRES : 0));
+            array[position++] = (byte) (sibling.kind().ordinal()
+                    | (sibling.expires() ? EXPIRES : 0)
+                    | (sibling.latestWins() ? LATEST_WINS : 0));
             if (sibling.expires()) {
                 position = Wire.varint(array, position, sibling.expirySeconds());
             }
@@ -264,6 +269,8 @@ public final class VersionedObject {
             previousSequence = sequence;
             long hybridTime = reader.fixed64();
             int kind = reader.unsignedByte();
+            boolean latestWins = (kind & LATEST_WINS) != 0;
+            kind &= ~LATEST_WINS;
             int expirySeconds = Sibling.NO_EXPIRY;
             if (kind >= EXPIRES && kind - EXPIRES != Sibling.Content.TOMBSTONE.ordinal()) {
                 kind -= EXPIRES;
@@ -279,7 +286,8 @@ public final class VersionedObject {
                     hybridTime,
                     KINDS[kind],
                     reader.bytes(length),
-                    expirySeconds);
+                    expirySeconds,
+                    latestWins);
         }
         return siblings;
     }
