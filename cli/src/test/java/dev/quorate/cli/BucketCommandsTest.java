@@ -60,13 +60,13 @@ class BucketCommandsTest {
                         0,
                         "{\"name\":\"s\",\"id\":9,\"n\":2,\"r\":1,\"w\":2,\"readMode\":\"sloppy\",\"writeMode\":\"strict\","
                                 + "\"blindWrites\":\"overwrite-seen\",\"readRepair\":\"blocking\",\"ttlSeconds\":5400,"
-                                + "\"longestLifeSeconds\":2592000,\"compressed\":false}\n",
+                                + "\"longestLifeSeconds\":2592000,\"compressed\":false,\"type\":\"siblings\"}\n",
                         ""));
         assertThat(kvctl("bucket ls").out()).isEqualTo("""
-                NAME     ID  N  R  W  READS   WRITES  BLIND WRITES    READ REPAIR  TTL  LONGEST LIFE
-                carts    2   3  2  2  strict  sloppy  overwrite-seen  async        -    -
-                default  1   3  2  2  strict  sloppy  overwrite-seen  async        -    -
-                s        9   2  1  2  sloppy  strict  overwrite-seen  blocking     90m  30d
+                NAME     ID  N  R  W  READS   WRITES  BLIND WRITES    READ REPAIR  TTL  LONGEST LIFE  TYPE
+                carts    2   3  2  2  strict  sloppy  overwrite-seen  async        -    -             siblings
+                default  1   3  2  2  strict  sloppy  overwrite-seen  async        -    -             siblings
+                s        9   2  1  2  sloppy  strict  overwrite-seen  blocking     90m  30d           siblings
                 """);
         assertThat(kvctl("bucket ls -o json").out()).startsWith("{\"buckets\":[{\"name\":\"carts\",");
     }

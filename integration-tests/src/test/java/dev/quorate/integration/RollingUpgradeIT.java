@@ -146,8 +146,8 @@ final class RollingUpgradeIT {
         node.start();
         await("the refusal")
                 .atMost(Duration.ofSeconds(30))
-                .untilAsserted(
-                        () -> assertThat(node.logText().substring(logged)).contains("level 5", "install"));
+                .untilAsserted(() -> assertThat(node.logText().substring(logged))
+                        .contains("level " + Feature.LATEST_LEVEL, "install"));
         assertThat(cluster.node(1).unreachableBecause(node.id())).isPresent();
         node.kill();
 

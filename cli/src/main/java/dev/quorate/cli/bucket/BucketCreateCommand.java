@@ -25,12 +25,21 @@ import picocli.CommandLine.Parameters;
                     + " cannot be changed later. Succeeds also if the bucket exists with exactly these settings.",
             "",
             "Examples:",
+            "  kvctl bucket create names --type linearizable",
             "  kvctl bucket create carts --blind-writes sibling",
             "  kvctl bucket create sessions --ttl 30m --longest-life 30d"
         })
 final class BucketCreateCommand extends KvctlCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "1 to 64 of A-Z a-z 0-9 . _ -")
     private String name;
+
+    @Option(
+            names = "--type",
+            paramLabel = "TYPE",
+            description = "siblings, the default: reads return all concurrent values. latest: the last write wins."
+                    + " linearizable: conditions and increments are atomic. counter: increments add up. set: items are"
+                    + " added and removed. Writes of latest and linearizable are strict. The type cannot be changed.")
+    private TypeName type = TypeName.siblings;
 
     @Option(
             names = "--id",
@@ -58,7 +67,8 @@ final class BucketCreateCommand extends KvctlCommand {
     @Override
     protected ExitCode run() throws InterruptedException {
         BucketChanges.checkName(name);
-        Bucket.Builder wanted = Bucket.newBuilder().setName(name).setSettings(settings.settings());
+        Bucket.Builder wanted =
+                Bucket.newBuilder().setName(name).setType(type.type()).setSettings(settings.settings());
         if (id != null) {
             wanted.setId(BucketOptions.positive("--id", id));
         }
@@ -70,6 +80,9 @@ final class BucketCreateCommand extends KvctlCommand {
         }
         try (AdminConnection admin = AdminConnection.of(options())) {
             Levels.requireLifecycle(admin.topology(), "bucket create");
+            if (type != TypeName.siblings) {
+                Levels.requireTypes(admin.topology(), "--type " + type);
+            }
             List<String> links = BucketChanges.links(admin);
             Bucket bucket = BucketChanges.create(admin, wanted.build());
             List<String> late =
@@ -82,7 +95,9 @@ final class BucketCreateCommand extends KvctlCommand {
             if (!late.isEmpty()) {
                 say(String.join(", ", late) + " did not confirm the bucket in time, and may refuse it for a moment");
             }
-            if (!links.isEmpty()) {
+            if (!links.isEmpty() && type == TypeName.linearizable) {
+                say("links do not carry linearizable buckets: " + String.join(", ", links) + " will not get its keys");
+            } else if (!links.isEmpty()) {
                 say("linked clusters (" + String.join(", ", links) + ") get its keys once they have the bucket too: run"
                         + " this command there with --id " + bucket.getId());
             }

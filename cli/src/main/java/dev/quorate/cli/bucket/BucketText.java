@@ -26,7 +26,8 @@ final class BucketText {
                         "READ REPAIR",
                         "TTL",
                         "LONGEST LIFE",
-                        "COMPRESSED")
+                        "COMPRESSED",
+                        "TYPE")
                 .optional("COMPRESSED");
         for (Bucket bucket : buckets) {
             BucketSettings settings = bucket.getSettings();
@@ -42,7 +43,8 @@ final class BucketText {
                     word(settings.getReadRepair(), "READ_REPAIR_"),
                     cell(settings.getExpireAfter()),
                     cell(bucket.getLongestLife()),
-                    bucket.getCompressed() ? "yes" : "-");
+                    bucket.getCompressed() ? "yes" : "-",
+                    TypeName.of(bucket.getType()));
         }
         return table;
     }
@@ -66,6 +68,7 @@ final class BucketText {
             json.addProperty("longestLifeSeconds", bucket.getLongestLife().getSeconds());
         }
         json.addProperty("compressed", bucket.getCompressed());
+        json.addProperty("type", TypeName.of(bucket.getType()).name());
         return json;
     }
 

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
             "Level 2 brings links between clusters and local quorums. Level 3 brings the",
             "collection of tombstones, expiry, buckets at run time, conditions and scans.",
             "Level 4 brings users and rights, required TLS, and the replacement of lost disks.",
-            "Level 5 brings autoscaling.",
+            "Level 5 brings autoscaling. Level 6 brings bucket types and raising the replicas.",
             "Exits with 6 if a node runs an earlier release or is unreachable.",
             "",
             "Example:",

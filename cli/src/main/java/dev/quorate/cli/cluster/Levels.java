@@ -23,6 +23,8 @@ public final class Levels {
 
     /** Autoscaling. */
     static final int SCALING = 5;
+    /** Bucket types, and raising the replicas. */
+    private static final int TYPES = 6;
 
     private Levels() {}
 
@@ -61,6 +63,11 @@ public final class Levels {
     /** As {@link #requireLifecycle}. */
     public static void requireScaling(Topology topology) {
         require(SCALING, topology, "autoscaling");
+    }
+
+    /** As {@link #requireLifecycle}. */
+    public static void requireTypes(Topology topology, String feature) {
+        require(TYPES, topology, feature);
     }
 
     private static void require(int level, Topology topology, String feature) {

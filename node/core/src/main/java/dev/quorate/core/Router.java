@@ -117,11 +117,10 @@ public final class Router {
     /** @param timeout null for the default; shortened to the maximum */
     public CompletionStage<Result<ClientAnswer>> write(ClientWrite write, @Nullable Duration timeout) {
         int loop = loopOf(write.bucket(), write.key());
-        Bytes value = write.value();
+
         return loop == range.loop()
                 ? own.write(write, timeout)
-                : passInTime(
-                        loop, value == null ? 0 : value.length(), timeout, (shard, left) -> shard.write(write, left));
+                : passInTime(loop, write.payloadBytes(), timeout, (shard, left) -> shard.write(write, left));
     }
 
     /** One page. This loop coordinates it, whichever shards have its keys. */

@@ -144,6 +144,7 @@ class KeptExpiryTest {
                         false,
                         Duration.ofDays(1),
                         OptionalLong.of(kept),
-                        false));
+                        false,
+                        null));
     }
 }

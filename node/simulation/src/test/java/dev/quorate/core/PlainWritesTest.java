@@ -322,7 +322,8 @@ class PlainWritesTest {
                 false,
                 null,
                 OptionalLong.empty(),
-                true);
+                true,
+                null);
     }
 
     private CompletableFuture<Result<ClientAnswer>> put(NodeId coordinator, String value) {

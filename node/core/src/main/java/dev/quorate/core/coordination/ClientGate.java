@@ -11,6 +11,7 @@ import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
+import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
@@ -106,6 +107,7 @@ final class ClientGate {
     GetCommand check(ClientGet get) throws RefusedException {
         Bucket bucket = bucket(get.bucket());
         Key key = key(bucket, get.key());
+        TypeChecks.check(bucket, get);
         boolean localQuorum =
                 get.consistency() == Consistency.LOCAL_QUORUM && get.r().isEmpty();
         int r = quorum(
@@ -126,13 +128,15 @@ final class ClientGate {
 
     WriteCommand check(ClientWrite write, KeyHash hash, Key key) throws RefusedException {
         Bucket bucket = bucket(write.bucket());
+        TypeChecks.check(bucket, write);
         boolean localQuorum =
                 write.consistency() == Consistency.LOCAL_QUORUM && write.w().isEmpty();
         int w = quorum(
                 "w", write.w(), write.consistency(), bucket.w(), localQuorum ? nearOwners(key, hash) : bucket.n());
         int pw = owners("pw", write.pw(), "w", w);
         Bytes value = write.value();
-        int size = key.bytes().length() + (value == null ? 0 : value.length());
+        int size = key.bytes().length()
+                + (write.mutation() instanceof Mutation.SetUpdate update ? update.addedBytes() : write.payloadBytes());
         if (size > config.maxRecordBytes() && value != null) {
             throw new RefusedException(Failure.of(Failure.Kind.VALUE_TOO_LARGE)
                     .with("bytes", size)
@@ -160,7 +164,7 @@ final class ClientGate {
                 write.keptExpiry().isPresent() ? secondsLeft(expirySeconds, bucket) : expireAfterSeconds(write, bucket);
         Sibling.Content kind = value == null ? Sibling.Content.TOMBSTONE : Sibling.Content.VALUE;
         Bytes stored = value == null ? Bytes.EMPTY : value;
-        if (value != null && bucket.compresses()) {
+        if (value != null && write.mutation() == null && bucket.compresses()) {
             // Compressed here, once: the owner, its log, its disk and its peers all get the same bytes.
             Bytes smaller = compression.compress(bucket.id(), value);
             if (smaller != null) {
@@ -184,7 +188,8 @@ final class ClientGate {
                 write.ifCurrent(),
                 expireAfterSeconds,
                 expirySeconds,
-                write.carried());
+                write.carried(),
+                write.mutation());
     }
 
     /** Since 2020; 0 if the write keeps no expiry, or keeps that the value has none. */
@@ -307,7 +312,13 @@ final class ClientGate {
         List<Sibling> values = object == null ? List.of() : local.lifetimes().shown(object);
         // The write is done, so this failure must not be one that means that nothing was written.
         return PlainValues.restore(values, key, compression)
-                ? Result.of(new ClientAnswer(values, tokens.seal(key, hash, answer.context()), answer.report()))
+                ? Result.of(new ClientAnswer(
+                        values,
+                        tokens.seal(key, hash, answer.context()),
+                        answer.report(),
+                        false,
+                        answer.version(),
+                        answer.number()))
                 : Result.failed(Failure.of(Failure.Kind.QUORUM_NOT_MET).with("cause", PlainValues.UNREADABLE));
     }
 

@@ -241,6 +241,8 @@ final class Forwarder {
                         TOO_MANY_SIBLINGS,
                         CONTEXT_INVALID,
                         CONTEXT_REQUIRED,
+                        WRONG_BUCKET_TYPE,
+                        OUTCOME_UNKNOWN,
                         PRECONDITION_FAILED,
                         QUORUM_INVALID,
                         REQUEST_INVALID,

@@ -1,8 +1,10 @@
 package dev.quorate.core.coordination;
 
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.operation.WriteCommand;
@@ -211,8 +213,10 @@ final class RequestLedger {
             return -1;
         }
         CRC32C checksum = new CRC32C();
-        checksum.update(command.value().unsafeArray());
-        return (long) command.value().length() << 32 | checksum.getValue();
+        Mutation mutation = command.mutation();
+        Bytes payload = mutation == null ? command.value() : mutation.encoded();
+        checksum.update(payload.unsafeArray());
+        return (long) payload.length() << 32 | checksum.getValue();
     }
 
     private void expire() {

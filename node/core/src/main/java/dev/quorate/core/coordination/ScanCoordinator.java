@@ -308,7 +308,7 @@ final class ScanCoordinator {
                 return null;
             }
             if (scan.detail() == ClientScan.Detail.KEY) {
-                return new ScannedKey(bucket.name(), record.key().bytes(), List.of(), Bytes.EMPTY, false);
+                return new ScannedKey(bucket.name(), record.key().bytes(), List.of(), Bytes.EMPTY, false, 0);
             }
             Report none = new Report(node.self(), List.of(), 0, 0, List.of());
             GetAnswer read = scan.detail() == ClientScan.Detail.LATEST_VALUE && values.size() > 1
@@ -329,7 +329,8 @@ final class ScanCoordinator {
                             record.key().bytes(),
                             answered.answer().siblings(),
                             answered.answer().contextToken(),
-                            answered.answer().partial())
+                            answered.answer().partial(),
+                            answered.answer().version())
                     : null;
         }
 

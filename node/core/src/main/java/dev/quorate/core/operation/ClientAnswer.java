@@ -10,8 +10,16 @@ import java.util.List;
  * @param siblings values without tombstones; for a write only if requested
  * @param contextToken sealed for this key; empty if the key was never written
  * @param partial whether more siblings exist than an answer can carry: the context covers only those in the answer
+ * @param version in a linearizable bucket; 0 in the others
+ * @param number what the key holds after an increment
  */
-public record ClientAnswer(List<Sibling> siblings, Bytes contextToken, Report report, boolean partial) {
+public record ClientAnswer(
+        List<Sibling> siblings, Bytes contextToken, Report report, boolean partial, long version, long number) {
+
+    public ClientAnswer(List<Sibling> siblings, Bytes contextToken, Report report, boolean partial) {
+        this(siblings, contextToken, report, partial, 0, 0);
+    }
+
     public ClientAnswer(List<Sibling> siblings, Bytes contextToken, Report report) {
         this(siblings, contextToken, report, false);
     }

@@ -36,8 +36,9 @@ public record ClientScan(
     /** @param nextPageToken empty after the last page */
     public record ScanAnswer(List<ScannedKey> keys, Bytes nextPageToken) {}
 
-    /** The last three as in {@link ClientAnswer}; empty for {@link Detail#KEY}. */
-    public record ScannedKey(String bucket, Bytes key, List<Sibling> siblings, Bytes contextToken, boolean partial) {
+    /** The last four as in {@link ClientAnswer}; empty for {@link Detail#KEY}. */
+    public record ScannedKey(
+            String bucket, Bytes key, List<Sibling> siblings, Bytes contextToken, boolean partial, long version) {
         /** Approximately its share of an answer. */
         public long bytes() {
             long bytes = (long) key.length() + contextToken.length();

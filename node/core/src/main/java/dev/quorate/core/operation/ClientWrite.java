@@ -8,9 +8,9 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An unchecked put or delete request of a client.
+ * An unchecked write request of a client.
  *
- * @param value null deletes
+ * @param value null deletes; empty with a mutation
  * @param contextToken from an earlier answer; empty for a blind write
  * @param requestId at most {@link #MAX_REQUEST_ID} bytes; empty if the client gave none
  * @param attempt 0 or 1 for the first
@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param expireAfter null for the bucket's default
  * @param keptExpiry overrides {@code expireAfter}: in seconds since 1970, or {@link #NEVER}
  * @param carried whether an SDK has remembered the context, and the caller gave none
+ * @param mutation null for a put or delete
  */
 public record ClientWrite(
         String bucket,
@@ -35,7 +36,8 @@ public record ClientWrite(
         boolean ifCurrent,
         @Nullable Duration expireAfter,
         OptionalLong keptExpiry,
-        boolean carried) {
+        boolean carried,
+        @Nullable Mutation mutation) {
     /** In bytes. */
     public static final int MAX_REQUEST_ID = 64;
 
@@ -74,7 +76,8 @@ public record ClientWrite(
                 ifCurrent,
                 expireAfter,
                 OptionalLong.empty(),
-                false);
+                false,
+                null);
     }
 
     /** Without what needs level 3. */
@@ -126,6 +129,37 @@ public record ClientWrite(
                 ifCurrent,
                 expireAfter,
                 keptExpiry,
-                carried);
+                carried,
+                mutation);
+    }
+
+    /** The same key and options, with a mutation in place of the value. */
+    public ClientWrite with(Mutation change) {
+        return new ClientWrite(
+                bucket,
+                key,
+                Bytes.EMPTY,
+                contextToken,
+                consistency,
+                w,
+                pw,
+                returnSiblings,
+                ifAbsent,
+                requestId,
+                attempt,
+                mode,
+                ifCurrent,
+                expireAfter,
+                keptExpiry,
+                carried,
+                change);
+    }
+
+    /** The size of the value or mutation. */
+    public int payloadBytes() {
+        if (mutation != null) {
+            return mutation.bytes();
+        }
+        return value == null ? 0 : value.length();
     }
 }

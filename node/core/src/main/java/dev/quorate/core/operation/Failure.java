@@ -42,6 +42,9 @@ public record Failure(Kind kind, SortedMap<String, String> details) {
         REQUEST_INVALID(true),
         /** The request needs a higher level than the cluster has. */
         NOT_BUILT(true),
+        WRONG_BUCKET_TYPE(true),
+        /** The write may have been applied, and applying it again could count it twice. */
+        OUTCOME_UNKNOWN(false),
         STORAGE_FULL(true),
         /** Every replica that could answer holds a damaged record. */
         RECORD_CORRUPT(true),

@@ -9,10 +9,10 @@ import dev.quorate.core.version.VersionedObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A put or delete to coordinate. Already checked against the bucket's limits.
+ * A write to coordinate. Already checked against the bucket's limits.
  *
  * @param kind of what is stored: a value, compressed or not, or a tombstone
- * @param value empty for a tombstone
+ * @param value empty for a tombstone or a mutation
  * @param seen what the client has read; null for a blind write, for which the bucket's policy decides
  * @param requestId identifies the client's write across its attempts; empty if the client gave none
  * @param attempt 1 for the first attempt
@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param expireAfterSeconds 0 if the value does not expire
  * @param expirySeconds since 2020: a fixed expiry, which overrides {@code expireAfterSeconds}; 0 for none
  * @param carried whether an SDK has remembered {@code seen}, and the caller gave no context
+ * @param mutation null for a put or delete
  */
 public record WriteCommand(
         Key key,
@@ -37,7 +38,8 @@ public record WriteCommand(
         boolean ifCurrent,
         int expireAfterSeconds,
         int expirySeconds,
-        boolean carried) {
+        boolean carried,
+        @Nullable Mutation mutation) {
     public WriteCommand withW(int required) {
         return with(required, requestId, expirySeconds);
     }
@@ -67,7 +69,13 @@ public record WriteCommand(
                 ifCurrent,
                 expireAfterSeconds,
                 expiry,
-                carried);
+                carried,
+                mutation);
+    }
+
+    /** The size of the value or mutation. */
+    public int payloadBytes() {
+        return mutation == null ? value.length() : mutation.bytes();
     }
 
     public boolean isConditional() {
@@ -84,11 +92,17 @@ public record WriteCommand(
      * @param context what the write superseded, and the write itself; with {@code object}, the object's whole context
      *     (rules.md A1)
      * @param object the coordinator's record after the write; null unless siblings were requested
+     * @param version in a linearizable bucket; 0 in the others
+     * @param number what the key holds after an increment
      */
     public record WriteAnswer(
-            CausalContext context, @Nullable VersionedObject object, Report report) {
+            CausalContext context, @Nullable VersionedObject object, Report report, long version, long number) {
+        public WriteAnswer(CausalContext context, @Nullable VersionedObject object, Report report) {
+            this(context, object, report, 0, 0);
+        }
+
         public WriteAnswer with(Overwrite achieved) {
-            return new WriteAnswer(context, object, report.with(achieved));
+            return new WriteAnswer(context, object, report.with(achieved), version, number);
         }
     }
 }

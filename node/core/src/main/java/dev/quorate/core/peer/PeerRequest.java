@@ -170,7 +170,7 @@ public sealed interface PeerRequest {
     record ForwardWrite(WriteCommand command, long rowEpoch) implements Keyed {
         @Override
         public long valueBytes() {
-            return command.value().length();
+            return command.payloadBytes();
         }
 
         @Override

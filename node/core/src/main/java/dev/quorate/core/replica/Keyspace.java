@@ -6,6 +6,7 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.SipHash;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
+import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.ring.RingState;
@@ -52,7 +53,10 @@ public final class Keyspace {
         for (Bucket bucket : byId.values()) {
             byName.put(bucket.name(), bucket);
             String life = bucket.longestLifeSeconds() == 0 ? "" : " " + bucket.longestLifeSeconds();
-            Bytes meaning = Bytes.utf8(bucket.name() + life + "/").concat(bucket.dictionary());
+            String type = bucket.type() == BucketType.SIBLINGS
+                    ? ""
+                    : " " + bucket.type().text();
+            Bytes meaning = Bytes.utf8(bucket.name() + life + type + "/").concat(bucket.dictionary());
             digestById.put(
                     bucket.id(),
                     new SipHash(hashSeed).hash(meaning.unsafeArray()).high());

@@ -18,6 +18,8 @@ import dev.quorate.core.model.Mode;
  *     compress
  * @param expireAfterSeconds for puts that name no expiry; 0 for none
  * @param longestLifeSeconds within which every value expires, so that nodes can forget alone; 0 for none. It never changes
+ * @param type it never changes
+ * @param firstVersion in a linearizable bucket, all versions are higher; 0 in the others
  */
 public record Bucket(
         String name,
@@ -31,7 +33,9 @@ public record Bucket(
         Repair readRepair,
         Bytes dictionary,
         int expireAfterSeconds,
-        int longestLifeSeconds) {
+        int longestLifeSeconds,
+        BucketType type,
+        long firstVersion) {
     /** The effect of a write without a context on the values that the key has. */
     public enum BlindWrites {
         /** Replaces them, so that {@code put a; put b; get} gives b. */
@@ -54,6 +58,40 @@ public record Bucket(
 
     /** Ten years: expiries are stored as seconds since 2020, in 31 bits. */
     public static final int MAX_LIFE_SECONDS = 3650 * 86_400;
+
+    /** Leaves room for the versions of a million changes of the ring. */
+    public static final long MAX_FIRST_VERSION = Long.MAX_VALUE - (1L << 52);
+
+    /** Of the type siblings. */
+    public Bucket(
+            String name,
+            int id,
+            int n,
+            int r,
+            int w,
+            BlindWrites blindWrites,
+            Mode readMode,
+            Mode writeMode,
+            Repair readRepair,
+            Bytes dictionary,
+            int expireAfterSeconds,
+            int longestLifeSeconds) {
+        this(
+                name,
+                id,
+                n,
+                r,
+                w,
+                blindWrites,
+                readMode,
+                writeMode,
+                readRepair,
+                dictionary,
+                expireAfterSeconds,
+                longestLifeSeconds,
+                BucketType.SIBLINGS,
+                0);
+    }
 
     /** Without expiry, as in the configuration. */
     public Bucket(
@@ -97,6 +135,36 @@ public record Bucket(
                 name,
                 expireAfterSeconds,
                 limit);
+        Check.argument(
+                type == BucketType.SIBLINGS || blindWrites == BlindWrites.OVERWRITE_SEEN,
+                "bucket '%s': a policy for blind writes needs the type siblings, not %s",
+                name,
+                type.text());
+        Check.argument(
+                type.mayCompress() || dictionary.isEmpty(),
+                "bucket '%s': the type %s is never compressed, so it takes no dictionary",
+                name,
+                type.text());
+        long highestFirst = type == BucketType.LINEARIZABLE ? MAX_FIRST_VERSION : 0;
+        Check.argument(
+                firstVersion >= 0 && firstVersion <= highestFirst,
+                "bucket '%s': the first version of the type %s is at most %d, not %s",
+                name,
+                type.text(),
+                highestFirst,
+                Long.toUnsignedString(firstVersion));
+        if (type == BucketType.LINEARIZABLE) {
+            Check.argument(
+                    r == n / 2 + 1 && w == r && readMode == Mode.STRICT && writeMode == Mode.STRICT,
+                    "bucket '%s': the type linearizable reads and writes strictly, with %d of %d owners; the type latest allows other quorums",
+                    name,
+                    n / 2 + 1,
+                    n);
+            Check.argument(
+                    longestLifeSeconds == 0,
+                    "bucket '%s': the type linearizable has no longest life; give it a default expiry, or use the type latest",
+                    name);
+        }
     }
 
     public Bucket withDictionary(Bytes other) {
@@ -112,27 +180,51 @@ public record Bucket(
                 readRepair,
                 other,
                 expireAfterSeconds,
-                longestLifeSeconds);
+                longestLifeSeconds,
+                type,
+                firstVersion);
     }
 
     /** With at most so many replicas; if that lowers n, with majorities for r and w. */
     public Bucket within(int replicas) {
         int majority = replicas / 2 + 1;
-        return n <= replicas
-                ? this
-                : new Bucket(
-                        name,
-                        id,
-                        replicas,
-                        majority,
-                        majority,
-                        blindWrites,
-                        readMode,
-                        writeMode,
-                        readRepair,
-                        dictionary,
-                        expireAfterSeconds,
-                        longestLifeSeconds);
+        return n <= replicas ? this : withQuorums(replicas, majority, majority);
+    }
+
+    public Bucket withQuorums(int replicas, int reads, int writes) {
+        return new Bucket(
+                name,
+                id,
+                replicas,
+                reads,
+                writes,
+                blindWrites,
+                readMode,
+                writeMode,
+                readRepair,
+                dictionary,
+                expireAfterSeconds,
+                longestLifeSeconds,
+                type,
+                firstVersion);
+    }
+
+    public Bucket withType(BucketType other, long first) {
+        return new Bucket(
+                name,
+                id,
+                n,
+                r,
+                w,
+                blindWrites,
+                readMode,
+                writeMode,
+                readRepair,
+                dictionary,
+                expireAfterSeconds,
+                longestLifeSeconds,
+                other,
+                first);
     }
 
     public Bucket withId(int other) {
@@ -148,7 +240,9 @@ public record Bucket(
                 readRepair,
                 dictionary,
                 expireAfterSeconds,
-                longestLifeSeconds);
+                longestLifeSeconds,
+                type,
+                firstVersion);
     }
 
     /** Other owners that must know the new row before a dead one's successor may count (rules.md A18). */

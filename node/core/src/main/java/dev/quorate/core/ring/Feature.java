@@ -32,13 +32,17 @@ public enum Feature {
     /** Nodes announce their work, the ring has settings for autoscaling, and it forgets nodes that have left. */
     SCALING(5),
     /** Health checks need a user, like all other calls. Probes of running clusters must change first, so it waits for the upgrade. */
-    CLOSED_HEALTH_CHECKS(5);
+    CLOSED_HEALTH_CHECKS(5),
+    /** The replicas of the ring and of a bucket can be raised. */
+    GROWTH(6),
+    /** Buckets may have another type than siblings. */
+    BUCKET_TYPES(6);
 
     /** Of every first ring, and of releases that know no levels. */
     public static final int FIRST_LEVEL = 1;
 
     /** The highest level that this release supports. */
-    public static final int LATEST_LEVEL = 5;
+    public static final int LATEST_LEVEL = 6;
 
     private final int level;
 

@@ -7,6 +7,8 @@ import dev.quorate.core.model.Mode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,7 @@ final class RingSections {
     private static final int USERS = 4;
     private static final int SECURITY = 5;
     private static final int SCALING = 6;
+    private static final int BUCKET_TYPES = 8;
     private static final int MAX_TEXT = 1024;
 
     private RingSections() {}
@@ -37,7 +40,8 @@ final class RingSections {
             out.varint(FLOOR);
             out.sized(floor.bytes());
         }
-        if (!state.buckets().equals(base == null ? BucketCatalog.NONE : base.buckets())) {
+        boolean otherBuckets = !state.buckets().equals(base == null ? BucketCatalog.NONE : base.buckets());
+        if (otherBuckets) {
             out.varint(BUCKETS);
             out.sized(buckets(state.buckets()));
         }
@@ -55,12 +59,17 @@ final class RingSections {
             out.varint(SCALING);
             out.sized(scaling(state.scaling()));
         }
+        Bytes types = otherBuckets ? types(state.buckets()) : Bytes.EMPTY;
+        if (!types.isEmpty()) {
+            out.varint(BUCKET_TYPES);
+            out.sized(types);
+        }
     }
 
     /** Reads to the end of the input. */
     static void read(ByteReader in, RingEdit edit) {
         for (int tag = 0; in.left() > 0; ) {
-            tag = in.intBetween(tag + 1, SCALING, "section");
+            tag = in.intBetween(tag + 1, BUCKET_TYPES, "section");
             ByteReader section = new ByteReader(in.sized("bytes of a section"));
             List<Object> before = contents(edit);
             switch (tag) {
@@ -69,7 +78,9 @@ final class RingSections {
                 case BUCKETS -> edit.buckets(buckets(section));
                 case USERS -> edit.users(UserCodec.decode(section));
                 case SECURITY -> edit.security(constant(section, Security.values()));
-                default -> edit.scaling(scaling(section));
+                case SCALING -> edit.scaling(scaling(section));
+                case BUCKET_TYPES -> edit.buckets(withTypes(edit.buckets, section));
+                default -> throw in.malformed("section " + tag);
             }
             section.end();
             if (before.equals(contents(edit))) {
@@ -156,6 +167,34 @@ final class RingSections {
             dropped.add(id);
         }
         return new BucketCatalog(buckets, dropped);
+    }
+
+    /** Completes the section of the buckets, and is written whenever that is. Buckets of the type siblings are left out. */
+    private static Bytes types(BucketCatalog catalog) {
+        ByteWriter out = new ByteWriter(32);
+        for (Bucket bucket : catalog.buckets()) {
+            if (bucket.type() != BucketType.SIBLINGS) {
+                out.varint(bucket.id());
+                out.varint(bucket.type().ordinal());
+                out.varint(bucket.firstVersion());
+            }
+        }
+        return out.bytes();
+    }
+
+    private static BucketCatalog withTypes(BucketCatalog catalog, ByteReader in) {
+        SortedMap<Integer, Bucket> byId = new TreeMap<>();
+        catalog.buckets().forEach(bucket -> byId.put(bucket.id(), bucket));
+        for (int id = 0; in.left() > 0; ) {
+            id = idAfter(id, in);
+            Bucket bucket = byId.get(id);
+            BucketType type = constant(in, BucketType.values());
+            if (bucket == null || type == BucketType.SIBLINGS) {
+                throw in.malformed("the type of bucket " + id);
+            }
+            byId.put(id, bucket.withType(type, in.varint()));
+        }
+        return new BucketCatalog(List.copyOf(byId.values()), catalog.dropped());
     }
 
     private static int idAfter(int former, ByteReader in) {

@@ -88,6 +88,10 @@ public final class RingState {
                 level);
         for (Bucket bucket : buckets.buckets()) {
             Check.argument(
+                    bucket.type() == BucketType.SIBLINGS || allows(Feature.BUCKET_TYPES),
+                    "a ring of level %d has bucket types",
+                    level);
+            Check.argument(
                     bucket.n() <= table.width(),
                     "bucket '%s': n %d exceeds the ring's %d replicas",
                     bucket.name(),

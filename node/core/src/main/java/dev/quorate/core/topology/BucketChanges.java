@@ -3,6 +3,7 @@ package dev.quorate.core.topology;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
+import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.RingState;
@@ -28,6 +29,12 @@ final class BucketChanges {
     /** @param keepsId false takes the next free id instead of the bucket's */
     Change create(Bucket asked, boolean keepsId) {
         return change((ring, catalog) -> {
+            if (asked.type() != BucketType.SIBLINGS && !ring.allows(Feature.BUCKET_TYPES)) {
+                return new Step.Not(Rejection.of(Rejection.Reason.LEVEL_TOO_LOW)
+                        .with("feature", "A bucket of the type " + asked.type().text())
+                        .with("needed", Feature.BUCKET_TYPES.level())
+                        .with("level", ring.level()));
+            }
             Bucket present = catalog.named(asked.name());
             if (present != null) {
                 return present.equals(keepsId ? asked : asked.withId(present.id()))
@@ -67,8 +74,9 @@ final class BucketChanges {
             Check.state(
                     changed.id() == present.id()
                             && changed.n() == present.n()
+                            && changed.type() == present.type()
                             && changed.longestLifeSeconds() == present.longestLifeSeconds(),
-                    "id, n and longest life of a bucket never change");
+                    "id, n, type and longest life of a bucket never change");
             return to(ring, catalog, catalog.with(changed));
         });
     }

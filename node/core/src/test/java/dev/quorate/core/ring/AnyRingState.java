@@ -93,19 +93,38 @@ final class AnyRingState {
         edit.buckets(
                 catalog.buckets().size() > 1 && random.nextBoolean()
                         ? catalog.without(catalog.buckets().get(0).id())
-                        : catalog.with(new Bucket(
-                                "b" + id,
-                                id,
-                                1,
-                                1,
-                                1,
-                                Bucket.BlindWrites.REJECT,
-                                Mode.SLOPPY,
-                                Mode.STRICT,
-                                Bucket.Repair.BLOCKING,
-                                Bytes.EMPTY,
-                                random.nextInt(100),
-                                100 * random.nextInt(3))));
+                        : catalog.with(
+                                random.nextBoolean()
+                                        ? typedBucket(id)
+                                        : new Bucket(
+                                                "b" + id,
+                                                id,
+                                                1,
+                                                1,
+                                                1,
+                                                Bucket.BlindWrites.REJECT,
+                                                Mode.SLOPPY,
+                                                Mode.STRICT,
+                                                Bucket.Repair.BLOCKING,
+                                                Bytes.EMPTY,
+                                                random.nextInt(100),
+                                                100 * random.nextInt(3))));
+    }
+
+    private Bucket typedBucket(int id) {
+        BucketType type = BucketType.values()[random.nextInt(BucketType.values().length)];
+        return new Bucket(
+                        "b" + id,
+                        id,
+                        1,
+                        1,
+                        1,
+                        Bucket.BlindWrites.OVERWRITE_SEEN,
+                        Mode.STRICT,
+                        Mode.STRICT,
+                        Bucket.Repair.ASYNC,
+                        Bytes.EMPTY)
+                .withType(type, type == BucketType.LINEARIZABLE ? random.nextLong(Bucket.MAX_FIRST_VERSION) : 0);
     }
 
     /** Adds, replaces or removes a user; perhaps requires TLS, or changes the settings of autoscaling. */

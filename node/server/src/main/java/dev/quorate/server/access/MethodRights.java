@@ -34,7 +34,18 @@ public final class MethodRights {
         put("grpc.channelz.v1.Channelz", Need.ADMIN, "GetTopChannels", "GetChannel", "GetSubchannel");
         put("grpc.channelz.v1.Channelz", Need.ADMIN, "GetServers", "GetServer", "GetServerSockets", "GetSocket");
 
-        put("quorate.kv.v1.KvService", Need.KEYS, "Get", "Put", "Delete", "MultiGet", "MultiWrite", "Pipeline", "Scan");
+        put(
+                "quorate.kv.v1.KvService",
+                Need.KEYS,
+                "Get",
+                "Put",
+                "Delete",
+                "Increment",
+                "UpdateSet",
+                "MultiGet",
+                "MultiWrite",
+                "Pipeline",
+                "Scan");
         put("quorate.kv.v1.TopologyService", Need.ANY_RIGHT, "GetTopology");
 
         admin("AutoscaleService", Need.ADMIN, "GetAutoscale");

@@ -46,4 +46,8 @@ public final class ProtoValues {
     public static List<String> names(Collection<NodeId> nodes) {
         return nodes.stream().map(NodeId::toString).toList();
     }
+
+    public static List<Bytes> copies(List<ByteString> values) {
+        return values.stream().map(ProtoValues::copyOf).toList();
+    }
 }

@@ -445,13 +445,18 @@ public final class StatusMapping {
             case TOO_MANY_SIBLINGS ->
                 new Form(
                         Code.ABORTED,
-                        "The key would hold "
-                                + d.in("", "bytes", " bytes of concurrent values, more than the limit of one key")
-                                + (d.values().containsKey("bytes")
-                                        ? d.in(" (", "limit_bytes", ")")
-                                        : "more than " + d.or("limit", "the limit of") + " concurrent values")
-                                + ". Nothing was written: read the key, merge its values, and write with the context of"
-                                + " that read.");
+                        d.values().containsKey("cause")
+                                ? d.or("cause", "")
+                                : "The key would hold "
+                                        + d.in(
+                                                "",
+                                                "bytes",
+                                                " bytes of concurrent values, more than the limit of one key")
+                                        + (d.values().containsKey("bytes")
+                                                ? d.in(" (", "limit_bytes", ")")
+                                                : "more than " + d.or("limit", "the limit of") + " concurrent values")
+                                        + ". Nothing was written: read the key, merge its values, and write with the context of"
+                                        + " that read.");
             case CONTEXT_INVALID ->
                 invalid(
                         "context",
@@ -463,10 +468,22 @@ public final class StatusMapping {
                         "This bucket refuses writes without a context. Nothing was written: read the key and send its"
                                 + " context, or create the key with if_absent.");
             case PRECONDITION_FAILED ->
-                refused(d.or("condition", "if_absent") + " was set, and the key has " + d.or("siblings", "at least 1")
-                        + (d.or("condition", "").equals("if_current")
-                                ? " value(s) or delete(s) that the context does not cover. Nothing was written: read the key again."
-                                : " value(s). Nothing was written."));
+                d.values().containsKey("version")
+                        ? refused(failedComparison(d))
+                        : refused(d.or("condition", "if_absent") + " was set, and the key has "
+                                + d.or("siblings", "at least 1")
+                                + (d.or("condition", "").equals("if_current")
+                                        ? " value(s) or delete(s) that the context does not cover. Nothing was written: read the key again."
+                                        : " value(s). Nothing was written."));
+            case WRONG_BUCKET_TYPE ->
+                refused("Bucket" + d.in(" ", "bucket", "") + d.in(" of the type ", "type", "") + " does not allow "
+                        + d.or("call", "this call") + ". Nothing was done: use a bucket of the type "
+                        + d.or("fitting_type", "that fits") + "; see 'kvctl bucket create --help'.");
+            case OUTCOME_UNKNOWN ->
+                new Form(
+                        Code.UNKNOWN,
+                        "The write may have been applied" + d.in(": ", "cause", "")
+                                + ". It was not applied a second time: read the key before you write again.");
             case NOT_BUILT -> needsLevel(d.or("feature", "The request"), d);
             case QUORUM_INVALID ->
                 invalid("options", "The requested quorum is not valid: " + d.or("cause", d.all()) + ".");
@@ -493,6 +510,16 @@ public final class StatusMapping {
                                 + ". A write may have been applied: read the key, or repeat the write with the same"
                                 + " request_id.");
         };
+    }
+
+    /** For a condition in a linearizable bucket. */
+    private static String failedComparison(Details d) {
+        String version = d.or("version", "0");
+        String state = version.equals("0") ? "is absent" : "has version " + version;
+        return d.or("condition", "").equals("if_absent")
+                ? "if_absent was set, and the key " + state + ". Nothing was written."
+                : "The key has changed since the context was read, and now " + state
+                        + ". Nothing was written: read the key again.";
     }
 
     private static Form unavailable(int retryMillis, String message) {

@@ -106,7 +106,8 @@ final class RetriedWrite {
                 false,
                 null,
                 OptionalLong.empty(),
-                request.has(Trait.CARRIED));
+                request.has(Trait.CARRIED),
+                null);
     }
 
     private void acknowledged(int node, ClientAnswer answer) {

@@ -5,6 +5,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketType;
 import dev.quorate.proto.admin.v1.BlindWrites;
 import dev.quorate.proto.admin.v1.BucketSettings;
 import dev.quorate.proto.admin.v1.ReadRepair;
@@ -18,6 +19,9 @@ final class BucketCodec {
     /** @param replicas of the ring */
     static Bucket created(dev.quorate.proto.admin.v1.Bucket message, int replicas) {
         int n = message.getN() == 0 ? replicas : message.getN();
+        BucketType type = type(message.getType());
+        // A write in a bucket of the type latest finds only the earlier writes that owners hold (rules.md T3).
+        boolean strictWrites = type == BucketType.LATEST || type == BucketType.LINEARIZABLE;
         Bucket defaults = new Bucket(
                 message.getName(),
                 // Replaced by the next free one if the request has none.
@@ -27,11 +31,13 @@ final class BucketCodec {
                 n / 2 + 1,
                 Bucket.BlindWrites.OVERWRITE_SEEN,
                 Mode.STRICT,
-                Mode.SLOPPY,
+                strictWrites ? Mode.STRICT : Mode.SLOPPY,
                 Bucket.Repair.ASYNC,
                 Bytes.EMPTY,
                 0,
-                seconds("longest_life", message.getLongestLife()));
+                seconds("longest_life", message.getLongestLife()),
+                type,
+                message.getFirstVersion());
         return changed(defaults, message.getSettings());
     }
 
@@ -61,7 +67,9 @@ final class BucketCodec {
                 settings.hasExpireAfter()
                         ? seconds("expire_after", settings.getExpireAfter())
                         : bucket.expireAfterSeconds(),
-                bucket.longestLifeSeconds());
+                bucket.longestLifeSeconds(),
+                bucket.type(),
+                bucket.firstVersion());
     }
 
     static dev.quorate.proto.admin.v1.Bucket message(Bucket bucket) {
@@ -80,11 +88,24 @@ final class BucketCodec {
                 .setId(bucket.id())
                 .setN(bucket.n())
                 .setSettings(settings)
+                .setType(KvCodec.type(bucket))
+                .setFirstVersion(bucket.firstVersion())
                 .setCompressed(bucket.compresses());
         if (bucket.longestLifeSeconds() != 0) {
             message.setLongestLife(Duration.newBuilder().setSeconds(bucket.longestLifeSeconds()));
         }
         return message.build();
+    }
+
+    private static BucketType type(dev.quorate.proto.kv.v1.BucketType type) {
+        return switch (type) {
+            case BUCKET_TYPE_UNSPECIFIED, BUCKET_TYPE_SIBLINGS -> BucketType.SIBLINGS;
+            case BUCKET_TYPE_LATEST -> BucketType.LATEST;
+            case BUCKET_TYPE_LINEARIZABLE -> BucketType.LINEARIZABLE;
+            case BUCKET_TYPE_COUNTER -> BucketType.COUNTER;
+            case BUCKET_TYPE_SET -> BucketType.SET;
+            case UNRECOGNIZED -> throw unknown("type");
+        };
     }
 
     private static Mode mode(dev.quorate.proto.kv.v1.Mode mode, Mode otherwise) {

@@ -10,6 +10,7 @@ import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Permissions;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.runtime.Metrics;
@@ -39,6 +40,8 @@ public final class ClientOperations {
         GET("get"),
         PUT("put"),
         DELETE("delete"),
+        INCREMENT("increment"),
+        UPDATE_SET("update_set"),
         SCAN("scan");
 
         private final String logName;
@@ -48,7 +51,14 @@ public final class ClientOperations {
         }
 
         boolean writes() {
-            return this == PUT || this == DELETE;
+            return this != GET && this != SCAN;
+        }
+
+        static OperationKind of(ClientWrite write) {
+            if (write.mutation() == null) {
+                return write.value() == null ? DELETE : PUT;
+            }
+            return write.mutation() instanceof Mutation.Increment ? INCREMENT : UPDATE_SET;
         }
     }
 
@@ -116,7 +126,7 @@ public final class ClientOperations {
                         write -> passes(call.credential().objectionTo(write), recipient)
                                 && run(
                                         call,
-                                        write.value() == null ? OperationKind.DELETE : OperationKind.PUT,
+                                        OperationKind.of(write),
                                         write.bucket(),
                                         write.key(),
                                         () -> router.write(write, timeout),
@@ -296,7 +306,7 @@ public final class ClientOperations {
     private Metrics.Histogram latencyOf(OperationKind kind) {
         return switch (kind) {
             case GET -> getNanos;
-            case PUT, DELETE -> writeNanos;
+            case PUT, DELETE, INCREMENT, UPDATE_SET -> writeNanos;
             case SCAN -> scanNanos;
         };
     }

@@ -8,14 +8,18 @@ import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
+import dev.quorate.proto.kv.v1.IncrementRequest;
+import dev.quorate.proto.kv.v1.IncrementResponse;
 import dev.quorate.proto.kv.v1.KeptExpiry;
 import dev.quorate.proto.kv.v1.Mode;
 import dev.quorate.proto.kv.v1.PutRequest;
@@ -24,6 +28,8 @@ import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.proto.kv.v1.UpdateSetRequest;
+import dev.quorate.proto.kv.v1.UpdateSetResponse;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.StatusMapping;
@@ -112,7 +118,7 @@ public final class KvCodec {
                     .setKey(ProtoValues.wrap(key.key()))
                     .setContext(ProtoValues.wrap(key.contextToken()))
                     .setPartial(key.partial());
-            key.siblings().forEach(sibling -> entry.addSiblings(sibling(sibling)));
+            key.siblings().forEach(sibling -> entry.addSiblings(sibling(sibling, key.version())));
             response.addEntries(entry);
         }
         return response.build();
@@ -123,16 +129,35 @@ public final class KvCodec {
                 request.getBucket(),
                 request.getKey(),
                 ProtoValues.copyOf(request.getValue()),
+                null,
                 request.getContext(),
                 request.getOptions());
     }
 
     static Result<ClientWrite> delete(DeleteRequest request) {
-        return write(request.getBucket(), request.getKey(), null, request.getContext(), request.getOptions());
+        return write(request.getBucket(), request.getKey(), null, null, request.getContext(), request.getOptions());
+    }
+
+    static Result<ClientWrite> increment(IncrementRequest request) {
+        Mutation increment = new Mutation.Increment(request.getAmount());
+        return write(
+                request.getBucket(), request.getKey(), Bytes.EMPTY, increment, ByteString.EMPTY, request.getOptions());
+    }
+
+    static Result<ClientWrite> updateSet(UpdateSetRequest request) {
+        Mutation update = new Mutation.SetUpdate(
+                ProtoValues.copies(request.getAddList()), ProtoValues.copies(request.getRemoveList()));
+        return write(
+                request.getBucket(), request.getKey(), Bytes.EMPTY, update, ByteString.EMPTY, request.getOptions());
     }
 
     private static Result<ClientWrite> write(
-            String bucket, ByteString key, @Nullable Bytes value, ByteString context, WriteOptions options) {
+            String bucket,
+            ByteString key,
+            @Nullable Bytes value,
+            @Nullable Mutation mutation,
+            ByteString context,
+            WriteOptions options) {
         dev.quorate.core.operation.Consistency consistency = consistency(options.getConsistency());
         if (consistency == null) {
             return Result.failed(unknownConsistency(options.getConsistencyValue()));
@@ -157,7 +182,8 @@ public final class KvCodec {
                 options.getIfCurrent(),
                 ProtoValues.duration(options.hasExpireAfter(), options.getExpireAfter()),
                 keptExpiry(options),
-                options.getCarried()));
+                options.getCarried(),
+                mutation));
     }
 
     private static OptionalLong keptExpiry(WriteOptions options) {
@@ -193,17 +219,18 @@ public final class KvCodec {
                 .setWeakNotFound(answer.siblings().isEmpty() && !answer.report().strict())
                 .setPartial(answer.partial());
         for (dev.quorate.core.version.Sibling sibling : answer.siblings()) {
-            response.addSiblings(sibling(sibling));
+            response.addSiblings(sibling(sibling, answer.version()));
         }
         return response.build();
     }
 
     static PutResponse putResponse(ClientAnswer answer) {
         PutResponse.Builder response = PutResponse.newBuilder()
+                .setVersion(answer.version())
                 .setContext(ProtoValues.wrap(answer.contextToken()))
                 .setReport(ReportMessages.of(answer.report()));
         for (dev.quorate.core.version.Sibling sibling : answer.siblings()) {
-            response.addSiblings(sibling(sibling));
+            response.addSiblings(sibling(sibling, answer.version()));
         }
         return response.build();
     }
@@ -213,14 +240,40 @@ public final class KvCodec {
                 .setContext(ProtoValues.wrap(answer.contextToken()))
                 .setReport(ReportMessages.of(answer.report()));
         for (dev.quorate.core.version.Sibling sibling : answer.siblings()) {
-            response.addSiblings(sibling(sibling));
+            response.addSiblings(sibling(sibling, answer.version()));
         }
         return response.build();
     }
 
+    static IncrementResponse incrementResponse(ClientAnswer answer) {
+        return IncrementResponse.newBuilder()
+                .setValue(answer.number())
+                .setVersion(answer.version())
+                .setReport(ReportMessages.of(answer.report()))
+                .build();
+    }
+
+    static UpdateSetResponse updateSetResponse(ClientAnswer answer) {
+        return UpdateSetResponse.newBuilder()
+                .setReport(ReportMessages.of(answer.report()))
+                .build();
+    }
+
+    /** The type siblings is left unspecified, so that such a bucket has the same description in every release, and in its backups. */
+    public static dev.quorate.proto.kv.v1.BucketType type(Bucket bucket) {
+        return bucket.type() == BucketType.SIBLINGS
+                ? dev.quorate.proto.kv.v1.BucketType.BUCKET_TYPE_UNSPECIFIED
+                : dev.quorate.proto.kv.v1.BucketType.valueOf("BUCKET_TYPE_" + bucket.type());
+    }
+
     public static Sibling sibling(dev.quorate.core.version.Sibling sibling) {
+        return sibling(sibling, 0);
+    }
+
+    private static Sibling sibling(dev.quorate.core.version.Sibling sibling, long version) {
         long millis = HybridClock.millisOf(sibling.hybridTime());
         Sibling.Builder message = Sibling.newBuilder()
+                .setVersion(version)
                 .setVersionIdBytes(VersionIds.of(sibling.dot()))
                 .setUpdateTime(ProtoValues.timestamp(millis));
         if (sibling.expires()) {

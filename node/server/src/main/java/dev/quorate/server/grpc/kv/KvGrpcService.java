@@ -11,6 +11,8 @@ import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
+import dev.quorate.proto.kv.v1.IncrementRequest;
+import dev.quorate.proto.kv.v1.IncrementResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.MultiGetRequest;
 import dev.quorate.proto.kv.v1.MultiGetResponse;
@@ -22,6 +24,8 @@ import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.proto.kv.v1.UpdateSetRequest;
+import dev.quorate.proto.kv.v1.UpdateSetResponse;
 import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.StatusMapping;
@@ -98,6 +102,20 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
     }
 
     @Override
+    public void increment(IncrementRequest request, StreamObserver<IncrementResponse> observer) {
+        var recipient = new UnaryCall<>(observer, KvCodec::incrementResponse);
+        operations.write(
+                CallContext.current(), KvCodec.increment(request), timeLeft(), request.getSerializedSize(), recipient);
+    }
+
+    @Override
+    public void updateSet(UpdateSetRequest request, StreamObserver<UpdateSetResponse> observer) {
+        var recipient = new UnaryCall<>(observer, KvCodec::updateSetResponse);
+        operations.write(
+                CallContext.current(), KvCodec.updateSet(request), timeLeft(), request.getSerializedSize(), recipient);
+    }
+
+    @Override
     public void scan(ScanRequest request, StreamObserver<ScanResponse> observer) {
         var recipient = new UnaryCall<>(observer, KvCodec::scanResponse);
         operations.scan(
@@ -149,12 +167,7 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
                         new ClientOperations.Recipient<>() {
                             @Override
                             public void answered(ClientAnswer answer) {
-                                if (write.hasDelete()) {
-                                    outcome.setDelete(KvCodec.deleteResponse(answer));
-                                } else {
-                                    outcome.setPut(KvCodec.putResponse(answer));
-                                }
-                                done.accept(outcome.build());
+                                done.accept(encode(write, answer, outcome).build());
                             }
 
                             @Override
@@ -203,7 +216,21 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
         return switch (write.getOpCase()) {
             case PUT -> KvCodec.put(write.getPut());
             case DELETE -> KvCodec.delete(write.getDelete());
-            case OP_NOT_SET -> Result.failed(StatusMapping.invalidField("writes.op", "must be put or delete"));
+            case INCREMENT -> KvCodec.increment(write.getIncrement());
+            case UPDATE_SET -> KvCodec.updateSet(write.getUpdateSet());
+            case OP_NOT_SET ->
+                Result.failed(StatusMapping.invalidField("writes.op", "must be put, delete, increment or update_set"));
+        };
+    }
+
+    private static MultiWriteResponse.Builder encode(
+            MultiWriteRequest.Write write, ClientAnswer answer, MultiWriteResponse.Builder outcome) {
+        return switch (write.getOpCase()) {
+            case PUT -> outcome.setPut(KvCodec.putResponse(answer));
+            case DELETE -> outcome.setDelete(KvCodec.deleteResponse(answer));
+            case INCREMENT -> outcome.setIncrement(KvCodec.incrementResponse(answer));
+            case UPDATE_SET -> outcome.setUpdateSet(KvCodec.updateSetResponse(answer));
+            case OP_NOT_SET -> throw new IllegalStateException("an answer to no write");
         };
     }
 

@@ -211,8 +211,13 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
             case GET -> operations.get(call, KvCodec.get(operation.getGet()), timeout, size, recipient);
             case PUT -> operations.write(call, KvCodec.put(operation.getPut()), timeout, size, recipient);
             case DELETE -> operations.write(call, KvCodec.delete(operation.getDelete()), timeout, size, recipient);
+            case INCREMENT ->
+                operations.write(call, KvCodec.increment(operation.getIncrement()), timeout, size, recipient);
+            case UPDATE_SET ->
+                operations.write(call, KvCodec.updateSet(operation.getUpdateSet()), timeout, size, recipient);
             case OP_NOT_SET ->
-                recipient.failed(StatusMapping.invalidRequest("operations.op", "must be get, put or delete"));
+                recipient.failed(StatusMapping.invalidRequest(
+                        "operations.op", "must be get, put, delete, increment or update_set"));
         }
     }
 
@@ -319,6 +324,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
                 case GET -> outcome.setGet(KvCodec.getResponse(answer));
                 case PUT -> outcome.setPut(KvCodec.putResponse(answer));
                 case DELETE -> outcome.setDelete(KvCodec.deleteResponse(answer));
+                case INCREMENT -> outcome.setIncrement(KvCodec.incrementResponse(answer));
+                case UPDATE_SET -> outcome.setUpdateSet(KvCodec.updateSetResponse(answer));
                 case OP_NOT_SET -> throw new IllegalStateException("an answer to no operation");
             }
             done(outcome.build());

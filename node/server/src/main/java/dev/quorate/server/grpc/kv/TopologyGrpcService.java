@@ -74,7 +74,9 @@ public final class TopologyGrpcService extends TopologyServiceGrpc.TopologyServi
                         .setId(bucket.id())
                         .setN(bucket.n())
                         .setR(bucket.r())
-                        .setW(bucket.w()));
+                        .setW(bucket.w())
+                        .setType(KvCodec.type(bucket))
+                        .setFirstVersion(bucket.firstVersion()));
             }
         }
         for (NodeEntry member : active) {

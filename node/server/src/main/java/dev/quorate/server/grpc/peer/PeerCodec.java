@@ -9,6 +9,7 @@ import dev.quorate.core.operation.Contest;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
+import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.operation.Result;
@@ -447,6 +448,12 @@ final class PeerCodec {
         if (!command.isDelete()) {
             message.setValue(ProtoValues.wrap(command.value()));
         }
+        if (command.mutation() instanceof Mutation.Increment increment) {
+            message.setAmount(increment.amount());
+        } else if (command.mutation() instanceof Mutation.SetUpdate update) {
+            update.add().forEach(item -> message.addAdd(ProtoValues.wrap(item)));
+            update.remove().forEach(item -> message.addRemove(ProtoValues.wrap(item)));
+        }
         if (command.seen() != null) {
             message.setContext(ProtoValues.wrap(command.seen().encoded()));
         }
@@ -473,7 +480,18 @@ final class PeerCodec {
                 message.getIfCurrent(),
                 notNegative(message.getExpireAfterSeconds()),
                 notNegative(message.getExpirySeconds()),
-                message.getCarried());
+                message.getCarried(),
+                mutation(message));
+    }
+
+    private static @Nullable Mutation mutation(ForwardWrite message) {
+        if (message.hasAmount()) {
+            return new Mutation.Increment(message.getAmount());
+        }
+        return message.getAddCount() + message.getRemoveCount() == 0
+                ? null
+                : new Mutation.SetUpdate(
+                        ProtoValues.copies(message.getAddList()), ProtoValues.copies(message.getRemoveList()));
     }
 
     private static Sibling.Content kind(ForwardWrite message) {
@@ -497,6 +515,8 @@ final class PeerCodec {
 
     private static Forwarded forwarded(WriteAnswer answer) {
         ForwardedWrite.Builder write = ForwardedWrite.newBuilder()
+                .setVersion(answer.version())
+                .setNumber(answer.number())
                 .setContext(ProtoValues.wrap(answer.context().encoded()));
         if (answer.object() != null) {
             write.setObject(ProtoValues.wrap(answer.object().encoded()));
@@ -544,7 +564,9 @@ final class PeerCodec {
                 yield new PeerReply.ForwardedWrite(Result.of(new WriteAnswer(
                         CausalContext.decode(ProtoValues.copyOf(write.getContext())),
                         write.hasObject() ? object(write.getObject()) : null,
-                        report(message))));
+                        report(message),
+                        write.getVersion(),
+                        write.getNumber())));
             }
             case FAILURE -> {
                 Failure failure = failure(message.getFailure());

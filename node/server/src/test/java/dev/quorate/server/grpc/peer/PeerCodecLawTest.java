@@ -15,6 +15,7 @@ import dev.quorate.core.operation.Contest;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
+import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Overwrite;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.operation.Result;
@@ -260,7 +261,8 @@ class PeerCodecLawTest {
                                 random.nextBoolean(),
                                 kind == Sibling.Content.TOMBSTONE ? 0 : random.nextInt(1000),
                                 kind == Sibling.Content.TOMBSTONE ? 0 : random.nextInt(1000),
-                                random.nextBoolean()),
+                                random.nextBoolean(),
+                                kind == Sibling.Content.VALUE ? anyMutation(random) : null),
                         random.nextInt(100));
             }
         };
@@ -367,7 +369,20 @@ class PeerCodecLawTest {
                         random.nextInt(4) == 0 ? null : anyObject(random), anyReport(random), random.nextBoolean())));
             default ->
                 new PeerReply.ForwardedWrite(Result.of(new WriteAnswer(
-                        anyContext(random), random.nextBoolean() ? null : anyObject(random), anyReport(random))));
+                        anyContext(random),
+                        random.nextBoolean() ? null : anyObject(random),
+                        anyReport(random),
+                        random.nextLong(Long.MAX_VALUE),
+                        random.nextLong())));
+        };
+    }
+
+    private static Mutation anyMutation(Random random) {
+        return switch (random.nextInt(4)) {
+            case 0 -> new Mutation.Increment(random.nextInt(3) * random.nextLong());
+            case 1 -> new Mutation.SetUpdate(List.of(anyBytes(random, 0, 9), anyBytes(random, 0, 9)), List.of());
+            case 2 -> new Mutation.SetUpdate(List.of(), List.of(anyBytes(random, 0, 9)));
+            default -> null;
         };
     }
 

@@ -377,7 +377,8 @@ class PeerGrpcServiceTest {
                         false,
                         0,
                         0,
-                        false),
+                        false,
+                        null),
                 1);
         for (int id = 1; id <= 20; id++) {
             caller.out.onNext(ExchangeRequest.newBuilder()

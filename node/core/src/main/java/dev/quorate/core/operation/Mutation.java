@@ -1,0 +1,54 @@
+package dev.quorate.core.operation;
+
+import dev.quorate.core.model.ByteWriter;
+import dev.quorate.core.model.Bytes;
+import java.util.List;
+
+/** A write that changes what a key holds, where a put or delete replaces it. */
+public sealed interface Mutation {
+
+    /** The size of what the client has sent. */
+    int bytes();
+
+    /** Equal exactly for equal mutations, so a retry can be told from another write with the same request id. */
+    Bytes encoded();
+
+    /** Adds to a number; an absent key counts as 0. */
+    record Increment(long amount) implements Mutation {
+        @Override
+        public int bytes() {
+            return Long.BYTES;
+        }
+
+        @Override
+        public Bytes encoded() {
+            ByteWriter out = new ByteWriter(Long.BYTES);
+            out.fixed64(amount);
+            return out.bytes();
+        }
+    }
+
+    /** Changes a set. An item may occur twice, and one that is in both lists is added. */
+    record SetUpdate(List<Bytes> add, List<Bytes> remove) implements Mutation {
+        /** Of a set, and of each list. */
+        public static final int MAX_ITEMS = 1000;
+
+        @Override
+        public int bytes() {
+            return addedBytes() + remove.stream().mapToInt(Bytes::length).sum();
+        }
+
+        public int addedBytes() {
+            return add.stream().mapToInt(Bytes::length).sum();
+        }
+
+        @Override
+        public Bytes encoded() {
+            ByteWriter out = new ByteWriter(64);
+            out.varint(add.size());
+            add.forEach(out::sized);
+            remove.forEach(out::sized);
+            return out.bytes();
+        }
+    }
+}
