@@ -4,7 +4,7 @@ import dev.quorate.benchmarks.micro.Samples;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
-import dev.quorate.core.storage.WriteBatch.Mutation;
+import dev.quorate.core.storage.WriteBatch.TableMutation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -80,12 +80,12 @@ public class MemoryTableBenchmark {
     }
 
     @Benchmark
-    public @Nullable Mutation getHit() {
+    public @Nullable TableMutation getHit() {
         return table.get(Table.DATA, held[nextTurn()]);
     }
 
     @Benchmark
-    public @Nullable Mutation getMiss() {
+    public @Nullable TableMutation getMiss() {
         return table.get(Table.DATA, absent[nextTurn()]);
     }
 

@@ -69,7 +69,7 @@ public final class ManualStorage implements Storage {
     @Override
     public CompletionStage<Durable> commit(WriteBatch batch) {
         lsn++;
-        for (WriteBatch.Mutation change : batch.changes()) {
+        for (WriteBatch.TableMutation change : batch.changes()) {
             Bytes value = change.value();
             if (value != null && change.table().combining()) {
                 value = LeafDelta.combine(entries.get(place(change.table(), change.key())), value);

@@ -49,9 +49,10 @@ public final class ShardStorage implements Storage {
     @Override
     public CompletionStage<Durable> commit(WriteBatch batch) {
         WriteBatch own = new WriteBatch();
-        for (WriteBatch.Mutation change : batch.changes()) {
+        for (WriteBatch.TableMutation change : batch.changes()) {
             own.changes()
-                    .add(new WriteBatch.Mutation(change.table(), stored(change.table(), change.key()), change.value()));
+                    .add(new WriteBatch.TableMutation(
+                            change.table(), stored(change.table(), change.key()), change.value()));
         }
         return shared().commit(own);
     }

@@ -14,8 +14,9 @@ public final class WriteBatch {
     public static final int MAX_KEY_LENGTH = 511;
 
     /** One change; {@code value} null deletes. In a combining table, the value is added. */
-    public record Mutation(Table table, Bytes key, @Nullable Bytes value) {
-        public Mutation {
+    public record TableMutation(
+            Table table, Bytes key, @Nullable Bytes value) {
+        public TableMutation {
             if (key.isEmpty() || key.length() > MAX_KEY_LENGTH) {
                 throw new IllegalArgumentException("a key of table " + table + " must have 1 to " + MAX_KEY_LENGTH
                         + " bytes, not " + key.length());
@@ -26,19 +27,19 @@ public final class WriteBatch {
         }
     }
 
-    private final List<Mutation> changes = new ArrayList<>(2);
+    private final List<TableMutation> changes = new ArrayList<>(2);
 
     public static WriteBatch put(Table table, Bytes key, Bytes value) {
         return new WriteBatch().andPut(table, key, value);
     }
 
     public WriteBatch andPut(Table table, Bytes key, Bytes value) {
-        changes.add(new Mutation(table, key, value));
+        changes.add(new TableMutation(table, key, value));
         return this;
     }
 
     public WriteBatch andDelete(Table table, Bytes key) {
-        changes.add(new Mutation(table, key, null));
+        changes.add(new TableMutation(table, key, null));
         return this;
     }
 
@@ -48,7 +49,7 @@ public final class WriteBatch {
     }
 
     /** In the order in which they were added; a later change of the same key wins. */
-    public List<Mutation> changes() {
+    public List<TableMutation> changes() {
         return changes;
     }
 }

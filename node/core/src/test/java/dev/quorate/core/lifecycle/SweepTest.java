@@ -11,7 +11,7 @@ import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage.Entry;
-import dev.quorate.core.storage.WriteBatch.Mutation;
+import dev.quorate.core.storage.WriteBatch.TableMutation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +33,7 @@ class SweepTest {
 
     private static List<Bytes> forOneLoop(Entry... former) {
         return ShardEntries.changes(List.of(former), List.of(ShardRange.ALL), RING, Sweep::divide).changes().stream()
-                .map(Mutation::value)
+                .map(TableMutation::value)
                 .filter(value -> value != null)
                 .toList();
     }

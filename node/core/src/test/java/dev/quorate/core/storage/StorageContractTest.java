@@ -463,7 +463,7 @@ public abstract class StorageContractTest {
             state.put(table, content);
         }
         for (WriteBatch batch : batches) {
-            for (WriteBatch.Mutation change : batch.changes()) {
+            for (WriteBatch.TableMutation change : batch.changes()) {
                 Bytes value = change.value();
                 if (value != null && change.table().combining()) {
                     value = LeafDelta.combine(tables(state, change.table()).get(change.key()), value);

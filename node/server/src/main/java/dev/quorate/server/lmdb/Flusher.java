@@ -3,7 +3,7 @@ package dev.quorate.server.lmdb;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.Storage.KeyRange;
 import dev.quorate.core.storage.Table;
-import dev.quorate.core.storage.WriteBatch.Mutation;
+import dev.quorate.core.storage.WriteBatch.TableMutation;
 import dev.quorate.server.system.Daemons;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -64,7 +64,7 @@ final class Flusher {
 
         record MarkSeveralLoops(CompletableFuture<Void> done) implements Task {}
 
-        record CloseCleanly(long lastLsn, List<Mutation> changes) implements Task {}
+        record CloseCleanly(long lastLsn, List<TableMutation> changes) implements Task {}
     }
 
     /** Events of the flusher, on its own thread. */
@@ -127,7 +127,7 @@ final class Flusher {
     }
 
     /** After every table: stores the changes, and that the checkpoint covers all that was ever appended. The stage completes on the flusher's thread. */
-    CompletionStage<Void> closeCleanly(long lastLsn, List<Mutation> changes) {
+    CompletionStage<Void> closeCleanly(long lastLsn, List<TableMutation> changes) {
         queue.add(new Task.CloseCleanly(lastLsn, changes));
         return closed;
     }
@@ -173,7 +173,7 @@ final class Flusher {
     private void flushNow(List<MemoryTable> frozen, long checkpoint) throws IOException, InterruptedException {
         FlushPlan plan = FlushPlan.of(frozen);
         while (!halted) {
-            List<Mutation> changes = plan.next();
+            List<TableMutation> changes = plan.next();
             boolean last = !plan.hasNext();
             long startNanos = System.nanoTime();
             write(changes, last ? checkpoint : null);
@@ -196,7 +196,7 @@ final class Flusher {
         FlushPlan plan = FlushPlan.of(List.of(table));
         try {
             do {
-                List<Mutation> changes = plan.next();
+                List<TableMutation> changes = plan.next();
                 write(changes, plan.hasNext() ? null : table.lastLsn());
             } while (plan.hasNext());
         } catch (InterruptedException stopped) {
@@ -223,7 +223,8 @@ final class Flusher {
     }
 
     /** In as many transactions as there is room for. Additions stay with the checkpoint, as in {@link FlushPlan}. */
-    private void write(List<Mutation> changes, @Nullable Long checkpoint) throws IOException, InterruptedException {
+    private void write(List<TableMutation> changes, @Nullable Long checkpoint)
+            throws IOException, InterruptedException {
         int divisible = (int)
                 changes.stream().filter(change -> !change.table().combining()).count();
         int most = Math.max(1, changes.size());
@@ -231,7 +232,7 @@ final class Flusher {
         boolean done = false;
         while (!done) {
             int to = from + most >= divisible ? changes.size() : from + most;
-            List<Mutation> part = changes.subList(from, to);
+            List<TableMutation> part = changes.subList(from, to);
             boolean last = to == changes.size();
             @Nullable Exception full = tryOnce(() -> tables.commit(part, last ? checkpoint : null));
             if (full == null) {
@@ -367,10 +368,10 @@ final class Flusher {
      */
     static final class FlushPlan {
         private final List<MemoryTable> frozen;
-        private final Iterator<Iterator<Mutation>> tables;
+        private final Iterator<Iterator<TableMutation>> tables;
         private final long transactionBytes;
         private final int transactionEntries;
-        private Iterator<Mutation> changes = Collections.emptyIterator();
+        private Iterator<TableMutation> changes = Collections.emptyIterator();
 
         FlushPlan(List<MemoryTable> frozen, long transactionBytes, int transactionEntries) {
             this.frozen = frozen;
@@ -393,11 +394,11 @@ final class Flusher {
             return changes.hasNext();
         }
 
-        List<Mutation> next() {
-            List<Mutation> transaction = new ArrayList<>();
+        List<TableMutation> next() {
+            List<TableMutation> transaction = new ArrayList<>();
             long bytes = 0;
             while (bytes < transactionBytes && transaction.size() < transactionEntries && hasNext()) {
-                Mutation change = changes.next();
+                TableMutation change = changes.next();
                 transaction.add(change);
                 bytes += MemoryTable.payloadBytes(change);
             }

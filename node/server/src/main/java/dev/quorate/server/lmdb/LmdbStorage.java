@@ -8,7 +8,7 @@ import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.StorageFailedException;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
-import dev.quorate.core.storage.WriteBatch.Mutation;
+import dev.quorate.core.storage.WriteBatch.TableMutation;
 import dev.quorate.server.log.CommitLog;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.log.DiskLogFiles;
@@ -213,7 +213,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
                             ? null
                             : page.entries().get(0).value());
         }
-        @Nullable Mutation change = memory.get(table, key);
+        @Nullable TableMutation change = memory.get(table, key);
         if (change != null) {
             return CompletableFuture.completedFuture(change.value());
         }
@@ -222,7 +222,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
         }
         // What is not in memory now, LMDB has: tables are dropped after their commit, and the reader begins later.
         return reads.getFromPool(table, key).thenApply(value -> {
-            @Nullable Mutation newer = memory.get(table, key);
+            @Nullable TableMutation newer = memory.get(table, key);
             return newer == null ? value : newer.value();
         });
     }
@@ -390,7 +390,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
         return appender.barrier();
     }
 
-    private CompletionStage<List<Mutation>> lastChanges(Function<List<Entry>, WriteBatch> forOneLoop) {
+    private CompletionStage<List<TableMutation>> lastChanges(Function<List<Entry>, WriteBatch> forOneLoop) {
         if (!shared.tables.hasSeveralLoops()) {
             return CompletableFuture.completedFuture(List.of());
         }

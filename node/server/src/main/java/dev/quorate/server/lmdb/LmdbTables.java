@@ -8,7 +8,7 @@ import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Storage.Entry;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
-import dev.quorate.core.storage.WriteBatch.Mutation;
+import dev.quorate.core.storage.WriteBatch.TableMutation;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.system.DamageAdvice;
@@ -230,21 +230,22 @@ final class LmdbTables {
     }
 
     /** One transaction. {@code checkpoint} is stored with it unless null. */
-    void commit(List<Mutation> changes, @Nullable Long checkpoint) throws IOException {
+    void commit(List<TableMutation> changes, @Nullable Long checkpoint) throws IOException {
         commit(changes, checkpoint, false);
     }
 
     /** The last transaction: the log holds nothing that these tables do not. */
-    void commitClosedCleanly(List<Mutation> changes, long checkpoint) throws IOException {
+    void commitClosedCleanly(List<TableMutation> changes, long checkpoint) throws IOException {
         commit(changes, checkpoint, true);
     }
 
-    private void commit(List<Mutation> changes, @Nullable Long checkpoint, boolean closedCleanly) throws IOException {
+    private void commit(List<TableMutation> changes, @Nullable Long checkpoint, boolean closedCleanly)
+            throws IOException {
         writes.enter();
         try {
             growFile(changes);
             try (Txn<ByteBuffer> txn = env.txnWrite()) {
-                for (Mutation change : changes) {
+                for (TableMutation change : changes) {
                     write(txn, change);
                 }
                 if (checkpoint != null) {
@@ -261,7 +262,7 @@ final class LmdbTables {
         }
     }
 
-    private void write(Txn<ByteBuffer> txn, Mutation change) {
+    private void write(Txn<ByteBuffer> txn, TableMutation change) {
         Dbi<ByteBuffer> database = database(change.table());
         keyBuffer(change.key());
         Bytes bytes = change.value();
@@ -296,10 +297,10 @@ final class LmdbTables {
      * Extends the file, sparsely, beyond what the next transaction can use. LMDB does not write pages that a transaction allocated and freed
      * again, so the last page in use may lie beyond the end of the file; then a sound file would look truncated.
      */
-    private void growFile(List<Mutation> changes) throws IOException {
+    private void growFile(List<TableMutation> changes) throws IOException {
         long scattered = 0;
         long bytes = 0;
-        for (Mutation change : changes) {
+        for (TableMutation change : changes) {
             // Leaves are small and few: all of them fill fewer pages than are added in any case.
             scattered += change.table().combining() ? 0 : 1;
             bytes += MemoryTable.payloadBytes(change);

@@ -6,7 +6,7 @@ import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.storage.Storage.KeyRange;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
-import dev.quorate.core.storage.WriteBatch.Mutation;
+import dev.quorate.core.storage.WriteBatch.TableMutation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -69,7 +69,7 @@ final class MemoryTable {
     }
 
     void apply(long lsn, WriteBatch batch) {
-        for (Mutation change : batch.changes()) {
+        for (TableMutation change : batch.changes()) {
             Bytes value = change.value();
             if (change.table().combining() && value != null) {
                 LeafDelta delta = LeafDelta.of(change.key(), value);
@@ -87,14 +87,14 @@ final class MemoryTable {
         frozen = true;
     }
 
-    static long payloadBytes(Mutation change) {
+    static long payloadBytes(TableMutation change) {
         Bytes value = change.value();
         return (long) change.key().length() + (value == null ? 0 : value.length());
     }
 
     /** Null when this table knows nothing of the key; a change without a value says that it was deleted. Not of a combining table. */
     @Nullable
-    Mutation get(Table table, Bytes key) {
+    TableMutation get(Table table, Bytes key) {
         return tables.get(table.ordinal()).get(key);
     }
 
@@ -102,14 +102,14 @@ final class MemoryTable {
      * In key order; of a combining table, what this generation added. While the table is not frozen, the iterator is good until the next
      * change.
      */
-    Iterator<Mutation> range(Table table, KeyRange range) {
+    Iterator<TableMutation> range(Table table, KeyRange range) {
         if (table.combining()) {
-            List<Mutation> deltas = new ArrayList<>();
+            List<TableMutation> deltas = new ArrayList<>();
             leaves.visit(0, LeafSums.LEAVES, (leaf, xor, count) -> {
                 LeafDelta delta = new LeafDelta(leaf, xor, count);
                 Bytes key = delta.key();
                 if (range.contains(key)) {
-                    deltas.add(new Mutation(table, key, delta.value()));
+                    deltas.add(new TableMutation(table, key, delta.value()));
                 }
             });
             return deltas.iterator();

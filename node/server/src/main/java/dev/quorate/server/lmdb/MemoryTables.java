@@ -4,7 +4,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
-import dev.quorate.core.storage.WriteBatch.Mutation;
+import dev.quorate.core.storage.WriteBatch.TableMutation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -77,8 +77,8 @@ final class MemoryTables {
 
     /** Null when none of them knows the key. */
     @Nullable
-    Mutation get(Table table, Bytes key) {
-        @Nullable Mutation change = active.get(table, key);
+    TableMutation get(Table table, Bytes key) {
+        @Nullable TableMutation change = active.get(table, key);
         if (change != null || frozen.isEmpty()) {
             return change;
         }

@@ -3,7 +3,7 @@ package dev.quorate.server.lmdb;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.Storage.KeyRange;
 import dev.quorate.core.storage.Table;
-import dev.quorate.core.storage.WriteBatch.Mutation;
+import dev.quorate.core.storage.WriteBatch.TableMutation;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -112,7 +112,7 @@ final class NewestChanges {
         return bytes;
     }
 
-    void put(Mutation change) {
+    void put(TableMutation change) {
         byte[] key = change.key().unsafeArray();
         Bytes value = change.value();
         int length = value == null ? 0 : value.length();
@@ -151,22 +151,22 @@ final class NewestChanges {
 
     /** Null when nothing was ever put under the key; a change without a value says that it was deleted. */
     @Nullable
-    Mutation get(Bytes key) {
+    TableMutation get(Bytes key) {
         if (size == 0) {
             return null;
         }
         byte[] array = key.unsafeArray();
         long found = index[placeOf(array, hash(array, 0, array.length))];
-        return found == 0 ? null : new Mutation(table, key, valueOf(addressIn(found)));
+        return found == 0 ? null : new TableMutation(table, key, valueOf(addressIn(found)));
     }
 
     /** In key order. With {@code frozen} any number of threads may iterate; without, it is good until the next put. */
-    Iterator<Mutation> range(KeyRange range, boolean frozen) {
+    Iterator<TableMutation> range(KeyRange range, boolean frozen) {
         return new Range(range, frozen);
     }
 
-    private Mutation changeOf(long address) {
-        return new Mutation(table, Bytes.owning(keyOf(address)), valueOf(address));
+    private TableMutation changeOf(long address) {
+        return new TableMutation(table, Bytes.owning(keyOf(address)), valueOf(address));
     }
 
     private byte[] keyOf(long address) {
@@ -313,7 +313,7 @@ final class NewestChanges {
         return Arrays.compareUnsigned(chunk, at + KEY_AT, at + KEY_AT + keyLength(chunk, at), key, 0, key.length);
     }
 
-    private final class Range implements Iterator<Mutation> {
+    private final class Range implements Iterator<TableMutation> {
         private final @Nullable Bytes endExclusive;
         private final PrimitiveIterator.OfLong addresses;
         private long next = NONE;
@@ -337,11 +337,11 @@ final class NewestChanges {
         }
 
         @Override
-        public Mutation next() {
+        public TableMutation next() {
             if (!hasNext()) {
                 throw new NoSuchElementException();
             }
-            Mutation change = changeOf(next);
+            TableMutation change = changeOf(next);
             advance();
             return change;
         }

@@ -7,7 +7,7 @@ import dev.quorate.core.storage.Storage.KeyRange;
 import dev.quorate.core.storage.Storage.Page;
 import dev.quorate.core.storage.Storage.ScanBudget;
 import dev.quorate.core.storage.Table;
-import dev.quorate.core.storage.WriteBatch.Mutation;
+import dev.quorate.core.storage.WriteBatch.TableMutation;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -36,10 +36,10 @@ final class ScanMerge {
     }
 
     private final Table table;
-    private final List<Peeking<Mutation>> newestFirst;
+    private final List<Peeking<TableMutation>> newestFirst;
     private final Peeking<Entry> onDisk;
 
-    private ScanMerge(Table table, List<Peeking<Mutation>> newestFirst, Peeking<Entry> onDisk) {
+    private ScanMerge(Table table, List<Peeking<TableMutation>> newestFirst, Peeking<Entry> onDisk) {
         this.table = table;
         this.newestFirst = newestFirst;
         this.onDisk = onDisk;
@@ -48,7 +48,7 @@ final class ScanMerge {
     /** The range is not empty. */
     static Page page(
             List<MemoryTable> newestFirst, Table table, KeyRange range, ScanBudget budget, LmdbReader.Found found) {
-        List<Peeking<Mutation>> inMemory = newestFirst.stream()
+        List<Peeking<TableMutation>> inMemory = newestFirst.stream()
                 // What LMDB has from a table already must not be added to it again.
                 .filter(each -> !table.combining() || each.lastLsn() > found.checkpoint())
                 .map(each -> new Peeking<>(each.range(table, range)))
@@ -85,8 +85,8 @@ final class ScanMerge {
     private @Nullable Bytes smallestKey() {
         @Nullable Entry entry = onDisk.head();
         @Nullable Bytes smallest = entry == null ? null : entry.key();
-        for (Peeking<Mutation> each : newestFirst) {
-            @Nullable Mutation change = each.head();
+        for (Peeking<TableMutation> each : newestFirst) {
+            @Nullable TableMutation change = each.head();
             if (change != null && (smallest == null || change.key().compareTo(smallest) < 0)) {
                 smallest = change.key();
             }
@@ -103,7 +103,7 @@ final class ScanMerge {
             onDisk.advance();
         }
         for (int age = newestFirst.size() - 1; age >= 0; age--) {
-            @Nullable Mutation change = newestFirst.get(age).head();
+            @Nullable TableMutation change = newestFirst.get(age).head();
             if (change != null && change.key().equals(key)) {
                 Bytes newer = change.value();
                 if (!table.combining()) {

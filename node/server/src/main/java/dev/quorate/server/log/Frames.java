@@ -64,7 +64,7 @@ final class Frames {
 
     static long encodedBytes(WriteBatch batch) {
         long bytes = BATCH_OVERHEAD;
-        for (WriteBatch.Mutation change : batch.changes()) {
+        for (WriteBatch.TableMutation change : batch.changes()) {
             Bytes value = change.value();
             bytes += CHANGE_OVERHEAD + change.key().length() + (value == null ? 0 : value.length());
         }
@@ -73,7 +73,7 @@ final class Frames {
 
     static void putBatch(ByteBuffer target, WriteBatch batch) {
         target.putInt(batch.changes().size());
-        for (WriteBatch.Mutation change : batch.changes()) {
+        for (WriteBatch.TableMutation change : batch.changes()) {
             Bytes value = change.value();
             target.put((byte) change.table().id());
             target.putShort((short) change.key().length());

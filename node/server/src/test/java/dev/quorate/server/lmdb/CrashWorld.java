@@ -7,7 +7,7 @@ import dev.quorate.core.storage.Storage.KeyRange;
 import dev.quorate.core.storage.Storage.ScanBudget;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
-import dev.quorate.core.storage.WriteBatch.Mutation;
+import dev.quorate.core.storage.WriteBatch.TableMutation;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.log.ManualLog;
 import dev.quorate.server.log.RecordingLogFiles;
@@ -186,7 +186,7 @@ final class CrashWorld implements AutoCloseable {
         if (flush == null) {
             flush = new Flusher.FlushPlan(List.of(table), 1 << 20, FLUSH_ENTRIES);
         }
-        List<Mutation> changes = flush.next();
+        List<TableMutation> changes = flush.next();
         boolean last = !flush.hasNext();
         if (mistakes.contains(Mistake.LEAVES_FIRST)) {
             changes.removeIf(change -> change.table().combining());
@@ -297,7 +297,7 @@ final class CrashWorld implements AutoCloseable {
         for (Table table : Table.values()) {
             Map<Bytes, Bytes> entries = new TreeMap<>();
             for (WriteBatch batch : batches) {
-                for (Mutation change : batch.changes()) {
+                for (TableMutation change : batch.changes()) {
                     Bytes value = change.value();
                     if (change.table() != table) {
                         continue;

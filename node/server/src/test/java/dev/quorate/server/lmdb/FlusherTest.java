@@ -7,7 +7,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.LeafDelta;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
-import dev.quorate.core.storage.WriteBatch.Mutation;
+import dev.quorate.core.storage.WriteBatch.TableMutation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,9 +35,9 @@ class FlusherTest {
         table.apply(1, batch.andDelete(Table.META, Bytes.utf8("gone")));
         table.freeze();
         Flusher.FlushPlan plan = new Flusher.FlushPlan(List.of(table), 1000, 8);
-        List<Mutation> all = new ArrayList<>();
+        List<TableMutation> all = new ArrayList<>();
         while (plan.hasNext()) {
-            List<Mutation> transaction = plan.next();
+            List<TableMutation> transaction = plan.next();
             assertThat(transaction).hasSizeBetween(1, 8);
             all.addAll(transaction);
         }
@@ -57,15 +57,15 @@ class FlusherTest {
         }
         table.freeze();
         Flusher.FlushPlan plan = new Flusher.FlushPlan(List.of(table), 1000, 8);
-        List<Mutation> transaction = List.of();
+        List<TableMutation> transaction = List.of();
         while (plan.hasNext()) {
             assertThat(transaction).noneMatch(change -> change.table() == Table.MERKLE);
             transaction = plan.next();
         }
         assertThat(transaction.stream().filter(change -> change.table() == Table.MERKLE))
                 .containsExactly(
-                        new Mutation(Table.MERKLE, LeafDelta.keyOf(0), new LeafDelta(0, 0x55555, 10).value()),
-                        new Mutation(Table.MERKLE, LeafDelta.keyOf(1), new LeafDelta(1, 0xaaaaa, 10).value()));
+                        new TableMutation(Table.MERKLE, LeafDelta.keyOf(0), new LeafDelta(0, 0x55555, 10).value()),
+                        new TableMutation(Table.MERKLE, LeafDelta.keyOf(1), new LeafDelta(1, 0xaaaaa, 10).value()));
     }
 
     /** Nothing but additions is a table too: the plan is not empty. */
@@ -103,7 +103,7 @@ class FlusherTest {
         tables.startRun(1);
         tables.setAside(MIB);
         fill(tables, 900);
-        List<Mutation> large = puts("large", 50, 10_000);
+        List<TableMutation> large = puts("large", 50, 10_000);
         assertThatThrownBy(() -> tables.commit(large, null)).isInstanceOf(Env.MapFullException.class);
         tables.giveBack(MIB);
         tables.commit(large, null);
@@ -115,12 +115,12 @@ class FlusherTest {
     void scatteredRoomOfDeletionsCanBeSetAside() throws IOException {
         LmdbTables tables = LmdbTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.AUTO);
         tables.startRun(1);
-        List<Mutation> filled = fill(tables, 3000);
+        List<TableMutation> filled = fill(tables, 3000);
         WriteBatch everySecond = new WriteBatch();
         for (int i = 0; i < filled.size(); i += 2) {
             everySecond.andDelete(Table.DATA, filled.get(i).key());
         }
-        for (Mutation deletion : everySecond.changes()) {
+        for (TableMutation deletion : everySecond.changes()) {
             tables.commit(List.of(deletion), null);
         }
         tables.setAside(MIB);
@@ -135,12 +135,12 @@ class FlusherTest {
     }
 
     /** Until not even the smallest transaction fits; returns what did. */
-    private static List<Mutation> fill(LmdbTables tables, int valueBytes) throws IOException {
-        List<Mutation> written = new ArrayList<>();
+    private static List<TableMutation> fill(LmdbTables tables, int valueBytes) throws IOException {
+        List<TableMutation> written = new ArrayList<>();
         for (int entries = 64; entries > 0; entries /= 8) {
             try {
                 while (true) {
-                    List<Mutation> more = puts("filled" + written.size(), entries, valueBytes);
+                    List<TableMutation> more = puts("filled" + written.size(), entries, valueBytes);
                     tables.commit(more, null);
                     written.addAll(more);
                 }
@@ -151,7 +151,7 @@ class FlusherTest {
         return written;
     }
 
-    private static List<Mutation> puts(String name, int entries, int valueBytes) {
+    private static List<TableMutation> puts(String name, int entries, int valueBytes) {
         WriteBatch batch = new WriteBatch();
         for (int i = 0; i < entries; i++) {
             batch.andPut(Table.DATA, Bytes.utf8(name + "-" + i), Bytes.owning(new byte[valueBytes]));

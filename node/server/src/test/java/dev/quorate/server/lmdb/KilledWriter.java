@@ -66,7 +66,7 @@ public final class KilledWriter {
     static Map<Bytes, Bytes> replay(long last) {
         Map<Bytes, Bytes> state = new TreeMap<>();
         for (long number = 1; number <= last; number++) {
-            for (WriteBatch.Mutation change : batch(number).changes()) {
+            for (WriteBatch.TableMutation change : batch(number).changes()) {
                 Bytes value = change.value();
                 if (change.table() == Table.DATA && value == null) {
                     state.remove(change.key());

@@ -9,7 +9,7 @@ import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.storage.Storage.KeyRange;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
-import dev.quorate.core.storage.WriteBatch.Mutation;
+import dev.quorate.core.storage.WriteBatch.TableMutation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -38,7 +38,7 @@ class MemoryTableTest {
     }
 
     private static void checkGeneration(MemoryTable table, Table of, SplittableRandom random) {
-        NavigableMap<Bytes, Mutation> expected = new TreeMap<>();
+        NavigableMap<Bytes, TableMutation> expected = new TreeMap<>();
         for (int step = 1; step <= 100; step++) {
             Bytes key = anyKey(of, random);
             WriteBatch batch = random.nextInt(5) == 0
@@ -80,11 +80,11 @@ class MemoryTableTest {
     }
 
     private static void checkRange(
-            MemoryTable table, Table of, NavigableMap<Bytes, Mutation> expected, SplittableRandom random) {
+            MemoryTable table, Table of, NavigableMap<Bytes, TableMutation> expected, SplittableRandom random) {
         Bytes from = random.nextInt(4) == 0 ? Bytes.EMPTY : anyKey(of, random);
         @Nullable Bytes end = random.nextInt(4) == 0 ? null : anyKey(of, random);
         KeyRange range = new KeyRange(from, end);
-        List<Mutation> found = new ArrayList<>();
+        List<TableMutation> found = new ArrayList<>();
         table.range(of, range).forEachRemaining(found::add);
         assertThat(found)
                 .isEqualTo(expected.values().stream()

@@ -77,7 +77,7 @@ final class LevelWitness {
         if (ring.isActive(machine)) {
             supports(machine, ring.latest());
         }
-        for (WriteBatch.Mutation change : batch.changes()) {
+        for (WriteBatch.TableMutation change : batch.changes()) {
             if (ring.latest().level() == Feature.FIRST_LEVEL && !FIRST_TABLES.contains(change.table())) {
                 violated("n" + machine + " wrote to table " + change.table() + " at the first level");
             }

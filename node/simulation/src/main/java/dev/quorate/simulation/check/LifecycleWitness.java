@@ -45,7 +45,7 @@ final class LifecycleWitness {
     }
 
     void committing(SimCluster cluster, SimProcess process, WriteBatch batch) {
-        for (WriteBatch.Mutation change : batch.changes()) {
+        for (WriteBatch.TableMutation change : batch.changes()) {
             if (change.table() != Table.DATA) {
                 continue;
             }

@@ -36,7 +36,7 @@ final class LoopWitness {
 
     void committing(WriteBatch batch) {
         ShardRange range = process.shard().replica().range();
-        for (WriteBatch.Mutation change : batch.changes()) {
+        for (WriteBatch.TableMutation change : batch.changes()) {
             if (change.table() == Table.DATA && !range.contains(KeyHash.fromBytes(change.key()))) {
                 violated("C1", "writes a record of another loop");
             }

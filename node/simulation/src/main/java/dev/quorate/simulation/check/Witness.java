@@ -148,7 +148,7 @@ final class Witness {
 
     /** Called before the batch becomes visible on that machine. */
     void committing(SimProcess process, WriteBatch batch) {
-        for (WriteBatch.Mutation change : batch.changes()) {
+        for (WriteBatch.TableMutation change : batch.changes()) {
             if (change.table() == Table.DATA) {
                 recordsWritten++;
                 committing(process, change);
@@ -156,7 +156,7 @@ final class Witness {
         }
     }
 
-    private void committing(SimProcess process, WriteBatch.Mutation change) {
+    private void committing(SimProcess process, WriteBatch.TableMutation change) {
         Machine machine = machines[process.machine()];
         Bytes at = change.key();
         StoredRecord before = machine.held.get(at);

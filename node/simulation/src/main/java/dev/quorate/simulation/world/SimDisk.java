@@ -49,7 +49,7 @@ public final class SimDisk {
         lsn = lastLsn;
     }
 
-    static void change(TreeMap<Bytes, Bytes> table, WriteBatch.Mutation change) {
+    static void change(TreeMap<Bytes, Bytes> table, WriteBatch.TableMutation change) {
         Bytes value = change.value();
         if (value != null && change.table().combining()) {
             value = LeafDelta.combine(table.get(change.key()), value);

@@ -155,7 +155,7 @@ public final class SimStorage implements Storage {
     public CompletionStage<Durable> commit(WriteBatch batch) {
         watcher.committing(batch);
         boolean wasFull = isFull();
-        for (WriteBatch.Mutation change : batch.changes()) {
+        for (WriteBatch.TableMutation change : batch.changes()) {
             held -= recordBytes(change);
             SimDisk.change(visible(change.table()), change);
             held += recordBytes(change);
@@ -176,7 +176,7 @@ public final class SimStorage implements Storage {
         return entry.committed;
     }
 
-    private int recordBytes(WriteBatch.Mutation change) {
+    private int recordBytes(WriteBatch.TableMutation change) {
         Bytes value = change.table() == Table.DATA ? stored(change.key()) : null;
         return value == null ? 0 : value.length();
     }
@@ -280,7 +280,7 @@ public final class SimStorage implements Storage {
 
     private static long bytesOf(WriteBatch batch) {
         long bytes = 0;
-        for (WriteBatch.Mutation change : batch.changes()) {
+        for (WriteBatch.TableMutation change : batch.changes()) {
             Bytes value = change.value();
             bytes += value == null ? 0 : value.length();
         }

@@ -156,7 +156,7 @@ public final class TestStorage implements Storage {
     private void checkAllowed(WriteBatch batch) {
         Check.state(refusal == null, "committed in spite of a refusal: %s", batch.changes());
         long bytes = 0;
-        for (WriteBatch.Mutation change : batch.changes()) {
+        for (WriteBatch.TableMutation change : batch.changes()) {
             bytes += change.key().length()
                     + (change.value() == null ? 0 : change.value().length());
         }

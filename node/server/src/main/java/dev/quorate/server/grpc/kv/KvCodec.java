@@ -283,7 +283,8 @@ public final class KvCodec {
         return switch (sibling.kind()) {
             case VALUE -> message.setValue(ProtoValues.wrap(sibling.value())).build();
             case TOMBSTONE -> message.build();
-            case COMPRESSED -> throw new IllegalArgumentException(sibling.dot() + " is still compressed");
+            case COMPRESSED, REGISTER, COUNTER ->
+                throw new IllegalArgumentException(sibling.dot() + " is still in its stored form");
         };
     }
 
