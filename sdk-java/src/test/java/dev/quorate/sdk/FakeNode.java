@@ -411,7 +411,7 @@ final class FakeNode {
                         operation.getDelete().getKey(),
                         operation.getDelete().getContext(),
                         operation.getDelete().getOptions());
-            case OP_NOT_SET -> throw new IllegalArgumentException("an operation without a kind");
+            case INCREMENT, UPDATE_SET, OP_NOT_SET -> throw new IllegalArgumentException("not faked");
         };
         received.add(request);
         operations.add(operation);
@@ -438,7 +438,7 @@ final class FakeNode {
             case GET -> outcome.setGet(get(operation.getGet()));
             case PUT -> put(operation.getPut(), outcome);
             case DELETE -> delete(operation.getDelete(), outcome);
-            case OP_NOT_SET -> throw new IllegalArgumentException("an operation without a kind");
+            case INCREMENT, UPDATE_SET, OP_NOT_SET -> throw new IllegalArgumentException("not faked");
         }
         if (chosen instanceof Reaction.ServeInSilence) {
             return Optional.empty();
