@@ -61,10 +61,6 @@ final class Load implements AutoCloseable {
     /** Enough that a client has asked most nodes. */
     private static final int STEPS_TO_CONNECT = 5;
 
-    private static final ReadOptions READ = ReadOptions.DEFAULT.withR(QUORUM);
-    private static final WriteOptions WRITE = WriteOptions.DEFAULT.withW(QUORUM);
-    private static final WriteOptions BLIND_WRITE = WRITE.withCarryContext(false);
-
     /** A request that had no answer. */
     record Failed(long atNanos, String request, QuorateException failure) {}
 
@@ -89,9 +85,15 @@ final class Load implements AutoCloseable {
 
     private final AtomicInteger connected = new AtomicInteger();
     private final AtomicInteger reconnected = new AtomicInteger();
+    private final ReadOptions reads;
+    private final WriteOptions writes;
+    private final WriteOptions blindWrites;
     private volatile UnaryOperator<QuorateClient.Builder> credentials;
 
-    private Load(UnaryOperator<QuorateClient.Builder> credentials) {
+    private Load(UnaryOperator<QuorateClient.Builder> credentials, ReadOptions reads, WriteOptions writes) {
+        this.reads = reads;
+        this.writes = writes;
+        this.blindWrites = writes.withCarryContext(false);
         this.credentials = credentials;
     }
 
@@ -106,7 +108,25 @@ final class Load implements AutoCloseable {
             int clients,
             Duration timeout,
             long seed) {
-        Load load = new Load(credentials);
+        return start(
+                new Load(credentials, ReadOptions.DEFAULT.withR(QUORUM), WriteOptions.DEFAULT.withW(QUORUM)),
+                seeds,
+                clients,
+                timeout,
+                seed);
+    }
+
+    /** The same with the bucket's R and W, for a cluster whose replicas grow. Every strict read must meet every strict write. */
+    static Load startWithDefaults(Cluster cluster, int clients, Duration timeout, long seed) {
+        return start(
+                new Load(cluster::authorize, ReadOptions.DEFAULT, WriteOptions.DEFAULT),
+                List.of(cluster.seeds()),
+                clients,
+                timeout,
+                seed);
+    }
+
+    private static Load start(Load load, List<String> seeds, int clients, Duration timeout, long seed) {
         try {
             for (int i = 0; i < clients; i++) {
                 String first = seeds.get(i % seeds.size());
@@ -261,12 +281,16 @@ final class Load implements AutoCloseable {
 
     private static void acknowledged(Write write, Report report) {
         // First, because other clients look at the write as soon as it counts as acknowledged.
-        write.acknowledgedByOwners(report.primaries());
+        write.acknowledgedByOwners(owners(report));
         // An answer without this flag may be that of a retry, whose first attempt may have written twice.
         if (report.overwrote()) {
             write.reported(true, report.rewritten());
         }
         write.acknowledged(System.nanoTime(), report.nodes());
+    }
+
+    private static int owners(Report report) {
+        return report.strict() ? QUORUM : report.primaries();
     }
 
     private static List<String> valuesOf(Versioned<String> answer) {
@@ -346,11 +370,11 @@ final class Load implements AutoCloseable {
 
         private Known read(String key) {
             long invoked = System.nanoTime();
-            Versioned<String> answer = values.get(key, READ);
+            Versioned<String> answer = values.get(key, reads);
             List<String> found = valuesOf(answer);
             mostSiblings.accumulateAndGet(found.size(), Math::max);
             // A fallback need not have the writes that owners acknowledged.
-            int owners = Math.min(QUORUM, answer.report().primaries());
+            int owners = owners(answer.report());
             return new Known(
                     answer,
                     history.read(key, name, owners, invoked, System.nanoTime(), false, found)
@@ -379,11 +403,11 @@ final class Load implements AutoCloseable {
         private Versioned<String> send(String key, String value, Known known, boolean delete) {
             byte[] bytes = Codec.utf8().encode(key);
             if (delete) {
-                return known == null ? values.delete(bytes, BLIND_WRITE) : values.delete(bytes, known.answer(), WRITE);
+                return known == null ? values.delete(bytes, blindWrites) : values.delete(bytes, known.answer(), writes);
             }
             return known == null
-                    ? values.put(bytes, value, BLIND_WRITE)
-                    : values.put(bytes, known.answer().with(value), WRITE);
+                    ? values.put(bytes, value, blindWrites)
+                    : values.put(bytes, known.answer().with(value), writes);
         }
 
         private void add(String key) {
@@ -397,8 +421,8 @@ final class Load implements AutoCloseable {
                             more.add(element);
                             return more;
                         },
-                        READ,
-                        WRITE);
+                        reads,
+                        writes);
                 added.add(element);
             } catch (QuorateException failure) {
                 if (!failure.outcomeUnknown()) {
@@ -437,7 +461,7 @@ final class Load implements AutoCloseable {
             }
             Write first = history.invoke(new Intent(fresh.name(), name, false, null, QUORUM, true), System.nanoTime());
             attempt("put " + fresh.name(), () -> {
-                Versioned<String> answer = values.put(Codec.utf8().encode(fresh.name()), first.value(), BLIND_WRITE);
+                Versioned<String> answer = values.put(Codec.utf8().encode(fresh.name()), first.value(), blindWrites);
                 acknowledged(first, answer.report());
                 historyKeys.add(fresh.name());
                 keys.compareAndSet(slot, used, fresh);

@@ -21,6 +21,9 @@ final class PlanCheck {
         if (plan.getPlanId().isEmpty()) {
             return Optional.of("the changes were made meanwhile");
         }
+        if (plan.hasGrowth()) {
+            return Optional.of("more replicas were staged meanwhile");
+        }
         for (StagedChange change : plan.getChangesList()) {
             // Joins are judged below, because those of nodes that are DOWN stay staged without effect.
             if (!change.hasJoin() && !asked.contains(change)) {

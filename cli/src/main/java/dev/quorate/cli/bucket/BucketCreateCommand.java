@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Defaults: R and W are majorities of N, reads are strict, writes are sloppy, blind writes"
-                    + " overwrite-seen, read repair is async, values do not expire. --id, --n and --longest-life"
+                    + " overwrite-seen, read repair is async, values do not expire. --n can only be raised, and --id and --longest-life"
                     + " cannot be changed later. Succeeds also if the bucket exists with exactly these settings.",
             "",
             "Examples:",

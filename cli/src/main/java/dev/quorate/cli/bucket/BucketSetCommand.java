@@ -1,15 +1,17 @@
 package dev.quorate.cli.bucket;
 
 import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.cluster.StageReplicasCommand;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.BucketSettings;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Makes the change in any case, and warns if reads no longer overlap with writes. */
@@ -20,15 +22,23 @@ import picocli.CommandLine.Parameters;
             "",
             "Nodes apply the change within seconds. --ttl does not change values that exist. To lower R"
                     + " without missing older writes: raise W, run 'kvctl repair start --wait', then lower R. For"
-                    + " another N or longest life, create a bucket and use 'kvctl bucket copy'.",
+                    + " a lower N or another longest life, create a bucket and use 'kvctl bucket copy'.",
             "",
             "Examples:",
             "  kvctl bucket set carts --w 3",
+            "  kvctl bucket set carts --n 3",
             "  kvctl bucket set sessions --ttl none"
         })
-final class BucketSetCommand extends KvctlCommand {
+final class BucketSetCommand extends StageReplicasCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "The bucket.")
     private String name;
+
+    @Option(
+            names = "--n",
+            paramLabel = "NUMBER",
+            description =
+                    "Stage more replicas (N), at most as many as the ring has. They take effect with 'kvctl cluster commit'.")
+    private @Nullable Integer replicas;
 
     @Mixin
     private BucketOptions settings;
@@ -36,6 +46,15 @@ final class BucketSetCommand extends KvctlCommand {
     @Override
     protected ExitCode run() {
         BucketSettings changes = settings.settings();
+        if (replicas != null) {
+            if (!changes.equals(BucketSettings.getDefaultInstance())) {
+                throw CommandFailure.usage(
+                        "--n needs a commit, and cannot be combined with other settings; nothing was changed",
+                        "raise N first, and change the other settings when that is done");
+            }
+            BucketChanges.checkName(name);
+            return stageReplicas(name, replicas);
+        }
         if (changes.equals(BucketSettings.getDefaultInstance())) {
             throw CommandFailure.usage(
                     "no setting is named; nothing was changed", "see the settings: kvctl bucket set --help");

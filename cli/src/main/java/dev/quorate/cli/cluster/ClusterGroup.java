@@ -18,6 +18,7 @@ import picocli.CommandLine.Command;
             StageCommand.Replace.class,
             StageCommand.Weight.class,
             StageCommand.Relabel.class,
+            StageReplicasCommand.RingReplicas.class,
             ClusterPlanCommand.class,
             ClusterCommitCommand.class,
             DirectChangeCommand.ClearPlan.class,

@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
                 "Found a cluster of the nodes that wait for one, or write configuration files that list its members.",
         footer = {
             "",
-            "All seeds must run. A second 'init' makes no second cluster while one seed keeps its disk. Begin with at least as many hosts as replicas: the number of replicas cannot be changed later.",
+            "All seeds must run. A second 'init' makes no second cluster while one seed keeps its disk. With fewer hosts than replicas, each key has one on each host, until 'kvctl cluster replicas' raises that.",
             "",
             "With your own authority, it also prints the token of the user 'admin'. " + WaitingNodes.LOST_TOKEN + ".",
             "",
@@ -236,10 +236,10 @@ public final class ClusterInitCommand extends KvctlCommand {
                 + cluster.getClusterId().substring(0, SHORT_ID) + "): " + counted(cluster.getNodesCount(), "node")
                 + ", " + counted(cluster.getReplicas(), "replica") + ", " + counted(cluster.getSlots(), "slot"));
         if (cluster.getReplicas() < cluster.getWantedReplicas()) {
-            say(
-                    "warning: with " + counted(cluster.getReplicas(), "host") + ", each key has "
-                            + cluster.getReplicas() + " instead of " + cluster.getWantedReplicas()
-                            + " replicas, and this cannot be changed later. To begin again, stop the nodes and empty their storage.dir");
+            say("warning: with " + counted(cluster.getReplicas(), "host") + ", each key has "
+                    + cluster.getReplicas() + " instead of " + cluster.getWantedReplicas()
+                    + " replicas. When more nodes wait to join, run: kvctl cluster replicas "
+                    + cluster.getWantedReplicas());
         }
         if (cluster.getAdminCreated()) {
             say("the token of the user 'admin' is shown once, on standard output: keep it in a file");

@@ -58,6 +58,7 @@ public final class ClusterPlanCommand extends KvctlCommand {
     private void printPlan(GetPlanResponse plan) {
         Table changes = new Table("CHANGES");
         plan.getChangesList().forEach(change -> changes.row(ClusterChanges.words(change)));
+        ReplicasText.changes(plan.getGrowth()).forEach(changes::row);
         print(changes);
         printLine("");
         Table nodes = new Table(
@@ -123,6 +124,9 @@ public final class ClusterPlanCommand extends KvctlCommand {
         json.add("pinned", Json.array(plan.getPinnedList(), ChangeJson::of));
         json.add("dropped", Json.array(plan.getDroppedList(), ChangeJson::of));
         json.add("explanation", Json.strings(plan.getExplanationList()));
+        if (plan.hasGrowth()) {
+            json.add("growth", ReplicasText.json(plan.getGrowth()));
+        }
         return json;
     }
 

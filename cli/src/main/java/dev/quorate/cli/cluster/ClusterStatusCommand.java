@@ -108,6 +108,12 @@ public final class ClusterStatusCommand extends KvctlCommand {
             json.addProperty("ringVersion", cluster.getRingVersion());
             json.addProperty("moves", cluster.getMoves());
             json.addProperty("paused", cluster.getPaused());
+            if (cluster.getStagedReplicasCount() > 0) {
+                json.add("stagedReplicas", Json.array(cluster.getStagedReplicasList(), ReplicasText::json));
+            }
+            if (cluster.hasGrowth()) {
+                json.add("growth", ReplicasText.json(cluster.getGrowth()));
+            }
             json.add("voters", Json.strings(cluster.getVotersList()));
             json.add("members", Json.array(members, ClusterStatusCommand::json));
             json.addProperty("level", Levels.of(cluster));
@@ -167,9 +173,14 @@ public final class ClusterStatusCommand extends KvctlCommand {
             collection.lines(options()).forEach(this::say);
             security.lines().forEach(this::say);
             long staged =
-                    cluster.getMembersList().stream().filter(Member::hasStaged).count();
+                    cluster.getMembersList().stream().filter(Member::hasStaged).count()
+                            + cluster.getStagedReplicasCount();
             if (staged > 0) {
                 say(staged + (staged == 1 ? " change is" : " changes are") + " staged: kvctl cluster plan");
+            }
+            if (cluster.hasGrowth()) {
+                say(ReplicasText.progress(cluster));
+                ReplicasText.changes(cluster.getGrowth()).forEach(change -> say("  " + change));
             }
             if (cluster.getMoves() > 0) {
                 say(cluster.getMoves() + (cluster.getMoves() == 1 ? " move is" : " moves are") + " left"

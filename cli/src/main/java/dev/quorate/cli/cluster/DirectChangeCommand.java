@@ -91,7 +91,8 @@ abstract class DirectChangeCommand extends KvctlCommand {
             description = "Cancel moves that have not finished. Their slots stay on their present nodes.",
             footer = {
                 "",
-                "Moves that replace a dead node cannot be cancelled: the ring already names the new owner.",
+                "Moves that replace a dead node cannot be cancelled: the ring already names the new owner."
+                        + " While replicas are being raised, --all restores their former number, unless reads use the new ones already.",
                 "",
                 "Examples:",
                 "  kvctl cluster cancel 17 18",

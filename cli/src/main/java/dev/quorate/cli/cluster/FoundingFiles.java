@@ -183,7 +183,8 @@ final class FoundingFiles {
         if (hosts < wish.replicas) {
             output.say("warning: with " + hosts + (hosts == 1 ? " host" : " hosts") + ", each key has " + hosts
                     + " instead of "
-                    + wish.replicas + " replicas, and this cannot be changed later: begin with " + wish.replicas
+                    + wish.replicas + " replicas until 'kvctl cluster replicas' raises that: begin with "
+                    + wish.replicas
                     + " hosts, or use --own-hosts for a cluster on one machine");
         }
         output.say("the files hold secrets; next: kvnode run --config "

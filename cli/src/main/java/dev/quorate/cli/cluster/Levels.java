@@ -23,6 +23,8 @@ public final class Levels {
 
     /** Autoscaling. */
     static final int SCALING = 5;
+
+    private static final int GROWTH = 6;
     /** Bucket types, and raising the replicas. */
     private static final int TYPES = 6;
 
@@ -49,6 +51,11 @@ public final class Levels {
      */
     public static void requireLifecycle(Topology topology, String feature) {
         require(LIFECYCLE, topology, feature);
+    }
+
+    /** As {@link #requireLifecycle}. */
+    static void requireGrowth(Topology topology) {
+        require(GROWTH, topology, "raising the replicas");
     }
 
     public static boolean allowUsers(Topology topology) {

@@ -32,7 +32,7 @@ public final class MoveProgress {
     }
 
     /**
-     * Returns when no move is left and no node is still leaving.
+     * Returns when no move is left, no node is still leaving, and no replicas are being raised.
      *
      * @throws CommandFailure when it takes longer than the patience, or several calls in a row get no answer
      */
@@ -57,7 +57,7 @@ public final class MoveProgress {
                     .map(Member::getId)
                     .toList();
             show(cluster, leaving);
-            if (cluster.getMoves() == 0 && leaving.isEmpty()) {
+            if (cluster.getMoves() == 0 && leaving.isEmpty() && !cluster.hasGrowth()) {
                 endLine();
                 return;
             }
@@ -66,6 +66,7 @@ public final class MoveProgress {
                 throw new CommandFailure(
                         ExitCode.DEADLINE,
                         cluster.getMoves() + " moves are left after " + DurationConverter.text(patience)
+                                + (cluster.hasGrowth() ? "; " + ReplicasText.progress(cluster) : "")
                                 + (leaving.isEmpty() ? "" : "; still leaving: " + String.join(", ", leaving)),
                         "they continue without kvctl; to watch them: kvctl cluster transfers --watch");
             }
@@ -80,6 +81,10 @@ public final class MoveProgress {
         String text = done + "/" + most + " moves";
         if (cluster.getPaused()) {
             text += ", paused: kvctl cluster resume";
+        } else if (cluster.getGrowth().getWaitsForCount() > 0) {
+            text += ", waiting for " + String.join(", ", cluster.getGrowth().getWaitsForList());
+        } else if (left == 0 && cluster.hasGrowth()) {
+            text += ", switching to the new replicas";
         } else if (left > 0 && done > 0) {
             long tookMillis = (System.nanoTime() - beganNanos) / 1_000_000;
             text += ", about " + ClusterChanges.duration(tookMillis * left / done) + " left";

@@ -60,7 +60,9 @@ record Transfers(long ringVersion, boolean paused, List<Transfer> list, SortedMa
     }
 
     private static String driver(Move move) {
-        return move.getKind() == MoveKind.MOVE_KIND_RECOVER ? move.getTo() : move.getFrom();
+        return move.getKind() == MoveKind.MOVE_KIND_RECOVER || move.getKind() == MoveKind.MOVE_KIND_GROW
+                ? move.getTo()
+                : move.getFrom();
     }
 
     private static boolean queued(Transfer transfer) {

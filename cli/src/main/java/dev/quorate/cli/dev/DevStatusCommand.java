@@ -161,7 +161,13 @@ public final class DevStatusCommand extends DevCommand {
         JsonObject json = new JsonObject();
         json.addProperty("folder", folder.root().toString());
         json.addProperty("clusterId", cluster.clusterId());
-        json.addProperty("replicas", cluster.replicas());
+        json.addProperty(
+                "replicas",
+                conditions.stream()
+                        .filter(NodeCondition::sound)
+                        .findFirst()
+                        .flatMap(serving -> new NodeProbe(folder, cluster, NodeProbe.PATIENCE).replicas(serving.node()))
+                        .orElse(cluster.replicas()));
         json.addProperty("proxied", cluster.proxy().isPresent());
         cluster.proxy()
                 .map(ClusterFile.Proxy::process)

@@ -97,6 +97,15 @@ final class NodeProbe {
         }
     }
 
+    /** The replicas of the ring, which may have been raised since the founding; empty without an answer. */
+    Optional<Integer> replicas(ClusterFile.Node node) {
+        try {
+            return Optional.of(admin(node, Stubs::getCluster).getReplicas());
+        } catch (CommandFailure silent) {
+            return Optional.empty();
+        }
+    }
+
     /** The id that the cluster has given to the node. */
     String name(ClusterFile.Node node) {
         return admin(node, Stubs::getCluster).getNode();

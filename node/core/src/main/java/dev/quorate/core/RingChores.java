@@ -12,6 +12,7 @@ import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.topology.Topology;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Reports to the voters that this node has restored a dead owner's replicas, or that it has no data left and can leave
@@ -23,7 +24,7 @@ final class RingChores {
     /** Reports under way at a time. */
     private static final int MOST_REPORTS = 256;
 
-    /** @param recovered moves in which a shard has replaced a dead owner completely */
+    /** @param recovered moves in which a shard has replaced a dead owner completely, or has copied a slot as a new owner */
     private record ShardResults(List<Move> recovered, boolean drained) {}
 
     private final NodeContext node;
@@ -54,10 +55,15 @@ final class RingChores {
             return;
         }
         underWay++;
-        shards.ask(shard -> new ShardResults(shard.replica().recovering().finished(), shard.isDrained()), results -> {
+        shards.ask(shard -> new ShardResults(finishedMoves(shard), shard.isDrained()), results -> {
             underWay--;
             report(results, leaving);
         });
+    }
+
+    private static List<Move> finishedMoves(Shard shard) {
+        return Stream.concat(shard.replica().recovering().finished().stream(), shard.transfers().grown().stream())
+                .toList();
     }
 
     private void report(List<ShardResults> results, boolean leaving) {

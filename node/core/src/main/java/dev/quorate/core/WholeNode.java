@@ -168,6 +168,7 @@ public final class WholeNode implements NodeServices {
         if (state == NodeState.STARTING) {
             state = NodeState.READY;
             membership.start();
+            topology.watchRings(this::ringOf);
             topology.start();
             topology.keepFloor(lifecycle, this::ringOf);
             topology.forgetLeftNodesAfter(LEFT_NODES_KEPT);

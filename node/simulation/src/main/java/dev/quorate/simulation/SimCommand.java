@@ -1,5 +1,6 @@
 package dev.quorate.simulation;
 
+import dev.quorate.simulation.plan.GrowthPlans;
 import dev.quorate.simulation.plan.LifecyclePlans;
 import dev.quorate.simulation.plan.LinkPlans;
 import dev.quorate.simulation.plan.Plan;
@@ -13,15 +14,33 @@ import picocli.CommandLine.Command;
 @Command(
         name = "sim",
         mixinStandardHelpOptions = true,
-        subcommands = {GossipCommand.class, SimCommand.OfLinks.class, SimCommand.OfLifecycle.class},
+        subcommands = {
+            GossipCommand.class,
+            SimCommand.OfLinks.class,
+            SimCommand.OfLifecycle.class,
+            SimCommand.OfGrowth.class
+        },
         sortOptions = false,
         description = {
             "Run simulated clusters with faults and check their guarantees.",
             "The same seed gives the same run on every machine."
         })
 public final class SimCommand extends SweepCommand {
+    /** Every so many seeds have the plan of {@code kvctl sim growth}. */
+    private static final int GROWTH_EVERY = 7;
+
+    @CommandLine.Option(
+            names = "--fixed-replicas",
+            description = "Raise the replicas in no seed (default: in every seventh).")
+    private boolean fixedReplicas;
+
     public SimCommand() {
-        super("sim", List.of());
+        super("sim", List.of("sim_growths_"));
+    }
+
+    @Override
+    String optionsFor(Plan plan) {
+        return plan.seed() % GROWTH_EVERY == 0 && !plan.first().grows() ? " --fixed-replicas" : "";
     }
 
     public static void main(String[] arguments) {
@@ -35,7 +54,33 @@ public final class SimCommand extends SweepCommand {
 
     @Override
     Plan plan(long seed, int mostLoops) {
+        if (seed % GROWTH_EVERY == 0 && !fixedReplicas) {
+            return GrowthPlans.plan(seed, mostLoops);
+        }
         return PlanGenerator.plan(seed, mostLoops);
+    }
+
+    /** {@code kvctl sim growth}. */
+    @Command(
+            name = "growth",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description =
+                    "Raise the replicas of clusters with faults in every phase, and check that no strict read misses a write.")
+    static final class OfGrowth extends SweepCommand {
+        OfGrowth() {
+            super("sim growth", List.of("sim_", "transfers_grown_total"));
+        }
+
+        @Override
+        Plan plan(long seed) {
+            return GrowthPlans.plan(seed);
+        }
+
+        @Override
+        Plan plan(long seed, int mostLoops) {
+            return GrowthPlans.plan(seed, mostLoops);
+        }
     }
 
     /** {@code kvctl sim links}. */

@@ -78,9 +78,14 @@ abstract class SweepCommand implements Callable<Integer> {
 
     abstract Plan plan(long number, int mostLoops);
 
+    /** Further options that are needed to get this plan from its seed, each after a space. */
+    String optionsFor(Plan plan) {
+        return "";
+    }
+
     /** The command that runs this plan again. */
     final String replay(Plan plan) {
-        return "./kvctl " + command + " --seed " + plan.seed() + " --loops "
+        return "./kvctl " + command + optionsFor(plan) + " --seed " + plan.seed() + " --loops "
                 + plan.first().mostLoops() + " --trace --shrink   # "
                 + plan.first().setup();
     }

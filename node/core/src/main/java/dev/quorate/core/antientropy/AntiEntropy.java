@@ -8,6 +8,7 @@ import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicaSide;
+import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.runtime.BackgroundThrottle;
@@ -111,7 +112,10 @@ public final class AntiEntropy {
             if (local.ownership().owns(slot)) {
                 for (NodeId owner : table.owners(slot)) {
                     if (!owner.equals(node.self())) {
-                        shared.computeIfAbsent(owner, none -> new ArrayList<>()).add(slot);
+                        List<Integer> slots = shared.computeIfAbsent(owner, none -> new ArrayList<>());
+                        if (!isBeingCopied(slot, owner)) {
+                            slots.add(slot);
+                        }
                     }
                 }
             }
@@ -132,6 +136,12 @@ public final class AntiEntropy {
                 }
             }
         });
+    }
+
+    /** A transfer fills a new owner, so that the operator's pause and limit apply. */
+    private boolean isBeingCopied(int slot, NodeId peer) {
+        RingState ring = node.ring().state();
+        return ring.growMove(slot, peer) != null || ring.growMove(slot, node.self()) != null;
     }
 
     /** Call once the node serves. */
@@ -182,11 +192,12 @@ public final class AntiEntropy {
      * Copies all records of a slot to the peer that receives it. Records that only the peer has come here as well.
      * Begins at once, whatever else is under way.
      *
+     * @param moveAttempt null if this node is a new owner that copies from an old one
      * @param everyKey compares every record, not only where hashes differ: this finds records that cannot be read here
      * @param done called once, unless the copy is cancelled
      */
     public SlotCopy copySlot(
-            NodeId peer, int slot, MoveAttempt moveAttempt, boolean everyKey, Consumer<SlotCopy> done) {
+            NodeId peer, int slot, @Nullable MoveAttempt moveAttempt, boolean everyKey, Consumer<SlotCopy> done) {
         SlotCopy copy = new SlotCopy(side, peer, slot, moveAttempt, everyKey, this::repairDamaged, done);
         copy.begin();
         return copy;
@@ -316,7 +327,11 @@ public final class AntiEntropy {
 
         boolean isDue() {
             long nowNanos = node.clock().nanos();
-            return reachable && exchange == null && nextAtNanos - nowNanos <= 0 && !waitsForHints(nowNanos);
+            return reachable
+                    && exchange == null
+                    && nextAtNanos - nowNanos <= 0
+                    && !waitsForHints(nowNanos)
+                    && (!shared.isEmpty() || readsWait());
         }
 
         void begin() {

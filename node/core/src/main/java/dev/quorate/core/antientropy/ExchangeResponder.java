@@ -142,6 +142,9 @@ final class ExchangeResponder {
                 // This node's record is damaged, and will be replaced by the peer's.
                 if (held != null) {
                     wanted.add(hash);
+                } else if (node.ring().state().growMove(ownership.slot(hash), from) != null) {
+                    // A new owner would take the key for absent (rules.md H2).
+                    return new PeerReply.Refused(PeerReply.Refusal.CORRUPT);
                 }
             } else if (held == null || held.digest() != local.tree().digest(hash, record.object())) {
                 if (local.lifetimes().isWithheld(record.key(), record.object())) {

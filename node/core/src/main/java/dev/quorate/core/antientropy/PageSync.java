@@ -6,6 +6,7 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.Compared.KeyedObject;
+import dev.quorate.core.peer.MoveAttempt;
 import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
@@ -123,7 +124,8 @@ final class PageSync {
         bytes += length;
         outstanding++;
         PeerRequest.Replicate push = PeerRequest.Replicate.of(key, object, PeerRequest.Cause.ANTI_ENTROPY, asOf);
-        PeerRequest request = copy == null ? push : push.within(copy.moveAttempt());
+        MoveAttempt attempt = copy == null ? null : copy.moveAttempt();
+        PeerRequest request = attempt == null ? push : push.within(attempt);
         node.peers().call(exchange.peer(), request, exchange.side.config().callTimeout(), new PeerCalls.Waiter() {
             @Override
             public void answered(PeerReply reply) {

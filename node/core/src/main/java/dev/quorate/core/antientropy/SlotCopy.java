@@ -6,6 +6,7 @@ import dev.quorate.core.runtime.Clock;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The copy of one slot to the peer that receives it: an exchange of that slot alone, without the pause for writes under
@@ -14,7 +15,7 @@ import java.util.function.IntConsumer;
  */
 public final class SlotCopy {
     private final Clock clock;
-    private final MoveAttempt moveAttempt;
+    private final @Nullable MoveAttempt moveAttempt;
     private final boolean everyKey;
     private final Exchange exchange;
     private final IntConsumer damagedLeaf;
@@ -26,7 +27,7 @@ public final class SlotCopy {
             ExchangeSide side,
             NodeId peer,
             int slot,
-            MoveAttempt moveAttempt,
+            @Nullable MoveAttempt moveAttempt,
             boolean everyKey,
             IntConsumer damagedLeaf,
             Consumer<SlotCopy> done) {
@@ -61,6 +62,7 @@ public final class SlotCopy {
         damagedLeaf.accept(leaf);
     }
 
+    @Nullable
     MoveAttempt moveAttempt() {
         return moveAttempt;
     }
@@ -82,6 +84,11 @@ public final class SlotCopy {
     /** Records sent so far. */
     public long keys() {
         return exchange.progress().pushed();
+    }
+
+    /** Records fetched so far. */
+    public long fetchedKeys() {
+        return exchange.progress().pulled();
     }
 
     /** Bytes of records sent so far. */

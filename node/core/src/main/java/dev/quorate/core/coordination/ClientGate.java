@@ -22,6 +22,7 @@ import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.replica.ValueCompression;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.ContextToken;
@@ -123,7 +124,8 @@ final class ClientGate {
                 owners("pr", get.pr(), "r", r),
                 get.mode() == null ? bucket.readMode() : get.mode(),
                 localQuorum,
-                touchSeconds);
+                touchSeconds,
+                get.r().isEmpty() ? get.consistency() : null);
     }
 
     WriteCommand check(ClientWrite write, KeyHash hash, Key key) throws RefusedException {
@@ -131,8 +133,14 @@ final class ClientGate {
         TypeChecks.check(bucket, write);
         boolean localQuorum =
                 write.consistency() == Consistency.LOCAL_QUORUM && write.w().isEmpty();
+        Growth.Raise raise = local.ownership().raiseOf(key);
+        int n = raise == null ? bucket.n() : raise.after().n();
         int w = quorum(
-                "w", write.w(), write.consistency(), bucket.w(), localQuorum ? nearOwners(key, hash) : bucket.n());
+                "w",
+                write.w(),
+                write.consistency(),
+                raise == null ? bucket.w() : raise.after().w(),
+                localQuorum ? nearOwners(key, hash) : n);
         int pw = owners("pw", write.pw(), "w", w);
         Bytes value = write.value();
         int size = key.bytes().length()
@@ -189,7 +197,8 @@ final class ClientGate {
                 expireAfterSeconds,
                 expirySeconds,
                 write.carried(),
-                write.mutation());
+                write.mutation(),
+                write.w().isEmpty() ? write.consistency() : null);
     }
 
     /** Since 2020; 0 if the write keeps no expiry, or keeps that the value has none. */

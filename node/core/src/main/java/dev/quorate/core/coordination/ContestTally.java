@@ -1,6 +1,7 @@
 package dev.quorate.core.coordination;
 
 import dev.quorate.core.operation.Contest;
+import org.jspecify.annotations.Nullable;
 
 /** What the owners say about one conditional or plain write, by position in the row. Confined to the coordinator's event loop. */
 final class ContestTally {
@@ -11,6 +12,7 @@ final class ContestTally {
     private int heard;
     private int alone;
     private boolean contested;
+    private @Nullable WriteQuorum quorum;
 
     private ContestTally(int owners, int required, int indispensable) {
         this.owners = owners;
@@ -28,6 +30,17 @@ final class ContestTally {
         return new ContestTally(owners, required, 0);
     }
 
+    /** A joint write is alone only if a majority of the old owners says so too, and if it stays within one phase (rules.md H1). */
+    ContestTally within(WriteQuorum ofWrite) {
+        quorum = ofWrite;
+        return this;
+    }
+
+    private boolean sufficeInPhase(int positions) {
+        // The whole row judges a condition, also for a local quorum.
+        return quorum == null || !quorum.isSuperseded() && quorum.includeOldMajority(positions, indispensable != 0);
+    }
+
     /** @param contest UNKNOWN also if the owner did not store the write */
     void add(int position, Contest contest) {
         heard |= 1 << position;
@@ -39,13 +52,16 @@ final class ContestTally {
         if (contested) {
             return Contest.CONTESTED;
         }
-        return (indispensable & ~alone) == 0 && Integer.bitCount(alone) >= required ? Contest.ALONE : Contest.UNKNOWN;
+        return (indispensable & ~alone) == 0 && Integer.bitCount(alone) >= required && sufficeInPhase(alone)
+                ? Contest.ALONE
+                : Contest.UNKNOWN;
     }
 
     /** Whether further answers could still make the write alone. */
     boolean isOpen() {
         return outcome() == Contest.UNKNOWN
                 && (indispensable & heard & ~alone) == 0
-                && Integer.bitCount(alone) + owners - Integer.bitCount(heard) >= required;
+                && Integer.bitCount(alone) + owners - Integer.bitCount(heard) >= required
+                && sufficeInPhase(alone | ~heard);
     }
 }

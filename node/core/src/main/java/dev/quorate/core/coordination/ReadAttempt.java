@@ -15,6 +15,7 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.runtime.DeadlineWheel;
+import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -119,8 +120,9 @@ final class ReadAttempt {
         this.replicas = row.size();
         this.owners = command.localQuorum() ? coordinator.datacenter.near(row) : row;
         this.rowEpoch = local.ownership().rowEpoch(hash);
-        this.required =
-                Math.max(command.localQuorum() ? local.rules().localQuorum(owners.size()) : command.r(), command.pr());
+        this.required = Math.max(
+                command.localQuorum() ? local.rules().localQuorum(owners.size()) : coordinator.quorums.r(command),
+                command.pr());
         this.targets = new ReadTargets(coordinator.view, owners, command.localQuorum());
         this.sloppy = local.rules().usesFallbacks(command.mode());
         this.quorum = new ReadQuorum(targets.reachableOwners(), required, command.pr());
@@ -341,6 +343,23 @@ final class ReadAttempt {
                 && local.lifetimes().shown(all).size() > 1) {
             coordinator.conflicting.increment();
         }
+        if (all != null && needsJointRepair(all) && report.strict()) {
+            coordinator.waited.increment();
+            waitedForRepair = true;
+            new JointRepair(
+                            coordinator,
+                            command,
+                            hash,
+                            deadlineNanos,
+                            held -> finish(
+                                    held
+                                            ? Result.of(answer)
+                                            : Result.failed(notMet().with(
+                                                            "cause",
+                                                            "too few of the old and new owners stored what was read"))))
+                    .send(PeerRequest.Replicate.of(key, all, PeerRequest.Cause.CLIENT, asOf));
+            return;
+        }
         if (all != null && mustRepairFirst(all)) {
             coordinator.waited.increment();
             waitedForRepair = true;
@@ -354,6 +373,14 @@ final class ReadAttempt {
             }
         }
         compareOthers();
+    }
+
+    private boolean needsJointRepair(VersionedObject all) {
+        return (local.ownership().raiseOf(key) != null
+                        || rowEpoch < local.ownership().phaseEpoch())
+                && repairsBeforeAnswers()
+                && local.rules().growth().repairsJointly()
+                && local.fits(new StoredRecord(key, all, null));
     }
 
     private boolean repairsBeforeAnswers() {

@@ -29,6 +29,7 @@ final class ReadCoordinator {
     final ReadRepair repair;
     final Fallbacks fallbacks;
     final LocalDatacenter datacenter;
+    final QuorumSizes quorums;
     final ReadTargets.NodeView view;
     final AnswerSize sizes;
     final TokenBucket hedges;
@@ -57,6 +58,7 @@ final class ReadCoordinator {
         this.repair = new ReadRepair(local, replicaSide);
         this.fallbacks = fallbacks;
         this.datacenter = datacenter;
+        this.quorums = new QuorumSizes(local, datacenter);
         this.hedges = new TokenBucket(local.config().hedgeBudget() == 0 ? 0 : HEDGE_BURST);
         Metrics metrics = local.node().metrics();
         this.reads = metrics.counter("reads_coordinated_total", "Reads coordinated");

@@ -102,7 +102,7 @@ final class ReadRepair {
                 .call(replica, push, TIMEOUT, reply -> done.accept(isSettled(reply)), failure -> done.accept(false));
     }
 
-    private static boolean isSettled(PeerReply reply) {
+    static boolean isSettled(PeerReply reply) {
         return reply instanceof PeerReply.Replicated || reply.refusal() == PeerReply.Refusal.RECORD_TOO_LARGE;
     }
 

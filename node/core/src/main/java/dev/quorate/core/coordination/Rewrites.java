@@ -3,6 +3,7 @@ package dev.quorate.core.coordination;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
@@ -67,7 +68,8 @@ final class Rewrites {
         read.increment();
         WriteCommand command = first.command();
         int majority = rules.ownersToRead(owners(first).size());
-        GetCommand get = new GetCommand(command.key(), majority, 0, Mode.STRICT, command.localQuorum(), 0);
+        GetCommand get =
+                new GetCommand(command.key(), majority, 0, Mode.STRICT, command.localQuorum(), 0, Consistency.QUORUM);
         reads.readForRewrite(get, first.hash(), timeLeft(first).dividedBy(2), result -> {
             if (result instanceof Result.Failed<GetAnswer> failed) {
                 done.accept(withoutRewrite(first, failed.failure()));

@@ -148,6 +148,7 @@ final class ScanCoordinator {
         private final long deadlineNanos;
         private final long endNanos;
         private final long beganNanos = node.clock().nanos();
+        private final long phaseEpoch = local.ownership().phaseEpoch();
 
         /** So many probably fit into a step, even if all their records match and have the largest size. */
         private final int fittingSlots;
@@ -198,6 +199,11 @@ final class ScanCoordinator {
         }
 
         void askSlots() {
+            if (phaseEpoch != local.ownership().phaseEpoch()) {
+                // The quorums of this page are those of fewer replicas (rules.md H4).
+                answer(tokens.seal(identity, next));
+                return;
+            }
             List<PeerRequest.ScanPage> requests = new ArrayList<>();
             for (KeyHash first = next; requests.size() < slotsAtOnce; ) {
                 KeyHash last =

@@ -4,6 +4,7 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.GetCommand.GetAnswer;
@@ -72,7 +73,8 @@ final class Touch implements WriteFanOut.QuorumListener {
         answer = new GetAnswer(local.lifetimes().withExpiredHidden(touched), found.report(), found.partial());
         // The read has left its expiries on the disks of R owners. An earlier touch that failed may have reached no
         // more.
-        boolean onEnoughOwners = command.localQuorum() || command.r() >= bucket.w();
+        boolean onEnoughOwners = command.localQuorum()
+                || command.r() >= bucket.w() && local.ownership().raiseOf(command.key()) == null;
         if (extended == null && (onEnoughOwners || !local.lifetimes().isTouchable(object))) {
             finish(Result.of(answer));
             return;
@@ -90,8 +92,7 @@ final class Touch implements WriteFanOut.QuorumListener {
         Key key = command.key();
         StoredRecord held = lookup instanceof Lookup.Found found ? found.record() : null;
         StoredRecord merged = local.rules().versions().merge(held, key, touched);
-        List<NodeId> owners = local.ownership().owners(key, hash);
-        int w = command.localQuorum() ? coordinator.localQuorum(owners) : bucket.w();
+        List<NodeId> owners = local.ownership().writeOwners(key, hash);
         WriteFanOut sending = new WriteFanOut(
                 coordinator,
                 key,
@@ -99,7 +100,7 @@ final class Touch implements WriteFanOut.QuorumListener {
                 owners,
                 bucket.writeMode(),
                 deadlineNanos,
-                coordinator.quorumFor(command.localQuorum(), w, 0, owners),
+                coordinator.quorums.forWrite(key, Consistency.DEFAULT, command.localQuorum(), bucket.w(), 0, owners),
                 this);
         Failure pressure = coordinator.refusedByStorage(WriteKind.CLIENT_PUT);
         if (pressure != null) {

@@ -88,7 +88,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         this.entry = entry;
         this.done = done;
         this.ring = node.ring().state();
-        this.owners = local.ownership().owners(key, hash);
+        this.owners = local.ownership().writeOwners(key, hash);
         this.begunNanos = node.clock().nanos();
         this.deadlineNanos = begunNanos + timeout.toNanos();
         this.asOf = ring.version().packed();
@@ -102,11 +102,15 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
                 owners,
                 command.mode(),
                 deadlineNanos,
-                coordinator.quorumFor(command.localQuorum(), command.w(), command.pw(), owners),
+                coordinator.quorums.forWrite(
+                        key, command.level(), command.localQuorum(), command.w(), command.pw(), owners),
                 this);
         this.tally = command.isConditional() && local.rules().allows(ring, Feature.CONDITIONS)
                 ? ContestTally.ofConditional(
-                        owners.size(), local.rules().lifecycle().ownersForAlone(owners.size()), fanOut.ownPosition())
+                                owners.size(),
+                                local.rules().lifecycle().ownersForAlone(owners.size()),
+                                fanOut.ownPosition())
+                        .within(fanOut.quorum())
                 : null;
         this.timer = node.timers().after(timeout, this::expire);
     }
@@ -149,7 +153,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         boolean judged = command.w() >= majority
                 && local.rules().plainWrites().mayRewrite(command.attempt())
                 && local.rules().allows(ring, Feature.CONDITIONS);
-        return judged ? ContestTally.ofPlain(counting, majority) : null;
+        return judged ? ContestTally.ofPlain(counting, majority).within(fanOut.quorum()) : null;
     }
 
     /**
@@ -268,7 +272,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         }
         if (!sameRing
                 && owners.contains(node.self())
-                && !local.ownership().owners(key, hash).contains(node.self())) {
+                && !local.ownership().writeOwners(key, hash).contains(node.self())) {
             // This node no longer owns the slot, so no other node would ever get what it writes now.
             finish(neverBegan("the slot moved to another node before the write began"));
             return;
@@ -571,6 +575,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
                 .with("acknowledged", quorum.acknowledged().size())
                 .with("nodes", quorum.acknowledged())
                 .with("replicas", countingOwners());
+        failure = quorum.explain(failure);
         String slow = timesIfSlow();
         return slow.isEmpty() ? failure : failure.with(Failure.REPLICA_TIMES, slow);
     }

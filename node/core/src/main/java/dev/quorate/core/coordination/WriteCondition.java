@@ -2,6 +2,7 @@ package dev.quorate.core.coordination;
 
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.Mode;
+import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
 import dev.quorate.core.operation.Result;
@@ -29,7 +30,13 @@ record WriteCondition(LocalReplica local, ReadCoordinator reads) {
     void askOwners(WriteCommand command, KeyHash hash, Duration timeout, Consumer<Result<CausalContext>> then) {
         Bucket bucket = local.keyspace().bucketOf(command.key());
         GetCommand read = new GetCommand(
-                command.key(), bucket == null ? 1 : bucket.r(), 0, Mode.STRICT, command.localQuorum(), 0);
+                command.key(),
+                bucket == null ? 1 : bucket.r(),
+                0,
+                Mode.STRICT,
+                command.localQuorum(),
+                0,
+                Consistency.DEFAULT);
         reads.read(
                 read,
                 hash,

@@ -35,6 +35,7 @@ final class WriteCoordinator {
     final AnswerSize sizes;
     final Fallbacks fallbacks;
     final LocalDatacenter datacenter;
+    final QuorumSizes quorums;
     final FallbackTimer fallbackTimer;
     final Rewrites rewrites;
     final WriteCondition conditions;
@@ -63,6 +64,7 @@ final class WriteCoordinator {
         this.sizes = sizes;
         this.fallbacks = fallbacks;
         this.datacenter = datacenter;
+        this.quorums = reads.quorums;
         this.fallbackTimer = new FallbackTimer(local);
         this.ledger = new RequestLedger(local.keyspace(), local.rules().versions(), node.clock(), node.metrics());
         Metrics metrics = node.metrics();
@@ -126,21 +128,18 @@ final class WriteCoordinator {
         };
     }
 
-    /** The datacenter may have gained or lost an owner since the command was checked. */
+    /** The datacenter may have gained or lost an owner since the command was checked, or the bucket may have more replicas. */
     WriteCommand underPresentRow(WriteCommand command, KeyHash hash) {
-        return command.localQuorum()
-                ? command.withW(localQuorum(local.ownership().owners(command.key(), hash)))
-                : command;
-    }
-
-    int localQuorum(List<NodeId> owners) {
-        return local.rules().localQuorum(datacenter.near(owners).size());
-    }
-
-    WriteQuorum quorumFor(boolean localQuorum, int w, int pw, List<NodeId> owners) {
-        int counted =
-                localQuorum ? local.rules().positionsOfLocalQuorum(datacenter.positions(owners)) : WriteQuorum.ANYWHERE;
-        return new WriteQuorum(owners.size(), counted, local.rules().acknowledgementsFor(w), pw);
+        if (!command.localQuorum() && local.ownership().phaseEpoch() == 0) {
+            return command;
+        }
+        int w = quorums.w(
+                command.key(),
+                command.level(),
+                command.localQuorum(),
+                command.w(),
+                local.ownership().writeOwners(command.key(), hash));
+        return w == command.w() ? command : command.withW(w);
     }
 
     /** Null if storage takes such a write now. */

@@ -99,8 +99,12 @@ final class WriteFanOut {
     private final boolean sloppy;
     private final long deadlineNanos;
     private final QuorumListener listener;
-    private final WriteQuorum quorum;
-    private final int ownPosition;
+    // These change when the write continues under another phase of raising the replicas.
+    private WriteQuorum quorum;
+    private int ownPosition;
+    private long phaseEpoch;
+    private boolean otherPhase;
+    private boolean durableHere;
     private PeerRequest.@Nullable Replicate sent;
     private @Nullable List<NodeId> asked;
     private Position @Nullable [] positions;
@@ -127,6 +131,7 @@ final class WriteFanOut {
         this.sloppy = local.rules().usesFallbacks(mode);
         this.deadlineNanos = deadlineNanos;
         this.quorum = quorum;
+        this.phaseEpoch = ownership.phaseEpoch();
         this.listener = listener;
         int own = owners.indexOf(node.self());
         this.ownPosition = own >= 0 ? own : positionAsFallback();
@@ -141,6 +146,7 @@ final class WriteFanOut {
      * more hints.
      */
     boolean hasOwnPosition() {
+        followPhaseBeforeSending();
         return ownPosition >= 0;
     }
 
@@ -148,6 +154,9 @@ final class WriteFanOut {
      * Whether this node may hold the object: as an owner, or with a hint for one. Checked again right before the write.
      */
     boolean mayHoldHere(@Nullable StoredRecord held) {
+        if (!hasOwnPosition()) {
+            return false;
+        }
         if (owns()) {
             return true;
         }
@@ -208,6 +217,7 @@ final class WriteFanOut {
     private Position[] positions() {
         Position[] all = positions;
         if (all == null) {
+            followPhaseBeforeSending();
             all = new Position[owners.size()];
             for (int index = 0; index < all.length; index++) {
                 all[index] = new Position(index);
@@ -217,10 +227,49 @@ final class WriteFanOut {
         return all;
     }
 
+    private boolean isOfFormerPhase() {
+        return phaseEpoch != ownership.phaseEpoch() && local.rules().growth().followsPhase();
+    }
+
+    /** A new owner may have copied the slot from here while the write waited for its record (rules.md H3). */
+    private void followPhaseBeforeSending() {
+        if (positions == null && isOfFormerPhase()) {
+            enterPresentPhase();
+            ownPosition = ownPosition >= 0 ? ownPosition : positionAsFallback();
+        }
+    }
+
+    private void enterPresentPhase() {
+        phaseEpoch = ownership.phaseEpoch();
+        otherPhase = true;
+        rowEpoch = ownership.rowEpoch(hash);
+        owners = ownership.writeOwners(key, hash);
+        ownPosition = owners.indexOf(node.self());
+        quorum.supersede();
+        quorum = quorum.successor(coordinator.quorums, key, owners);
+        asked = null;
+        positions = null;
+    }
+
+    /** Sends the same object to the owners of the present phase. Of all earlier copies, only that of this node as an owner counts (rules.md H3). */
+    private void sendUnderPresentPhase() {
+        coordinator.fallbackTimer.forget(this);
+        enterPresentPhase();
+
+        send(Objects.requireNonNull(sent).underRow(rowEpoch));
+        if (durableHere) {
+            countOwnCopy();
+        }
+    }
+
     /** Sends the object. Peers first, before this node's own sync: their network and disk time overlaps with ours. */
     void start(VersionedObject written, long asOf, boolean conditional) {
         Check.state(sent == null, "a write is sent once");
-        PeerRequest.Replicate request = PeerRequest.Replicate.toOwner(key, written, rowEpoch, asOf, conditional);
+        followPhaseBeforeSending();
+        send(PeerRequest.Replicate.toOwner(key, written, rowEpoch, asOf, conditional));
+    }
+
+    private void send(PeerRequest.Replicate request) {
         sent = request;
         Duration left = left();
         boolean waits = false;
@@ -244,7 +293,14 @@ final class WriteFanOut {
             }
         }
         listener.replicaEnded(node.self(), true);
-        tell(quorum.acknowledged(ownPosition, node.self(), local.rules().countsAsOwner(owns())));
+        durableHere = true;
+        countOwnCopy();
+    }
+
+    private void countOwnCopy() {
+        if (ownPosition >= 0) {
+            tell(quorum.acknowledged(ownPosition, node.self(), local.rules().countsAsOwner(owns())));
+        }
     }
 
     /**
@@ -271,7 +327,7 @@ final class WriteFanOut {
         return new Report(
                 node.self(),
                 List.copyOf(quorum.acknowledged()),
-                required,
+                otherPhase ? quorum.required() : required,
                 quorum.primaries(),
                 keptFor,
                 contest,
@@ -350,6 +406,11 @@ final class WriteFanOut {
             this.ownerReachable = node.reachable(owner());
         }
 
+        /** Whether the write was sent anew under another phase, so that answers to this position no longer count. */
+        private boolean isAbandoned() {
+            return index >= positions().length || positions()[index] != this;
+        }
+
         NodeId owner() {
             return owners.get(index);
         }
@@ -392,6 +453,9 @@ final class WriteFanOut {
 
         @Override
         public void answered(PeerReply reply) {
+            if (isAbandoned()) {
+                return;
+            }
             awaited = awaited.without(Awaited.OWNER);
             if (reply instanceof PeerReply.Replicated stored) {
                 listener.replicaEnded(owner(), true);
@@ -404,6 +468,9 @@ final class WriteFanOut {
 
         @Override
         public void failed(PeerCalls.CallFailure failure) {
+            if (isAbandoned()) {
+                return;
+            }
             awaited = awaited.without(Awaited.OWNER);
             ownerFailed(true);
         }
@@ -436,6 +503,9 @@ final class WriteFanOut {
         }
 
         private void answered(NodeId fallback, PeerReply reply) {
+            if (isAbandoned()) {
+                return;
+            }
             awaited = awaited.without(Awaited.FALLBACK);
             if (reply instanceof PeerReply.Replicated) {
                 listener.replicaEnded(fallback, true);
@@ -447,6 +517,9 @@ final class WriteFanOut {
         }
 
         private void fallbackFailed() {
+            if (isAbandoned()) {
+                return;
+            }
             awaited = awaited.without(Awaited.FALLBACK);
             if (!quorum.isHeld(index) && !askNextFallback() && !awaited.includes(Awaited.OWNER)) {
                 lose(true);
@@ -470,8 +543,24 @@ final class WriteFanOut {
         }
 
         private void askNewOwner() {
+            if (isAbandoned()) {
+                return;
+            }
+            if (isOfFormerPhase()) {
+                if (!over && !quorum.isSettled()) {
+                    if (owns()) {
+                        sendUnderPresentPhase();
+                    } else {
+                        // The copy of a fallback may have been delivered and deleted, so it cannot count at another
+                        // position.
+                        tell(quorum.lost(index));
+                    }
+                    return;
+                }
+                quorum.supersede();
+            }
             awaited = awaited.without(Awaited.OWNER);
-            List<NodeId> row = ownership.owners(key, hash);
+            List<NodeId> row = ownership.writeOwners(key, hash);
             if (index >= row.size() || !mayCountAt(index, row.get(index))) {
                 ownerFailed(false);
                 return;

@@ -1,9 +1,13 @@
 package dev.quorate.core.coordination;
 
 import dev.quorate.core.model.Check;
+import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.Consistency;
+import dev.quorate.core.operation.Failure;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The acknowledgements of one write, by position in the key's row: an owner and its fallback count as one. Confined to
@@ -26,6 +30,11 @@ final class WriteQuorum {
     private final int required;
     private final int ownersRequired;
     private final List<NodeId> acknowledged;
+    private final @Nullable Consistency level;
+    // For a joint quorum, a bit for each position of an old owner, and how many of these are required.
+    private int old;
+    private int requiredOfOld;
+    private boolean superseded;
     // One bit for each position.
     private int held;
     private int heldByOwner;
@@ -34,16 +43,61 @@ final class WriteQuorum {
     private boolean settled;
 
     WriteQuorum(int positions, int required, int ownersRequired) {
-        this(positions, ANYWHERE, required, ownersRequired);
+        this(positions, ANYWHERE, required, ownersRequired, null);
     }
 
-    /** @param counted for a local quorum, a bit for each position in the coordinator's datacenter */
-    WriteQuorum(int positions, int counted, int required, int ownersRequired) {
+    /**
+     * @param counted for a local quorum, a bit for each position in the coordinator's datacenter
+     * @param level from which {@code required} was computed; null for a number
+     */
+    WriteQuorum(int positions, int counted, int required, int ownersRequired, @Nullable Consistency level) {
+        this.level = level;
         this.counted = counted;
         this.positions = positions;
         this.required = required;
         this.ownersRequired = ownersRequired;
         this.acknowledged = new ArrayList<>(positions);
+    }
+
+    /** Also requires so many of the first positions, which are those of the old owners (rules.md H1). */
+    WriteQuorum jointly(int oldOwners, int requiredOfThem) {
+        old = (1 << oldOwners) - 1;
+        requiredOfOld = requiredOfThem;
+        return this;
+    }
+
+    /** Returns an empty quorum for the same request under the present phase. */
+    WriteQuorum successor(QuorumSizes sizes, Key key, List<NodeId> owners) {
+        return sizes.forWrite(key, level, isLocal(), required, Math.min(ownersRequired, owners.size()), owners);
+    }
+
+    /** The write continues under another phase, in which the positions may have other owners. */
+    void supersede() {
+        superseded = true;
+    }
+
+    boolean isSuperseded() {
+        return superseded;
+    }
+
+    int required() {
+        return required;
+    }
+
+    /** Whether these positions include a majority of the old owners: of all, or of those that count. True if there are none. */
+    boolean includeOldMajority(int bits, boolean ofAll) {
+        int judges = ofAll ? old : old & counted;
+        return judges == 0 || 2 * Integer.bitCount(bits & judges) > Integer.bitCount(judges);
+    }
+
+    /** Adds the cause if the old owners are what is missing. */
+    Failure explain(Failure notMet) {
+        return count(held & old) >= requiredOfOld
+                ? notMet
+                : notMet.with(
+                        "cause",
+                        "while the replicas are raised, a write also needs " + requiredOfOld + " of the " + count(old)
+                                + " old owners, and " + count(held & old) + " stored it");
     }
 
     /** @param asOwner false for a fallback */
@@ -97,16 +151,25 @@ final class WriteQuorum {
         return acknowledged;
     }
 
+    /** Stays below the quorum while fallbacks stand in for required old owners, so that such a write is not reported as strict. */
     int primaries() {
-        return count(heldByOwner);
+        int missingOfOld = requiredOfOld - count(heldByOwner & old);
+        return missingOfOld > 0 ? Math.min(count(heldByOwner), required - missingOfOld) : count(heldByOwner);
+    }
+
+    private boolean suffice(int stored, int storedByOwners) {
+        return count(stored) >= required
+                && count(storedByOwners) >= ownersRequired
+                && count(stored & old) >= requiredOfOld
+                && count(storedByOwners & old) >= Math.min(ownersRequired, requiredOfOld);
     }
 
     private WriteDecision decide() {
         if (settled) {
             return WriteDecision.WAIT;
         }
-        boolean met = count(held) >= required && primaries() >= ownersRequired;
-        boolean outOfReach = count(~lost | held) < required || count(~ownerFailed | heldByOwner) < ownersRequired;
+        boolean met = suffice(held, heldByOwner);
+        boolean outOfReach = !suffice(~lost | held, ~ownerFailed | heldByOwner);
         if (!met && !outOfReach) {
             return WriteDecision.WAIT;
         }

@@ -270,7 +270,7 @@ final class HintPass {
             decide(hash, this::drop);
             return;
         }
-        List<NodeId> row = ownership.owners(record.key(), hash);
+        List<NodeId> row = ownership.writeOwners(record.key(), hash);
         if (!row.contains(owner)) {
             decide(hash, this::giveUpOrPurge);
             return;
@@ -401,7 +401,7 @@ final class HintPass {
             keepWithout(hash, held, without, counters.purged());
             return;
         }
-        List<NodeId> row = ownership.owners(held.key(), hash);
+        List<NodeId> row = ownership.writeOwners(held.key(), hash);
         boolean inTime = hint.sinceHybridTime() >= oldest() && row.contains(owner) && !ownership.isLeaving();
         if (row.isEmpty() || inTime && !owner.equals(node.self())) {
             oldestLeft = Math.min(oldestLeft, hint.sinceHybridTime());
@@ -433,8 +433,8 @@ final class HintPass {
         if (storageTakesNothing()) {
             return;
         }
-        boolean stays = ownership.owners(held.key(), hash).contains(node.self())
-                || local.moving().receives(ownership.slot(hash));
+        boolean stays = ownership.writeOwners(held.key(), hash).contains(node.self())
+                || local.moving().receives(ownership.slot(hash)) && !ownership.owns(ownership.slot(hash));
         boolean forOthersOnly = without.hints().isEmpty() && !stays;
         count(
                 forOthersOnly

@@ -11,6 +11,7 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicaSide;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Growth;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.MerkleTree;
@@ -50,7 +51,7 @@ public final class LinkReceiver {
     private void store(Key key, VersionedObject object, long asOf, Duration timeout, Consumer<PeerReply> answer) {
         Bucket bucket = local.keyspace().bucketOf(key);
         KeyHash hash = local.keyspace().hash(key);
-        List<NodeId> owners = local.ownership().owners(key, hash);
+        List<NodeId> owners = local.ownership().writeOwners(key, hash);
         if (bucket == null
                 || !owners.contains(node.self())
                 || owners.stream().filter(node::reachable).count() < bucket.w()) {
@@ -61,11 +62,11 @@ public final class LinkReceiver {
         PeerRequest.Replicate merge = PeerRequest.Replicate.of(key, object, PeerRequest.Cause.READ_REPAIR, asOf)
                 .underRow(local.ownership().rowEpoch(hash));
         Delivery delivery =
-                new Delivery(key, hash, owners.size(), local.rules().links().ownersFor(bucket), answer);
+                new Delivery(key, hash, owners, local.rules().links().ownersFor(bucket), answer);
         // The other owners cannot tell it from a repair, which is no demand, so this node counts for all.
         local.work().written(hash, object.valueBytes(), owners.size());
         // This node first, so that a hint finds the merged record.
-        side.replicate(merge, hash, delivery::count);
+        side.replicate(merge, hash, reply -> delivery.count(node.self(), reply));
         for (NodeId owner : owners) {
             if (!node.reachable(owner)) {
                 delivery.answered(owner, PeerReply.Refused.NOT_READY);
@@ -86,15 +87,22 @@ public final class LinkReceiver {
         private final Key key;
         private final KeyHash hash;
         private final Consumer<PeerReply> answer;
+        // While the replicas are raised, these need a quorum of their own (rules.md H1).
+        private final List<NodeId> oldOwners;
         private int outstanding;
         private int missing;
+        private int missingOfOld;
         private PeerReply refusal = PeerReply.Refused.NOT_READY;
 
-        Delivery(Key key, KeyHash hash, int owners, int required, Consumer<PeerReply> answer) {
+        Delivery(Key key, KeyHash hash, List<NodeId> owners, int required, Consumer<PeerReply> answer) {
+            Growth.Raise raise = local.ownership().raiseOf(key);
             this.key = key;
             this.hash = hash;
-            this.outstanding = owners;
-            this.missing = required;
+            this.outstanding = owners.size();
+            this.missing = raise == null ? required : raise.after().w();
+            this.oldOwners =
+                    raise == null ? List.of() : owners.subList(0, raise.before().n());
+            this.missingOfOld = raise == null ? 0 : raise.before().w();
             this.answer = answer;
         }
 
@@ -104,18 +112,26 @@ public final class LinkReceiver {
             } else if (reply.refusal() != null && reply.refusal() != PeerReply.Refusal.RECORD_TOO_LARGE) {
                 side.keeper().keep(key, hash, owner, true);
             }
-            count(reply);
+            count(owner, reply);
         }
 
-        void count(PeerReply reply) {
+        private boolean isStored() {
+            return missing <= 0 && missingOfOld <= 0;
+        }
+
+        void count(NodeId owner, PeerReply reply) {
             Check.state(outstanding > 0, "more owners answered than were asked");
             outstanding--;
-            if (reply instanceof PeerReply.Replicated && --missing == 0) {
-                answer.accept(reply);
+            if (reply instanceof PeerReply.Replicated && !isStored()) {
+                missing--;
+                missingOfOld -= oldOwners.contains(owner) ? 1 : 0;
+                if (isStored()) {
+                    answer.accept(reply);
+                }
             } else if (reply.refusal() != null && refusal.refusal() == PeerReply.Refusal.NOT_READY) {
                 refusal = reply;
             }
-            if (outstanding == 0 && missing > 0) {
+            if (outstanding == 0 && !isStored()) {
                 answer.accept(refusal);
             }
         }

@@ -10,8 +10,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param localQuorum whether only nodes of the coordinator's datacenter count; the coordinator then takes {@code r} from its own ring
  * @param touchSeconds 0 for a plain read
+ * @param level from which {@code r} was computed, and is computed again if the replicas were raised; null if the client gave a number
  */
-public record GetCommand(Key key, int r, int pr, Mode mode, boolean localQuorum, int touchSeconds) {
+public record GetCommand(
+        Key key,
+        int r,
+        int pr,
+        Mode mode,
+        boolean localQuorum,
+        int touchSeconds,
+        @Nullable Consistency level) {
+    /** With a number as R. */
+    public GetCommand(Key key, int r, int pr, Mode mode, boolean localQuorum, int touchSeconds) {
+        this(key, r, pr, mode, localQuorum, touchSeconds, null);
+    }
+
     /** For a quorum among all replicas. */
     public GetCommand(Key key, int r, int pr, Mode mode) {
         this(key, r, pr, mode, false, 0);

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param expirySeconds since 2020: a fixed expiry, which overrides {@code expireAfterSeconds}; 0 for none
  * @param carried whether an SDK has remembered {@code seen}, and the caller gave no context
  * @param mutation null for a put or delete
+ * @param level from which {@code w} was computed, and is computed again if the replicas are raised; null if the client gave a number
  */
 public record WriteCommand(
         Key key,
@@ -39,7 +40,8 @@ public record WriteCommand(
         int expireAfterSeconds,
         int expirySeconds,
         boolean carried,
-        @Nullable Mutation mutation) {
+        @Nullable Mutation mutation,
+        @Nullable Consistency level) {
     public WriteCommand withW(int required) {
         return with(required, requestId, expirySeconds);
     }
@@ -70,7 +72,8 @@ public record WriteCommand(
                 expireAfterSeconds,
                 expiry,
                 carried,
-                mutation);
+                mutation,
+                level);
     }
 
     /** The size of the value or mutation. */

@@ -8,6 +8,7 @@ import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.CurrentRing;
+import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.ring.RingState;
 import java.util.Collections;
@@ -103,10 +104,10 @@ public final class Keyspace {
         return hashSeed;
     }
 
-    /** The smallest R or W of all buckets. */
-    int smallestQuorum() {
+    /** The smallest R or W of all buckets, before and after the growth. */
+    int smallestQuorum(Growth growth) {
         int smallest = Integer.MAX_VALUE;
-        for (Bucket bucket : byId.values()) {
+        for (Bucket bucket : growth.isUnderWay() ? growth.withBothQuorums(buckets()) : byId.values()) {
             smallest = Math.min(smallest, Math.min(bucket.r(), bucket.w()));
         }
         return smallest;

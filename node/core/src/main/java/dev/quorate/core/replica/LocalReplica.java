@@ -89,7 +89,9 @@ public final class LocalReplica {
                 rules.queuesBehindReadForMerge(),
                 node.metrics());
         this.marks = new LinkMarks(node, records, rules.links());
-        IntSupplier fenceSize = () -> node.table().width() - keyspace.smallestQuorum() + 1;
+        IntSupplier fenceSize = () -> node.table().width()
+                - keyspace.smallestQuorum(node.ring().state().growth())
+                + 1;
         this.recovering = new RecoveringSlots(node, whole, range, fenceSize, recovers);
         this.moving = new MovingSlots(node, rules.transfers());
         this.ownership = new Ownership(node, range, keyspace, moving);
@@ -153,6 +155,10 @@ public final class LocalReplica {
                 // A concurrent delete or an expired value. The write is not alone, but leaves no sibling to resolve.
                 return Contest.UNKNOWN;
             }
+        }
+        if (ownership.isAddedOwner(key, hash)) {
+            // Its word counts only beside that of a majority of the old owners, which know all earlier writes.
+            return Contest.ALONE;
         }
         // The receiver of a slot may own it already, and have taken other writes.
         boolean mayLackWrites = recovering.mayLack(hash) || moving.proxyOf(ownership.slot(hash)) != null;

@@ -6,11 +6,13 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.CurrentRing;
+import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.ShardRange;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Which nodes own a key or a slot in the present ring, and what this node may hold. Confined to the event loop. */
 public final class Ownership {
@@ -37,7 +39,7 @@ public final class Ownership {
         return ring.state().rowEpoch(slot(hash));
     }
 
-    /** The owners of a key, in preference order. Empty for a bucket that this node does not know. */
+    /** The owners that serve reads of a key and coordinate its writes, in preference order. Empty for a bucket that this node does not know. */
     public List<NodeId> owners(Key key, KeyHash hash) {
         Bucket bucket = keyspace.bucketOf(key);
         if (bucket == null) {
@@ -45,6 +47,30 @@ public final class Ownership {
         }
         List<NodeId> row = ring.table().owners(slot(hash));
         return bucket.n() == row.size() ? row : row.subList(0, bucket.n());
+    }
+
+    /** The owners to which writes go: while the replicas are raised, also those that still copy (rules.md H1). */
+    public List<NodeId> writeOwners(Key key, KeyHash hash) {
+        Growth.Raise raise = raiseOf(key);
+        return raise == null
+                ? owners(key, hash)
+                : ring.table().owners(slot(hash)).subList(0, raise.after().n());
+    }
+
+    /** Null unless writes of the key need a quorum of its old owners, and one of all. */
+    public Growth.@Nullable Raise raiseOf(Key key) {
+        return ring.state().growth().raiseOf(key.bucketId());
+    }
+
+    /** Whether this node gets the writes of the key, but serves no reads of it yet. */
+    public boolean isAddedOwner(Key key, KeyHash hash) {
+        return raiseOf(key) != null
+                && writeOwners(key, hash).indexOf(self) >= owners(key, hash).size();
+    }
+
+    /** The epoch in which a phase of raising the replicas last began or ended; 0 if they were never raised. */
+    public long phaseEpoch() {
+        return ring.state().growth().sinceEpoch();
     }
 
     /** Whether the ring has such a slot, and it belongs to this shard's range. */
@@ -64,7 +90,11 @@ public final class Ownership {
 
     /** Whether that node may hold the key, as an owner or as the receiver of its slot. */
     public boolean mayHold(NodeId node, Key key, KeyHash hash) {
-        List<NodeId> owners = owners(key, hash);
+        if (ring.state().isAppended(slot(hash), self) && moving.leftovers().containsKey(slot(hash))) {
+            // What this node has of the slot is about to be purged, and must not spread (rules.md A10).
+            return false;
+        }
+        List<NodeId> owners = writeOwners(key, hash);
         if (owners.contains(node)) {
             return true;
         }

@@ -55,7 +55,7 @@ public final class RecordRescue {
             return;
         }
         boolean owns = owners.contains(node.self());
-        if (!owns && !local.moving().receives(ownership.slot(hash))) {
+        if (!owns && !ownership.isAddedOwner(key, hash) && !local.moving().receives(ownership.slot(hash))) {
             forget(key, hash);
             return;
         }

@@ -83,7 +83,7 @@ public final class RecoveringSlots {
         this.successorSince =
                 admitted.admitsSuccessor(node.self()) ? admitted.version().epoch() : 0;
         Metrics metrics = node.metrics();
-        metrics.gauge("recovering_slots", "Slots not yet readable here", () -> recovering.cardinality());
+        metrics.gauge("recovering_slots", "Slots not yet readable here", this::awaitedByReads);
         this.takenOver = metrics.counter("slots_taken_over_total", "Slots of dead nodes restored here");
         node.ring().onChange(this::follow);
     }
@@ -110,7 +110,7 @@ public final class RecoveringSlots {
         done.retainAll(now.moves().stream().map(Move::id).collect(Collectors.toSet()));
         markTakenOver(now);
         for (int slot = recovering.nextSetBit(0); slot >= 0; slot = recovering.nextSetBit(slot + 1)) {
-            if (!now.table().owns(node.self(), slot)) {
+            if (!now.table().owns(node.self(), slot) || now.table().width() == 1) {
                 recovering.clear(slot);
             }
             boolean sameRow =
@@ -193,6 +193,10 @@ public final class RecoveringSlots {
     private void resume(SlotSet stored) {
         recovering = stored.splitInto(node.table().log2Slots());
         markTakenOver(node.ring().state());
+        if (node.table().width() == 1) {
+            // No other owner is left to recover from.
+            recovering.clear();
+        }
         loaded = true;
     }
 
@@ -257,14 +261,36 @@ public final class RecoveringSlots {
     }
 
     public int count() {
-        return enabled ? recovering.cardinality() : 0;
+        return enabled ? awaitedByReads() : 0;
+    }
+
+    private int awaitedByReads() {
+        return node.ring().state().growth().isUnderWay()
+                ? (int) recovering.stream().filter(slot -> !isAppended(slot)).count()
+                : recovering.cardinality();
+    }
+
+    /** No read waits for such a slot, and a transfer fills it. If its move ends without {@link #copied}, it recovers like any other. */
+    private boolean isAppended(int slot) {
+        return node.ring().state().isAppended(slot, node.self());
+    }
+
+    /** This node has copied the slot from all its old owners (rules.md H2). */
+    public void copied(int slot) {
+        if (isAppended(slot) && recovering.get(slot)) {
+            exchangedWith.remove(slot);
+            recovering.clear(slot);
+            storeUnlessBusy();
+        }
     }
 
     /** The slots that still need a complete exchange with that peer, ascending. */
     public List<Integer> pendingWith(NodeId peer) {
         List<Integer> pending = new ArrayList<>();
         for (int slot = recovering.nextSetBit(0); slot >= 0; slot = recovering.nextSetBit(slot + 1)) {
-            if (node.table().owns(peer, slot) && !exchangedWith(slot).contains(peer)) {
+            if (node.table().owns(peer, slot)
+                    && !isAppended(slot)
+                    && !exchangedWith(slot).contains(peer)) {
                 pending.add(slot);
             }
         }

@@ -76,7 +76,7 @@ public final class ReplicaSide {
             answer.accept(isNew ? new PeerReply.Refused(PeerReply.Refusal.EXPIRED) : PeerReply.Replicated.INSTANCE);
             return;
         }
-        List<NodeId> owners = ownership.owners(request.key(), hash);
+        List<NodeId> owners = ownership.writeOwners(request.key(), hash);
         NodeId fallbackFor = request.moveAttempt() != null || owners.contains(node.self()) ? null : request.hintFor();
         PeerReply.Refusal mayNot = mayNotHold(request, hash, owners, fallbackFor);
         if (mayNot != null) {
@@ -150,7 +150,9 @@ public final class ReplicaSide {
                     answer.accept(PeerReply.Replicated.INSTANCE);
                     return;
                 }
-                PeerReply.Refusal mayNot = mayNotHold(request, hash, ownership.owners(key, hash), fallbackFor);
+                PeerReply.Refusal mayNot = isOfFormerPhase(request)
+                        ? PeerReply.Refusal.STALE_RING
+                        : mayNotHold(request, hash, ownership.writeOwners(key, hash), fallbackFor);
                 if (mayNot != null) {
                     answer.accept(
                             new PeerReply.Refused(isStale(request, hash) ? PeerReply.Refusal.STALE_RING : mayNot));
@@ -338,6 +340,13 @@ public final class ReplicaSide {
                 answer.accept(new PeerReply.Refused(PeerReply.Refusal.NOT_READY));
             }
         });
+    }
+
+    /** A new owner may have copied the slot from here while the request waited (rules.md H3). */
+    private boolean isOfFormerPhase(PeerRequest.Replicate request) {
+        return request.rowEpoch() != PeerRequest.Keyed.ANY_ROW
+                && request.rowEpoch() < ownership.phaseEpoch()
+                && local.rules().growth().followsPhase();
     }
 
     private boolean isStale(PeerRequest.Replicate request, KeyHash hash) {

@@ -2,6 +2,7 @@ package dev.quorate.core.replica;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Mode;
+import dev.quorate.core.node.GrowthRules;
 import dev.quorate.core.node.LoopRules;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.peer.PeerRequest;
@@ -31,6 +32,7 @@ public class SafetyRules {
     private final TransferRules transfers;
     private final LoopRules loops = new LoopRules();
     private final LinkRules links = new LinkRules();
+    private final GrowthRules growth = new GrowthRules();
     private final LifecycleRules lifecycle = new LifecycleRules();
     private final PlainWriteRules plainWrites = new PlainWriteRules();
 
@@ -65,6 +67,10 @@ public class SafetyRules {
 
     public HintRules hints() {
         return hints;
+    }
+
+    public GrowthRules growth() {
+        return growth;
     }
 
     public LoopRules loops() {

@@ -35,7 +35,12 @@ public record Move(
          * The old owner is dead. The new one is in the row from the beginning and takes writes, but answers no reads
          * until it has completed an exchange with every other owner (rules.md A18).
          */
-        RECOVER
+        RECOVER,
+        /**
+         * The replicas are being raised. The new owner is in the row from the beginning, and copies from all old owners, of which {@code from} is
+         * the first (rules.md H2).
+         */
+        GROW
     }
 
     /** A move that misses no acknowledged write. */

@@ -38,6 +38,7 @@ public final class RingCodec {
     private static final int MOVE = 0;
     private static final int RECOVER = 1;
     private static final int RECOVER_UNSAFE = 2;
+    private static final int GROW = 3;
 
     private static final int JOIN = 1;
     private static final int LEAVE = 2;
@@ -425,7 +426,12 @@ public final class RingCodec {
     private static void move(ByteWriter out, Move move) {
         out.varint(move.id());
         out.varint(move.attempt());
-        out.varint(move.kind() == Move.MoveKind.MOVE ? MOVE : move.unsafe() ? RECOVER_UNSAFE : RECOVER);
+        out.varint(
+                switch (move.kind()) {
+                    case MOVE -> MOVE;
+                    case RECOVER -> move.unsafe() ? RECOVER_UNSAFE : RECOVER;
+                    case GROW -> GROW;
+                });
         out.varint(move.slot());
         out.varint(move.position());
         out.varint(move.from().number());
@@ -436,11 +442,15 @@ public final class RingCodec {
     private static Move move(ByteReader in) {
         long id = in.between(1, Long.MAX_VALUE, "move");
         int attempt = in.intBetween(0, Integer.MAX_VALUE, "attempt");
-        int kind = in.intBetween(MOVE, RECOVER_UNSAFE, "kind of move");
+        int kind = in.intBetween(MOVE, GROW, "kind of move");
         return new Move(
                 id,
                 attempt,
-                kind == MOVE ? Move.MoveKind.MOVE : Move.MoveKind.RECOVER,
+                switch (kind) {
+                    case MOVE -> Move.MoveKind.MOVE;
+                    case GROW -> Move.MoveKind.GROW;
+                    default -> Move.MoveKind.RECOVER;
+                },
                 in.intBetween(0, (1 << SlotTable.MAX_LOG2_SLOTS) - 1, "slot"),
                 in.intBetween(0, MAX_WIDTH - 1, "position"),
                 node(in),

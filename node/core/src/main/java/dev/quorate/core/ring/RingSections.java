@@ -23,6 +23,7 @@ final class RingSections {
     private static final int USERS = 4;
     private static final int SECURITY = 5;
     private static final int SCALING = 6;
+    private static final int GROWTH = 7;
     private static final int BUCKET_TYPES = 8;
     private static final int MAX_TEXT = 1024;
 
@@ -59,6 +60,10 @@ final class RingSections {
             out.varint(SCALING);
             out.sized(scaling(state.scaling()));
         }
+        if (GrowthCodec.differs(base, state)) {
+            out.varint(GROWTH);
+            out.sized(GrowthCodec.encode(state));
+        }
         Bytes types = otherBuckets ? types(state.buckets()) : Bytes.EMPTY;
         if (!types.isEmpty()) {
             out.varint(BUCKET_TYPES);
@@ -79,6 +84,7 @@ final class RingSections {
                 case USERS -> edit.users(UserCodec.decode(section));
                 case SECURITY -> edit.security(constant(section, Security.values()));
                 case SCALING -> edit.scaling(scaling(section));
+                case GROWTH -> GrowthCodec.decode(section, edit);
                 case BUCKET_TYPES -> edit.buckets(withTypes(edit.buckets, section));
                 default -> throw in.malformed("section " + tag);
             }
@@ -90,7 +96,15 @@ final class RingSections {
     }
 
     private static List<Object> contents(RingEdit edit) {
-        return List.of(edit.links, edit.floor, edit.buckets, edit.users, edit.security, edit.scaling);
+        return List.of(
+                edit.links,
+                edit.floor,
+                edit.buckets,
+                edit.users,
+                edit.security,
+                edit.scaling,
+                edit.stagedReplicas,
+                edit.growth);
     }
 
     private static Bytes scaling(ScalingSettings settings) {

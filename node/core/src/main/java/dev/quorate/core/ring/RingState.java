@@ -40,6 +40,8 @@ public final class RingState {
     private final UserCatalog users;
     private final Security security;
     private final ScalingSettings scaling;
+    private final StagedReplicas stagedReplicas;
+    private final Growth growth;
     // By slot: the first of its unfinished moves, which is the only one that may run.
     private final SortedMap<Integer, Move> firstMoves = new TreeMap<>();
     private final SortedMap<Integer, List<Move>> movesBySlot = new TreeMap<>();
@@ -98,6 +100,9 @@ public final class RingState {
                     bucket.n(),
                     table.width());
         }
+        this.stagedReplicas = edit.stagedReplicas.withoutDropped(buckets);
+        this.growth = edit.growth;
+        checkGrowth();
         Check.argument(rowEpochs.length == table.slots(), "%d row epochs, %s", rowEpochs.length, table);
         Check.argument(!voters.isEmpty(), "the ring has no voters");
         for (Move move : moves) {
@@ -105,6 +110,25 @@ public final class RingState {
             firstMoves.putIfAbsent(move.slot(), move);
             movesBySlot.computeIfAbsent(move.slot(), none -> new ArrayList<>()).add(move);
         }
+    }
+
+    private void checkGrowth() {
+        Check.argument(
+                allows(Feature.GROWTH) || stagedReplicas.isEmpty() && growth.equals(Growth.NEVER),
+                "a ring of level %d raises its replicas",
+                level);
+        Check.argument(
+                growth.formerWidth() <= table.width()
+                        && growth.raises().values().stream()
+                                .allMatch(raise -> raise.after().n() <= table.width()),
+                "%s does not fit %s",
+                growth,
+                table);
+        Check.argument(
+                growth.phase() == Growth.GrowthPhase.COPYING
+                        || moves.stream().noneMatch(move -> move.kind() == Move.MoveKind.GROW),
+                "new owners copy slots in phase %s",
+                growth.phase());
     }
 
     /**
@@ -297,8 +321,51 @@ public final class RingState {
 
     /** Whether this attempt of the move is under way: neither finished, nor cancelled, nor begun again. */
     public boolean isUnderWay(int slot, long moveId, int attempt) {
-        Move move = firstMoves.get(slot);
-        return move != null && move.id() == moveId && move.attempt() == attempt;
+        return underWay(slot, moveId, attempt) != null;
+    }
+
+    /** Returns that attempt if it may run now. The new owners of a slot copy it side by side, once no dead owner of it is being replaced. */
+    public @Nullable Move underWay(int slot, long moveId, int attempt) {
+        for (Move move : movesOf(slot)) {
+            if (move.id() == moveId && move.attempt() == attempt) {
+                return move;
+            }
+            if (move.kind() != Move.MoveKind.GROW) {
+                break;
+            }
+        }
+        return null;
+    }
+
+    /** The move by which that node copies the slot as a new owner; null if there is none. */
+    public @Nullable Move growMove(int slot, NodeId node) {
+        if (growth.isUnderWay()) {
+            for (Move move : movesOf(slot)) {
+                if (move.kind() == Move.MoveKind.GROW && move.to().equals(node)) {
+                    return move;
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Whether that node was appended to the slot's row, and has yet to copy the slot. */
+    public boolean isAppended(int slot, NodeId node) {
+        Move move = growMove(slot, node);
+        return move != null && move.position() >= growth.formerWidth();
+    }
+
+    /** Whether a node that announces this packed version, or 0 for none, has that epoch. A ring of an earlier generation may have been abandoned. */
+    public boolean isReachedBy(long announced, long epoch) {
+        return announced >= new RingVersion(version.generation(), epoch).packed();
+    }
+
+    public Growth growth() {
+        return growth;
+    }
+
+    public StagedReplicas stagedReplicas() {
+        return stagedReplicas;
     }
 
     /** The nodes whose majority commits changes. */
@@ -389,6 +456,8 @@ public final class RingState {
                 && users.equals(state.users)
                 && security == state.security
                 && scaling.equals(state.scaling)
+                && stagedReplicas.equals(state.stagedReplicas)
+                && growth.equals(state.growth)
                 && linksEver.equals(state.linksEver)
                 && table.equals(state.table)
                 && Arrays.equals(rowEpochs, state.rowEpochs)

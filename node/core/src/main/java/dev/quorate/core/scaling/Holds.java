@@ -47,6 +47,15 @@ final class Holds {
                     "changes are staged for " + Words.names(staged)
                             + ". Run 'kvctl cluster commit' or 'kvctl cluster clear'");
         }
+        if (!ring.stagedReplicas().isEmpty()) {
+            add(
+                    HoldReason.CHANGES_STAGED,
+                    true,
+                    "more replicas are staged. Run 'kvctl cluster commit' or 'kvctl cluster clear'");
+        }
+        if (ring.growth().isUnderWay()) {
+            add(HoldReason.RECOVERING, true, "the replicas are being raised");
+        }
         if (ring.paused()) {
             add(HoldReason.TRANSFERS_PAUSED, true, "transfers are paused. Run 'kvctl cluster resume'");
         }

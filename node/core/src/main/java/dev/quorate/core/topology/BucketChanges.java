@@ -107,6 +107,9 @@ final class BucketChanges {
         if (after.equals(before)) {
             return Step.Done.INSTANCE;
         }
+        if (ring.growth().isUnderWay()) {
+            return new Step.Not(GrowthChanges.runsAlone());
+        }
         // The fence of such a move comes from R and W of all buckets (rules.md A18).
         return ring.moves().stream().anyMatch(move -> move.kind() == Move.MoveKind.RECOVER)
                 ? refused("a dead node is being replaced; wait until 'kvctl cluster transfers' shows none")

@@ -13,6 +13,7 @@ import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.ScalingSettings;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.ring.StagedChange;
+import dev.quorate.core.ring.StagedReplicas;
 import dev.quorate.core.topology.Change.Step;
 import dev.quorate.core.topology.Rejection.Reason;
 import java.util.ArrayList;
@@ -141,10 +142,10 @@ final class Changes {
 
     static Change clear() {
         return ring -> {
-            if (ring.staged().isEmpty()) {
+            if (ring.staged().isEmpty() && ring.stagedReplicas().isEmpty()) {
                 return Step.Done.INSTANCE;
             }
-            RingEdit edit = ring.edit();
+            RingEdit edit = ring.edit().stage(StagedReplicas.NONE);
             ring.staged().keySet().forEach(edit::unstage);
             return new Step.To(edit.build());
         };
@@ -210,6 +211,9 @@ final class Changes {
 
     static Change split() {
         return ring -> {
+            if (ring.growth().isUnderWay()) {
+                return new Step.Not(GrowthChanges.runsAlone());
+            }
             if (!ring.moves().isEmpty()) {
                 return new Step.Not(Rejection.of(Reason.MOVES_UNDER_WAY)
                         .with("moves", ring.moves().size()));
@@ -234,6 +238,12 @@ final class Changes {
     }
 
     private static Step cancel(RingState ring, Move move) {
+        if (move.kind() == Move.MoveKind.GROW) {
+            return new Step.Not(
+                    GrowthChanges.refused(
+                            "move " + move.id()
+                                    + " raises the replicas, which all slots do together; stop that with 'kvctl cluster cancel --all'"));
+        }
         if (move.kind() == Move.MoveKind.RECOVER) {
             return new Step.Not(Rejection.of(Reason.MOVE_NOT_CANCELLABLE)
                     .with("move", move.id())
@@ -253,6 +263,9 @@ final class Changes {
 
     static Change cancelAll() {
         return ring -> {
+            if (ring.growth().isUnderWay()) {
+                return GrowthChanges.cancel(ring);
+            }
             RingEdit edit = ring.edit();
             boolean any = false;
             for (Move move : ring.moves()) {

@@ -3,6 +3,7 @@ package dev.quorate.core.topology;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
@@ -38,13 +39,16 @@ final class DatacenterWarnings {
         if (crossing > 0) {
             warnings.add(Warning.of(Concern.REPLICAS_CHANGE_DATACENTER).with("slots", crossing));
         }
-        int width = draft.ring.table().width();
+        int width = draft.target().table().width();
         for (Bucket bucket : buckets) {
-            long together = several && bucket.n() < width ? slotsInOneDatacenter(draft, bucket.n()) : 0;
+            Growth.Raise raise = Objects.requireNonNullElse(draft.begins, draft.ring.growth())
+                    .raiseOf(bucket.id());
+            int n = raise == null ? bucket.n() : raise.after().n();
+            long together = several && n < width ? slotsInOneDatacenter(draft, n) : 0;
             if (together > 0) {
                 warnings.add(Warning.of(Concern.BUCKET_IN_ONE_DATACENTER)
                         .with("bucket", bucket.name())
-                        .with("n", bucket.n())
+                        .with("n", n)
                         .with("replicas", width)
                         .with("slots", together));
             }
@@ -55,7 +59,8 @@ final class DatacenterWarnings {
     /** By a move, or because an owner gets another label. */
     private static boolean changesDatacenter(PlanDraft draft, int slot) {
         return !datacenters(draft.ring.table().owners(slot), draft.ring.nodes())
-                .equals(datacenters(draft.rowsAfter.get(slot), draft.after));
+                .equals(datacenters(
+                        draft.rowsAfter.get(slot).subList(0, draft.ring.table().width()), draft.after));
     }
 
     private static long slotsInOneDatacenter(PlanDraft draft, int owners) {

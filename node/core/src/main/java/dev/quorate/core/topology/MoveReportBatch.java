@@ -12,7 +12,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /** Combines many reports of nodes into one change of the ring, since each change costs two rounds among the voters. */
 final class MoveReportBatch implements Change {
@@ -43,7 +42,7 @@ final class MoveReportBatch implements Change {
     private static MoveReport.ReportOutcome apply(
             MoveReport report, RingState ring, RingEdit edit, SortedSet<Long> moved, SortedSet<NodeId> gone) {
         if (report instanceof MoveReport.Finished finished) {
-            Move move = underWay(ring, finished.slot(), finished.moveId(), finished.attempt());
+            Move move = ring.underWay(finished.slot(), finished.moveId(), finished.attempt());
             if (move == null) {
                 return MoveReport.ReportOutcome.NOT_UNDER_WAY;
             }
@@ -53,7 +52,7 @@ final class MoveReportBatch implements Change {
             return MoveReport.ReportOutcome.DONE;
         }
         if (report instanceof MoveReport.Again again) {
-            Move move = underWay(ring, again.slot(), again.moveId(), again.attempt());
+            Move move = ring.underWay(again.slot(), again.moveId(), again.attempt());
             if (move == null || !moved.add(move.id())) {
                 return MoveReport.ReportOutcome.NOT_UNDER_WAY;
             }
@@ -64,10 +63,6 @@ final class MoveReportBatch implements Change {
             return leave(ring, edit, left.node(), gone);
         }
         throw new IllegalStateException("unknown report " + report.getClass());
-    }
-
-    private static @Nullable Move underWay(RingState ring, int slot, long moveId, int attempt) {
-        return ring.isUnderWay(slot, moveId, attempt) ? ring.currentMove(slot) : null;
     }
 
     private static MoveReport.ReportOutcome leave(RingState ring, RingEdit edit, NodeId node, SortedSet<NodeId> gone) {

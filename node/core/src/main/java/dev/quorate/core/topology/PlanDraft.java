@@ -3,6 +3,7 @@ package dev.quorate.core.topology;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeEntry;
@@ -14,6 +15,7 @@ import dev.quorate.core.ring.SlotPlan;
 import dev.quorate.core.ring.SlotPlan.SlotMove;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.ring.StagedChange;
+import dev.quorate.core.ring.StagedReplicas;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,6 +24,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,11 +56,17 @@ final class PlanDraft {
     /** By dead node: slots with too few other owners. */
     final SortedMap<NodeId, Integer> shortOfSurvivors = new TreeMap<>();
 
-    private final SortedSet<NodeId> down;
+    /** The growth that the plan begins; null if it raises no replicas. */
+    final @Nullable Growth begins;
+
+    final SortedSet<NodeId> down;
+    private final List<Bucket> buckets;
     private @Nullable SlotPlan target;
 
-    private PlanDraft(RingState ring, PlanScope scope) {
+    private PlanDraft(RingState ring, List<Bucket> buckets, PlanScope scope) {
         this.ring = ring;
+        this.buckets = buckets;
+        this.begins = GrowthPlanning.staged(ring, buckets);
         this.changes = scope.changes(ring);
         this.leftOut = scope.leftOut(ring);
         this.down = new TreeSet<>(
@@ -74,13 +83,16 @@ final class PlanDraft {
     }
 
     static Drafting of(RingState ring, List<Bucket> buckets, PlanScope scope) {
-        PlanDraft draft = new PlanDraft(ring, scope);
+        PlanDraft draft = new PlanDraft(ring, buckets, scope);
         Rejection why = scope.objection(ring);
         if (why == null) {
             why = draft.applyChanges();
         }
         if (why == null) {
-            why = draft.place(buckets);
+            why = GrowthPlanning.objection(draft, buckets);
+        }
+        if (why == null) {
+            why = draft.place();
         }
         return why == null ? new Drafting.Drafted(draft) : new Drafting.Impossible(why);
     }
@@ -114,7 +126,7 @@ final class PlanDraft {
         for (Move move : dropped) {
             hash = mix(hash, move.id());
         }
-        return hash;
+        return begins == null ? hash : mix(hash, begins.raises().toString().hashCode());
     }
 
     private static long mix(long hash, long value) {
@@ -129,6 +141,12 @@ final class PlanDraft {
         after.values().forEach(edit::node);
         changes.keySet().forEach(edit::unstage);
         dropped.forEach(edit::cancel);
+        if (begins != null) {
+            edit.stage(StagedReplicas.NONE)
+                    .buckets(ring.buckets().or(buckets))
+                    .resize(rowsAfter::get)
+                    .growth(begins);
+        }
         for (DraftStep step : steps) {
             edit.plan(step.kind, step.slot, step.position, step.from, step.to, step.unsafe);
         }
@@ -203,7 +221,7 @@ final class PlanDraft {
         return members;
     }
 
-    private @Nullable Rejection place(List<Bucket> buckets) {
+    private @Nullable Rejection place() {
         SlotTable table = ring.table();
         List<Member> owners = members(NodeStatus.NORMAL);
         long hosts = hosts(owners);
@@ -225,12 +243,14 @@ final class PlanDraft {
         SlotPlan plan;
         try {
             SlotTable start = SlotTable.of(table.epoch(), table.log2Slots(), allMembers(), wanted);
-            plan = SlotAllocator.plan(
-                    start,
-                    members(NodeStatus.NORMAL, NodeStatus.DRAINING),
-                    draining,
-                    table.width(),
-                    ring.allows(Feature.DATACENTERS_APART));
+            plan = begins != null || ring.growth().isUnderWay()
+                    ? SlotAllocator.fill(start, owners, GrowthPlanning.widthAfter(ring))
+                    : SlotAllocator.plan(
+                            start,
+                            members(NodeStatus.NORMAL, NodeStatus.DRAINING),
+                            draining,
+                            table.width(),
+                            ring.allows(Feature.DATACENTERS_APART));
         } catch (IllegalArgumentException contradiction) {
             return impossible(String.valueOf(contradiction.getMessage()));
         }
@@ -243,10 +263,11 @@ final class PlanDraft {
         target = plan;
         rowsAfter.addAll(wanted);
         addSteps(base, wanted);
+        addGrowSteps();
         if (steps.isEmpty() && changes.isEmpty()) {
             return Rejection.of(Rejection.Reason.NOTHING_STAGED);
         }
-        countSurvivors(buckets);
+        countSurvivors(ring.growth().withBothQuorums(buckets));
         return null;
     }
 
@@ -272,15 +293,21 @@ final class PlanDraft {
 
     private static void set(List<List<NodeId>> rows, int slot, int position, NodeId owner) {
         List<NodeId> row = new ArrayList<>(rows.get(slot));
-        row.set(position, owner);
+        if (position == row.size()) {
+            row.add(owner);
+        } else {
+            row.set(position, owner);
+        }
         rows.set(slot, List.copyOf(row));
     }
 
     /** @param singleCopies whether a bucket acknowledges writes that only one node has */
     private void sortMoves(boolean singleCopies) {
         for (Move move : ring.moves()) {
-            boolean first = move.equals(ring.currentMove(move.slot()));
-            (first && goesOn(move, singleCopies) ? pinned : dropped).add(move);
+            // Only moves between living owners are planned anew behind the first: all others have their places in the
+            // row already.
+            boolean mayRun = move.kind() != Move.MoveKind.MOVE || move.equals(ring.currentMove(move.slot()));
+            (mayRun && goesOn(move, singleCopies) ? pinned : dropped).add(move);
         }
     }
 
@@ -290,6 +317,9 @@ final class PlanDraft {
             return receiver != NodeStatus.REMOVED;
         }
         boolean losesOwner = ring.table().owners(move.slot()).stream().anyMatch(removed::containsKey);
+        if (move.kind() == Move.MoveKind.GROW) {
+            return !losesOwner;
+        }
         // If the old owner never returns, the receiver may have the last copy of such writes, and would delete it.
         boolean lastCopy = singleCopies && down.contains(move.from());
         // Without changes nothing new is planned that could wait behind it.
@@ -371,6 +401,31 @@ final class PlanDraft {
         }
         moves.sort(Comparator.comparing(step -> waits(step.from, step.to)));
         steps.addAll(moves);
+    }
+
+    /** One for each new owner. In a slot that loses an owner, the unfinished ones begin again behind its recovery (rules.md H6). */
+    private void addGrowSteps() {
+        Growth growth = begins;
+        if (growth != null) {
+            int[] gaining = IntStream.range(0, rowsAfter.get(0).size())
+                    .filter(growth::gains)
+                    .toArray();
+            for (int slot = 0; slot < rowsAfter.size(); slot++) {
+                for (int position : gaining) {
+                    addGrowStep(slot, position);
+                }
+            }
+        }
+        for (Move move : dropped) {
+            if (move.kind() == Move.MoveKind.GROW && !removed.containsKey(move.to())) {
+                addGrowStep(move.slot(), move.position());
+            }
+        }
+    }
+
+    private void addGrowStep(int slot, int position) {
+        List<NodeId> row = rowsAfter.get(slot);
+        steps.add(new DraftStep(Move.MoveKind.GROW, slot, position, row.get(0), row.get(position), false));
     }
 
     private void countSurvivors(List<Bucket> buckets) {

@@ -34,6 +34,9 @@ final class Planner {
      */
     static final long MILLIS_PER_MOVE = 50;
 
+    /** The same for an added replica, which needs no handover. */
+    private static final long MILLIS_PER_ADDED_REPLICA = 5;
+
     private final List<Bucket> configured;
 
     Planner(List<Bucket> configured) {
@@ -42,6 +45,10 @@ final class Planner {
 
     private List<Bucket> buckets(RingState ring) {
         return ring.buckets().or(configured).buckets();
+    }
+
+    static boolean differsNoticeably(int slots, double due) {
+        return Math.abs(slots - due) > 1 + NOTICEABLE * due;
     }
 
     PlanOutcome plan(RingState ring, PlanScope scope, IntToLongFunction slotBytes, long bytesPerSecond) {
@@ -137,7 +144,11 @@ final class Planner {
                 }
             }
             for (PlanDraft.DraftStep step : draft.steps) {
-                count(step.slot(), step.from(), step.to());
+                if (step.kind() != Move.MoveKind.GROW) {
+                    count(step.slot(), step.from(), step.to());
+                } else if (step.position() >= table.width()) {
+                    countReceived(step.slot(), step.to());
+                }
                 price(step);
             }
             List<RingPlan.Traffic> routes = new ArrayList<>();
@@ -154,7 +165,8 @@ final class Planner {
                     routes,
                     bytes,
                     estimate(),
-                    warnings());
+                    warnings(),
+                    draft.begins);
         }
 
         private Tally tally(NodeId node) {
@@ -165,8 +177,12 @@ final class Planner {
             long size = slotBytes.applyAsLong(slot);
             tally(from).gives++;
             tally(from).bytesGiven += size;
+            countReceived(slot, to);
+        }
+
+        private void countReceived(int slot, NodeId to) {
             tally(to).gets++;
-            tally(to).bytesGot += size;
+            tally(to).bytesGot += slotBytes.applyAsLong(slot);
         }
 
         private void price(PlanDraft.DraftStep step) {
@@ -197,7 +213,8 @@ final class Planner {
             double most = 0;
             for (Tally tally : tallies.values()) {
                 double moving = Math.max(tally.bytesGot, tally.bytesSent) * 1000.0 / bytesPerSecond;
-                double agreeing = Math.max(tally.gives, tally.gets) * (double) MILLIS_PER_MOVE;
+                double agreeing = Math.max(tally.gives, tally.gets)
+                        * (double) (draft.begins == null ? MILLIS_PER_MOVE : MILLIS_PER_ADDED_REPLICA);
                 most = Math.max(most, moving + agreeing);
             }
             return Duration.ofMillis((long) most);
@@ -246,6 +263,9 @@ final class Planner {
             }
             if (tally.gives == 0 && tally.gets == 0) {
                 return own.isEmpty() ? "keeps its slots" : own + "; keeps its slots";
+            }
+            if (draft.begins != null) {
+                return (own.isEmpty() ? "" : own + "; ") + "gets added replicas of " + tally.gets + " slots";
             }
             String share = "its share goes from " + slotsBefore + " slots to " + target;
             if (!own.isEmpty()) {
@@ -301,7 +321,7 @@ final class Planner {
         private List<RingPlan.Warning> warnings() {
             List<RingPlan.Warning> warnings = new ArrayList<>();
             List<Member> owners = draft.members(NodeStatus.NORMAL);
-            int width = ring.table().width();
+            int width = draft.target().table().width();
             if (width < ring.replicas()) {
                 warnings.add(RingPlan.Warning.of(RingPlan.Warning.Concern.FEWER_OWNERS_THAN_WANTED)
                         .with("owners", width)
@@ -309,6 +329,7 @@ final class Planner {
                         .with("hosts", PlanDraft.hosts(owners)));
             }
             warnAboutShares(warnings, owners, width);
+            warnings.addAll(GrowthPlanning.warnings(draft, buckets(ring)));
             warnings.addAll(DatacenterWarnings.of(draft, buckets(draft.ring)));
             draft.shortOfSurvivors.forEach(
                     (node, slots) -> warnings.add(RingPlan.Warning.of(RingPlan.Warning.Concern.TOO_FEW_SURVIVORS)
@@ -355,7 +376,7 @@ final class Planner {
             for (Member owner : owners) {
                 double due = owner.weight() / weights * width * ring.table().slots();
                 int target = draft.target().targets().getOrDefault(owner.id(), 0);
-                if (Math.abs(target - due) > 1 + NOTICEABLE * due) {
+                if (differsNoticeably(target, due)) {
                     off.add(owner.id());
                 }
             }

@@ -1,5 +1,7 @@
 package dev.quorate.core.topology;
 
+import dev.quorate.core.node.GrowthRules;
+
 /**
  * The decisions of the register on which its safety rests, each in one method, each without state; see {@code SafetyRules} for why they stand
  * together. Production uses them as they are here.
@@ -96,5 +98,9 @@ public class RegisterRules {
      */
     public boolean waitsForMovedVoters() {
         return false;
+    }
+
+    public GrowthRules growth() {
+        return new GrowthRules();
     }
 }

@@ -72,6 +72,8 @@ public record Rejection(Reason reason, SortedMap<String, String> details) {
         BUCKET_UNKNOWN,
         /** The bucket cannot be created, changed or dropped; "because" has the cause and the next step. */
         BUCKET_REFUSED,
+        /** The replicas cannot be raised in this way, or the change has to wait until they are; "because" has the cause and the next step. */
+        REPLICAS_REFUSED,
         /** The users cannot be changed in this way; "because" has the cause and the next step. */
         USER_REFUSED,
         /** The settings of autoscaling would be invalid; "because" has the cause. */

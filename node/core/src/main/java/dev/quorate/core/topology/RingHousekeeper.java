@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +65,7 @@ final class RingHousekeeper {
     private boolean busy;
     private int ticksBehind;
     private long floorWantedAbove = -1;
+    private ToLongFunction<NodeId> announcedRing = node -> 0;
     /**
      * The last ring in which the leaders of the slots were found to be balanced, so that this is not computed again
      * every second.
@@ -82,6 +84,10 @@ final class RingHousekeeper {
         this.refused = metrics.counter("ring_reports_refused_total", "Transfer reports refused: too many");
         this.elsewhere = metrics.counter("ring_reports_elsewhere_total", "Transfer reports sent to another voter");
         metrics.gauge("ring_reports", "Transfer reports to be committed", () -> collected.size());
+    }
+
+    void watchRings(ToLongFunction<NodeId> announced) {
+        announcedRing = announced;
     }
 
     void start() {
@@ -280,10 +286,16 @@ final class RingHousekeeper {
                     .filter(voter -> !reached.contains(voter))
                     .forEach(voter -> proposer.ask(voter, PeerRequest.ReadAccepted.INSTANCE, reply -> {}));
         }
+        Change nextPhase = GrowthChanges.advance(announcedRing, rules.growth());
+        if (nextPhase.on(ring) instanceof Change.Step.To) {
+            return nextPhase;
+        }
         if (ring.version().equals(balanced)) {
             return null;
         }
-        Change leaders = planner.balanceLeaders();
+        Change leaders = state -> rules.growth().mayReorder(state.growth())
+                ? planner.balanceLeaders().on(state)
+                : Change.Step.Done.INSTANCE;
         if (leaders.on(ring) instanceof Change.Step.To) {
             return leaders;
         }

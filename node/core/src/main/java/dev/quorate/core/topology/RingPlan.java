@@ -1,6 +1,7 @@
 package dev.quorate.core.topology;
 
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingVersion;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the staged changes would do if committed.
@@ -27,6 +29,7 @@ import java.util.stream.Collectors;
  * @param traffic bytes that go from node to node, by the new moves only
  * @param estimated time, for the node with the most work: its moves, and its bytes at the given rate
  * @param warnings facts to check before committing
+ * @param growth that the plan begins; null if it raises no replicas
  */
 public record RingPlan(
         long planId,
@@ -40,7 +43,8 @@ public record RingPlan(
         List<Traffic> traffic,
         long bytes,
         Duration estimated,
-        List<Warning> warnings) {
+        List<Warning> warnings,
+        @Nullable Growth growth) {
     public RingPlan {
         changes = Collections.unmodifiableSortedMap(new TreeMap<>(changes));
         pinned = List.copyOf(pinned);
@@ -114,6 +118,18 @@ public record RingPlan(
             REPLICAS_CHANGE_DATACENTER,
             /** A bucket has only the first owners of each row, and in some rows they share a datacenter (rules.md D4). */
             BUCKET_IN_ONE_DATACENTER,
+            /** R and W that applications give as numbers may no longer overlap among more replicas. */
+            NUMERIC_QUORUMS,
+            /** The ring gets more replicas, and a bucket that had fewer than the ring keeps its N. */
+            BUCKET_NOT_RAISED,
+            /** The ring gets more replicas, and a linearizable bucket keeps its N and its owners. */
+            LINEARIZABLE_NOT_RAISED,
+            /** With two datacenters, majorities of owners and of voters do not survive the loss of either. */
+            TWO_DATACENTERS,
+            /** Owners are down, and raising the replicas needs all of them. */
+            GROWTH_WAITS,
+            /** Raising the replicas takes no slot from any node, so a later plan has to even out the shares. */
+            SHARES_STAY_UNEVEN,
             /** Nodes that wait to join are down, so the plan gives them nothing. */
             JOINING_NODE_DOWN
         }

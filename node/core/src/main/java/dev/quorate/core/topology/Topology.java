@@ -105,6 +105,11 @@ public final class Topology {
                 .once(Feature.FLOOR, new FloorKeeper(context, config, announcedRing, housekeeper, proposer)::tick);
     }
 
+    /** Tells which rings the members have announced. A growth finishes only when its old owners have switched their reads. */
+    public void watchRings(ToLongFunction<NodeId> announcedRing) {
+        housekeeper.watchRings(announcedRing);
+    }
+
     /** Until this is called, no ring is adopted whose floor is above the stored one. */
     public void diskLoaded(boolean withRecords) {
         keeper.diskLoaded(withRecords);
@@ -217,6 +222,16 @@ public final class Topology {
         proposer.submit(Changes.stage(node, change), timeout, done);
     }
 
+    /** Stages wider rows, and with them more replicas for the buckets that use the whole row. */
+    public void stageReplicas(int replicas, Duration timeout, Consumer<ChangeOutcome> done) {
+        proposer.submit(GrowthChanges.stageRing(replicas), timeout, done);
+    }
+
+    /** Stages more replicas for one bucket. */
+    public void stageReplicas(String bucket, int n, Duration timeout, Consumer<ChangeOutcome> done) {
+        proposer.submit(GrowthChanges.stageBucket(bucket, n, configured), timeout, done);
+    }
+
     /** Removes the staged change of a node. */
     public void unstage(NodeId node, Duration timeout, Consumer<ChangeOutcome> done) {
         proposer.submit(Changes.unstage(node), timeout, done);
@@ -250,7 +265,7 @@ public final class Topology {
 
     /**
      * Cancels all moves whose old owners are alive, so that every slot stays where it is. Draining nodes keep their
-     * status and their slots.
+     * status and their slots. A growth that still copies is taken back.
      */
     public void cancelAll(Duration timeout, Consumer<ChangeOutcome> done) {
         proposer.submit(Changes.cancelAll(), timeout, done);

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -270,6 +271,16 @@ final class MoveTarget {
             held.store(batch);
         }
         return node.storage().commit(batch);
+    }
+
+    /** Notes that a slot to whose row this node was appended has no leftovers, so that a restart keeps what arrives from now on. */
+    void markAppended(int slot) {
+        Move move = Objects.requireNonNull(node.ring().state().growMove(slot, node.self()));
+        MoveAttempt moveAttempt = new MoveAttempt(move.id(), move.attempt());
+        markers.put(slot, moveAttempt);
+        // If this is lost, the next start purges the slot again.
+        node.commitWithoutWaiting(WriteBatch.put(
+                Table.META, KEYS.key(slot), value(moveAttempt, node.table().log2Slots())));
     }
 
     /**

@@ -12,6 +12,7 @@ import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
@@ -28,6 +29,8 @@ final class Purge {
     private final boolean toReceive;
     private final Metrics.Counter purged;
     private final Consumer<Purge> over;
+    private Storage.KeyRange keys;
+    private BiPredicate<KeyHash, Lookup> selected = (hash, lookup) -> true;
     private boolean stopped;
     private boolean missed;
     private boolean ended;
@@ -51,6 +54,21 @@ final class Purge {
         this.toReceive = toReceive;
         this.purged = purged;
         this.over = over;
+        this.keys = Storage.KeyRange.ofSlots(slot, slot + 1, node.table().log2Slots());
+    }
+
+    /** Goes through all slots of the shard, and deletes only the selected records. */
+    static Purge ofShard(
+            LocalReplica local,
+            TransferConfig config,
+            BiPredicate<KeyHash, Lookup> selected,
+            Metrics.Counter purged,
+            Consumer<Purge> over) {
+        int log2Slots = local.node().table().log2Slots();
+        Purge purge = new Purge(local, config, local.range().firstSlot(log2Slots), false, purged, over);
+        purge.keys = Storage.KeyRange.ofSlots(purge.slot, local.range().endSlot(log2Slots), log2Slots);
+        purge.selected = selected;
+        return purge;
     }
 
     int slot() {
@@ -67,7 +85,7 @@ final class Purge {
     }
 
     void start() {
-        page(Storage.KeyRange.ofSlots(slot, slot + 1, node.table().log2Slots()));
+        page(keys);
     }
 
     /** Deletes nothing from now on: the slot comes back. */
@@ -126,7 +144,7 @@ final class Purge {
 
     private void remove(KeyHash hash, Lookup lookup) {
         // Checked again: the slot may have come back while this waited for its turn.
-        if (stopped) {
+        if (stopped || !selected.test(hash, lookup)) {
             return;
         }
         if (lookup instanceof Lookup.Found found && local.rules().transfers().mayPurge(found.record())) {

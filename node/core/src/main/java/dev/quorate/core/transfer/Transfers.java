@@ -74,6 +74,8 @@ public final class Transfers implements ChangeForwarder {
     private final Duration tick;
     private final HeldSlots held;
     private final MoveTarget target;
+    private final GrowMoves growMoves;
+    private final CancelledCopies cancelledCopies;
     private final MoveSource.Counters counters;
     private final SortedMap<Integer, MoveSource> sources = new TreeMap<>();
     private final SortedMap<Integer, MovingSlots.Leftover> leftovers;
@@ -111,6 +113,8 @@ public final class Transfers implements ChangeForwarder {
         this.target = new MoveTarget(local, config, held, this::clear);
         this.counters = MoveSource.Counters.of(metrics);
         this.purged = metrics.counter("transfer_records_purged_total", "Records deleted after a transfer");
+        this.growMoves = new GrowMoves(local, config, antiEntropy);
+        this.cancelledCopies = new CancelledCopies(local, config, purged);
         metrics.gauge("transfers_outgoing", "Current transfers from this node", () -> count(MoveSource::isRunning));
         metrics.gauge(
                 "transfers_flipping", "Copied slots that wait for the ring", () -> count(MoveSource::waitsForRing));
@@ -133,6 +137,7 @@ public final class Transfers implements ChangeForwarder {
         HeldSlots.divide(entries);
         MoveTarget.divide(entries);
         FlipMark.divide(entries);
+        CancelledCopies.divide(entries);
     }
 
     /**
@@ -197,7 +202,12 @@ public final class Transfers implements ChangeForwarder {
 
     /** Whether this node has nothing to send, to receive or to clear. */
     public boolean isIdle() {
-        return sources.isEmpty() && leftovers.isEmpty() && purges.isEmpty();
+        return sources.isEmpty() && leftovers.isEmpty() && purges.isEmpty() && cancelledCopies.isIdle();
+    }
+
+    /** The moves in which this node has copied a slot from all its old owners. */
+    public List<Move> grown() {
+        return growMoves.finished();
     }
 
     /** All transfers by slot: first outgoing, then incoming ones, then slots that are cleared. */
@@ -209,6 +219,7 @@ public final class Transfers implements ChangeForwarder {
             }
         });
         all.addAll(target.status());
+        all.addAll(growMoves.status());
         leftovers.forEach((slot, leftover) -> {
             boolean purging = purges.containsKey(slot);
             long keys = local.root(slot).count();
@@ -285,6 +296,10 @@ public final class Transfers implements ChangeForwarder {
             }
         }
         over.forEach(this::drop);
+        if (now.table().width() < before.table().width()) {
+            // A growth was cancelled. Its writes may have arrived behind a purge, which therefore has to begin again.
+            purges.values().forEach(Purge::stop);
+        }
         takeUp(now, before);
         followMoves(now);
     }
@@ -309,6 +324,7 @@ public final class Transfers implements ChangeForwarder {
     }
 
     private void followMoves(RingState now) {
+        growMoves.follow(now);
         now.currentMoves().forEach((slot, move) -> {
             boolean mine = move.kind() == Move.MoveKind.MOVE && move.from().equals(node.self()) && ownership.owns(slot);
             MoveSource known = sources.get(slot);
@@ -347,6 +363,10 @@ public final class Transfers implements ChangeForwarder {
 
     private void markOwnedAsHeld(RingState ring) {
         for (int slot = 0; slot < ring.table().slots(); slot++) {
+            if (awaitsClearing(slot)) {
+                local.recovering().begin(slot);
+                target.markAppended(slot);
+            }
             if (ownership.owns(slot)) {
                 held.add(slot);
             }
@@ -356,9 +376,19 @@ public final class Transfers implements ChangeForwarder {
     /** Finds slots that this node owns without their data, and slots whose data it has without owning them. */
     private void takeUp(RingState now, @Nullable RingState before) {
         boolean more = false;
+        // A founder that lost its disk has recovered only from the owners in its founding file, and the added ones may
+        // have later writes.
+        boolean outgrown = before != null
+                && before.version().isFirst()
+                && before.table().width() < now.table().width();
         for (int slot = 0; slot < now.table().slots(); slot++) {
+            if (awaitsClearing(slot)) {
+                more |= takeUpAppended(slot);
+                continue;
+            }
             boolean owns = ownership.owns(slot);
             boolean owned = before != null
+                    && !outgrown
                     && before.table()
                             .owns(
                                     node.self(),
@@ -383,6 +413,30 @@ public final class Transfers implements ChangeForwarder {
         }
     }
 
+    /** Whether this node was appended to the slot's row, and may still have records from an earlier time as its owner (rules.md H2). */
+    private boolean awaitsClearing(int slot) {
+        return node.ring().state().isAppended(slot, node.self())
+                && ownership.isInRange(slot)
+                && !local.moving().receives(slot);
+    }
+
+    /**
+     * Returns whether the held slots have changed. Writes arrive during the purge and may be deleted by it, but the old owners have them, and
+     * the copy begins afterwards.
+     */
+    private boolean takeUpAppended(int slot) {
+        local.recovering().begin(slot);
+        if (held.add(slot)) {
+            target.markAppended(slot);
+            return true;
+        }
+        leftovers.putIfAbsent(
+                slot,
+                new MovingSlots.Leftover(
+                        node.ring().state().version(), node.clock().nanos()));
+        return false;
+    }
+
     private void comesBack(int slot) {
         leftovers.remove(slot);
         Purge purge = purges.get(slot);
@@ -398,6 +452,7 @@ public final class Transfers implements ChangeForwarder {
         }
         permits.releaseUnused(copying());
         target.look();
+        cancelledCopies.look();
         advance();
     }
 
@@ -417,6 +472,7 @@ public final class Transfers implements ChangeForwarder {
         if (!waitsForThrottle() && !ring.paused()) {
             beginNext(ring);
         }
+        growMoves.advance();
         purgeNext();
     }
 
@@ -427,6 +483,10 @@ public final class Transfers implements ChangeForwarder {
         long nowNanos = node.clock().nanos();
         RingVersion notUsedEverywhere = null;
         for (Map.Entry<Integer, MovingSlots.Leftover> entry : leftovers.entrySet()) {
+            if (awaitsClearing(entry.getKey()) && !purges.containsKey(entry.getKey())) {
+                purge(entry.getKey(), true);
+                return;
+            }
             MovingSlots.Leftover leftover = entry.getValue();
             boolean late =
                     nowNanos - leftover.sinceNanos() >= config.purgeDelay().toNanos();
@@ -499,7 +559,7 @@ public final class Transfers implements ChangeForwarder {
 
     private void purge(int slot, boolean toReceive) {
         Purge purge = new Purge(local, config, slot, toReceive, purged, this::purgeEnded);
-        Check.state(!ownership.owns(slot), "slot %d would be purged by its owner", slot);
+        Check.state(!ownership.owns(slot) || awaitsClearing(slot), "slot %d would be purged by its owner", slot);
         purges.put(slot, purge);
         purge.start();
     }
@@ -535,7 +595,11 @@ public final class Transfers implements ChangeForwarder {
             // From before the slots were split.
             return;
         }
-        if (ownership.mayOwn(slot)) {
+        if (awaitsClearing(slot) && purge.isComplete()) {
+            leftovers.remove(slot);
+            target.markAppended(slot);
+            advanceSoon();
+        } else if (ownership.mayOwn(slot)) {
             clearings.remove(slot);
         } else if (purge.isComplete() && (purge.isToReceive() || !clearings.containsKey(slot))) {
             cleared(slot);

@@ -89,6 +89,17 @@ final class RingLog {
                     now.version(),
                     now.links().stream().map(ClusterLink::name).toList());
         }
+        if (now.growth().sinceEpoch() != before.growth().sinceEpoch()) {
+            LOG.info(
+                    "ring {}: {}; slots have {} owners",
+                    now.version(),
+                    switch (now.growth().phase()) {
+                        case COPYING -> "the replicas are being raised";
+                        case SWITCHING -> "reads use the added replicas";
+                        case IDLE -> "raising the replicas has ended";
+                    },
+                    now.table().width());
+        }
         int left = now.moves().size();
         int were = before.moves().size();
         if (left > were) {

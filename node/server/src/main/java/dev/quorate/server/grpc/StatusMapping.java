@@ -271,6 +271,9 @@ public final class StatusMapping {
             case BUCKET_REFUSED ->
                 refused("No bucket was changed: " + rejection.details().getOrDefault("because", "see 'kvctl bucket ls'")
                         + ".");
+            case REPLICAS_REFUSED ->
+                refused("Nothing was changed: "
+                        + rejection.details().getOrDefault("because", "see 'kvctl cluster status'") + ".");
             case USER_REFUSED ->
                 refused("Nothing was changed: " + rejection.details().getOrDefault("because", "see 'kvctl user ls'")
                         + ".");
@@ -308,6 +311,7 @@ public final class StatusMapping {
                     MEMBERS_NOT_UPGRADED,
                     LINK_REFUSED,
                     BUCKET_REFUSED,
+                    REPLICAS_REFUSED,
                     USER_REFUSED,
                     SETTINGS_REFUSED -> "CHANGE_REFUSED";
             case LEVEL_TOO_LOW -> "NOT_BUILT";

@@ -16,10 +16,12 @@ import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimEventLoop;
 import dev.quorate.simulation.world.SimMachine;
 import dev.quorate.simulation.world.SimMessage;
+import dev.quorate.simulation.world.SimMetrics;
 import dev.quorate.simulation.world.SimProcess;
 import dev.quorate.simulation.world.Situation;
 import dev.quorate.simulation.world.Situations;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -30,6 +32,7 @@ import java.util.function.Consumer;
 final class ClusterWitness implements ClusterObserver {
     private final SimCluster cluster;
     private final Situations situations;
+    private final SimMetrics metrics;
     private final Findings findings;
     private final Witness records;
     private final LifecycleWitness lifecycle;
@@ -49,6 +52,7 @@ final class ClusterWitness implements ClusterObserver {
             Findings findings) {
         this.cluster = cluster;
         this.situations = fleet.situations();
+        this.metrics = fleet.metrics();
         this.findings = findings;
         this.records = new Witness(
                 fleet.world(),
@@ -146,6 +150,16 @@ final class ClusterWitness implements ClusterObserver {
     @Override
     public void diskReplaced(SimMachine machine, int consulted) {
         links.diskReplaced(machine, consulted);
+        metrics.met("disks_lost_"
+                + (cluster.ring().latest().growth().isUnderWay()
+                        ? "while_"
+                                + cluster.ring()
+                                        .latest()
+                                        .growth()
+                                        .phase()
+                                        .name()
+                                        .toLowerCase(Locale.ROOT)
+                        : "outside_growth"));
         if (records.diskReplaced(machine.number(), machine.disk(), consulted)) {
             situations.happened(Situation.OLD_DISK_CAME_BACK);
         }

@@ -233,6 +233,12 @@ public final class History {
             byOwners = copies;
         }
 
+        /** For a majority of a growing row: it has so many copies, and if it is strict, every later majority must meet it. */
+        void storedByMajority(int copies, boolean strict) {
+            required = copies;
+            byOwners = strict ? intent.w() : 0;
+        }
+
         int required() {
             return required;
         }

@@ -55,7 +55,7 @@ public final class RecordedRead {
         String name = key.bytes().utf8();
         long now = checks.fleet().world().now();
         int required = r == LOCAL_QUORUM ? report.required() : r;
-        int owners = Math.min(required, report.primaries());
+        int owners = cluster.leavesToBucket(r) && report.strict() ? r : Math.min(required, report.primaries());
         if (owners < required) {
             situations.happened(Situation.READ_WITH_STAND_INS);
         }

@@ -187,11 +187,17 @@ public final class RecordedWrite {
             write.required(report.required());
             write.localQuorumIn = report.strict() ? datacenter : "";
         }
+        boolean growing = !request.has(Trait.LOCAL_QUORUM) && cluster.leavesToBucket(request.w());
+        if (growing) {
+            write.storedByMajority(report.required(), report.strict());
+        }
         witness.records().acknowledged(report.acknowledged(), write.required(), key, dot);
         write.acknowledged(
                 world.now(),
                 report.acknowledged().stream().map(witness.records()::nameOf).toList());
-        write.acknowledgedByOwners(report.primaries());
+        if (!growing) {
+            write.acknowledgedByOwners(report.primaries());
+        }
     }
 
     /** The promise of a plain write ends where that of a strict read of as many owners does. */

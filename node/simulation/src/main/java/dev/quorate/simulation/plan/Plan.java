@@ -82,6 +82,9 @@ public record Plan(List<ClusterSpec> clusters, LinkSpec links, List<Workload<?>>
         for (ClusterSpec cluster : clusters) {
             text.append("cluster c").append(cluster.number()).append('\n');
             Stream.of(cluster.setup(), cluster.deployment(), cluster.tuning()).forEach(line);
+            if (cluster.grows()) {
+                line.accept(cluster.firstReplicas());
+            }
             cluster.faults().stream()
                     .sorted(Comparator.comparingLong(Fault::atNanos))
                     .forEach(line);

@@ -78,6 +78,17 @@ final class PlanBuilder {
     }
 
     void addCluster(int nodes, int mostReplicas, Mode writeMode, Deployment deployment, Tuning tuning) {
+        addCluster(nodes, nodes, mostReplicas, writeMode, Bucket.Repair.ASYNC, deployment, tuning);
+    }
+
+    void addCluster(
+            int nodes,
+            int founders,
+            int mostReplicas,
+            Mode writeMode,
+            Bucket.Repair repair,
+            Deployment deployment,
+            Tuning tuning) {
         int n = Math.min(nodes, mostReplicas);
         Setup setup = new Setup(
                 clusters.isEmpty() ? seed : random.nextLong(),
@@ -104,9 +115,9 @@ final class PlanBuilder {
                 false,
                 Mode.STRICT,
                 writeMode,
-                Bucket.Repair.ASYNC,
+                repair,
                 1 << 20,
-                nodes);
+                founders);
         clusters.add(new ClusterSpec(clusters.size() + 1, setup, deployment, tuning, mostLoops, List.of(), List.of()));
     }
 

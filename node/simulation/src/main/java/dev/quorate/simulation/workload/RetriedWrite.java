@@ -96,7 +96,7 @@ final class RetriedWrite {
                 request.has(Trait.DELETE) ? null : Bytes.utf8(value),
                 context,
                 local ? Consistency.LOCAL_QUORUM : Consistency.DEFAULT,
-                local ? OptionalInt.empty() : OptionalInt.of(request.w()),
+                local || cluster.leavesToBucket(request.w()) ? OptionalInt.empty() : OptionalInt.of(request.w()),
                 OptionalInt.empty(),
                 request.has(Trait.RETURNS_SIBLINGS),
                 request.has(Trait.IF_ABSENT),

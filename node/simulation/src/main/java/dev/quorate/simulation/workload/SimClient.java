@@ -163,7 +163,7 @@ final class SimClient {
                 Bucket.DEFAULT_NAME,
                 key.bytes(),
                 local ? Consistency.LOCAL_QUORUM : Consistency.DEFAULT,
-                local ? OptionalInt.empty() : OptionalInt.of(operation.r()),
+                local || cluster.leavesToBucket(operation.r()) ? OptionalInt.empty() : OptionalInt.of(operation.r()),
                 OptionalInt.empty(),
                 occasion == Occasion.USUAL ? null : Mode.STRICT);
         Duration timeout = Duration.ofNanos(operation.timeoutNanos());

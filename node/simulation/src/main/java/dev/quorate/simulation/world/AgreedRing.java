@@ -3,6 +3,8 @@ package dev.quorate.simulation.world;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.KeyHasher;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeEntry;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The ring on which the nodes have agreed so far, seen from outside: the latest one that any of them has adopted. */
@@ -27,6 +30,7 @@ public final class AgreedRing {
     private final int replicas;
     private final SortedMap<RingVersion, RingState> known = new TreeMap<>();
     private final Removals removals;
+    private final List<Consumer<RingState>> listeners = new ArrayList<>();
     private RingState latest;
     private int changes;
 
@@ -54,6 +58,12 @@ public final class AgreedRing {
                 removals.removed(entry.id());
             }
         }
+        listeners.forEach(listener -> listener.accept(ring));
+    }
+
+    /** The listener is called when the first node adopts a later ring, before that node tells any other. */
+    public void onChange(Consumer<RingState> listener) {
+        listeners.add(listener);
     }
 
     /** The first ring of that version that a node adopted; null if none has. */
@@ -113,8 +123,13 @@ public final class AgreedRing {
     public boolean stayedInItsDatacenters(Key key) {
         List<String> now = datacenters(latest, key);
         return known.values().stream()
-                .allMatch(ring -> datacenters(ring, key).equals(now)
+                .allMatch(ring -> hasAsManyInEach(datacenters(ring, key), now)
                         && owners(ring, key).stream().noneMatch(this::wasRemoved));
+    }
+
+    /** A datacenter that had no owner then served no local quorum, so it may have got some since. */
+    private static boolean hasAsManyInEach(List<String> then, List<String> now) {
+        return then.equals(now.stream().filter(then::contains).toList());
     }
 
     private List<String> datacenters(RingState ring, Key key) {
@@ -126,12 +141,17 @@ public final class AgreedRing {
 
     public List<NodeId> owners(RingState ring, Key key) {
         List<NodeId> row = ring.table().owners(slot(ring, key));
-        return row.subList(0, Math.min(replicas, row.size()));
+        Bucket bucket = ring.buckets().named(Bucket.DEFAULT_NAME);
+        return row.subList(0, Math.min(bucket == null ? replicas : bucket.n(), row.size()));
     }
 
     /** Whether a node that uses this ring may hold the key for itself: as an owner, or as the receiver of its slot. */
     public boolean mayHold(RingState ring, NodeId node, Key key) {
-        if (owners(ring, key).contains(node)) {
+        Growth.Raise raise = ring.growth().raiseOf(key.bucketId());
+        List<NodeId> owners = raise == null
+                ? owners(ring, key)
+                : ring.table().owners(slot(ring, key)).subList(0, raise.after().n());
+        if (owners.contains(node)) {
             return true;
         }
         Move move = ring.currentMove(slot(ring, key));

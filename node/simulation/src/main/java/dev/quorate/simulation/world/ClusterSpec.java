@@ -15,7 +15,20 @@ public record ClusterSpec(
         Tuning tuning,
         int mostLoops,
         List<Fault> faults,
-        List<RingChange> changes) {
+        List<RingChange> changes,
+        FirstReplicas firstReplicas) {
+    /** A cluster that has all its replicas from the beginning. */
+    public ClusterSpec(
+            int number,
+            Setup setup,
+            Deployment deployment,
+            Tuning tuning,
+            int mostLoops,
+            List<Fault> faults,
+            List<RingChange> changes) {
+        this(number, setup, deployment, tuning, mostLoops, faults, changes, new FirstReplicas(setup.n(), setup.n()));
+    }
+
     public ClusterSpec {
         faults = List.copyOf(faults);
         changes = List.copyOf(changes);
@@ -27,18 +40,26 @@ public record ClusterSpec(
     }
 
     public ClusterSpec withDeployment(Deployment other) {
-        return new ClusterSpec(number, setup, other, tuning, mostLoops, faults, changes);
+        return new ClusterSpec(number, setup, other, tuning, mostLoops, faults, changes, firstReplicas);
     }
 
     public ClusterSpec withLoops(int most) {
-        return new ClusterSpec(number, setup, deployment, tuning, most, faults, changes);
+        return new ClusterSpec(number, setup, deployment, tuning, most, faults, changes, firstReplicas);
     }
 
     public ClusterSpec withFaults(List<Fault> others) {
-        return new ClusterSpec(number, setup, deployment, tuning, mostLoops, others, changes);
+        return new ClusterSpec(number, setup, deployment, tuning, mostLoops, others, changes, firstReplicas);
     }
 
     public ClusterSpec withChanges(List<RingChange> others) {
-        return new ClusterSpec(number, setup, deployment, tuning, mostLoops, faults, others);
+        return new ClusterSpec(number, setup, deployment, tuning, mostLoops, faults, others, firstReplicas);
+    }
+
+    public ClusterSpec growingFrom(FirstReplicas first) {
+        return new ClusterSpec(number, setup, deployment, tuning, mostLoops, faults, changes, first);
+    }
+
+    public boolean grows() {
+        return firstReplicas.defaultBucket() < setup.n();
     }
 }

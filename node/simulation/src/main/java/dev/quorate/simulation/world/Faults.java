@@ -166,7 +166,8 @@ final class Faults {
             case IDENTITY_ROLLED_BACK -> rollBack(machine, fault);
             case LINE_CUT -> cutLine(fault);
             case LATE_REPLICATION -> networkFaults.delayReplication(fault);
-            case REDUNDANT_DISK_WIPED -> redundantDisks.empty().ifPresent(disk -> startOn(machine, disk, fault));
+            case REDUNDANT_DISK_WIPED ->
+                redundantDisks.emptyFor(machine, ring.latest()).ifPresent(disk -> startOn(machine, disk, fault));
             case OLD_COPY -> restoreOldCopy(machine, fault);
         }
     }

@@ -67,7 +67,12 @@ public final class NodeSettings {
                 setup.writeMode(),
                 setup.repair(),
                 MirroredValues.DICTIONARY);
-        this.buckets = Stream.concat(Stream.of(first), moreBuckets.stream()).toList();
+        this.buckets = Stream.concat(
+                        Stream.of(first.within(spec.firstReplicas().defaultBucket())),
+                        moreBuckets.stream()
+                                .map(bucket ->
+                                        bucket.within(spec.firstReplicas().ring())))
+                .toList();
         this.replication = new ReplicationConfig(
                 Duration.ofSeconds(2),
                 Duration.ofSeconds(30),
@@ -242,7 +247,7 @@ public final class NodeSettings {
         for (int slot = 0; slot < 1 << setup.log2Slots(); slot++) {
             int first = random.nextInt(setup.founders());
             List<NodeId> row = new ArrayList<>();
-            for (int i = 0; i < setup.n(); i++) {
+            for (int i = 0; i < spec.firstReplicas().ring(); i++) {
                 row.add(new NodeId(1 + (first + i) % setup.founders()));
             }
             rows.add(row);

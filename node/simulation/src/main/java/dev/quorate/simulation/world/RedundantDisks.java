@@ -1,6 +1,7 @@
 package dev.quorate.simulation.world;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.RingCodec;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.storage.Table;
@@ -32,6 +33,21 @@ final class RedundantDisks {
         }
         lostOne = true;
         return Optional.of(new SimDisk());
+    }
+
+    /**
+     * The same for a certain machine. If the cluster began with one replica, a founder is spared until reads use more. Its new disk then gets the
+     * present ring, as from an admission: with the first ring it would take itself for the only owner.
+     */
+    Optional<SimDisk> emptyFor(SimMachine machine, RingState latest) {
+        if (settings.spec().firstReplicas().defaultBucket() > 1
+                || machine.number() > settings.setup().founders()) {
+            return empty();
+        }
+        Bucket bucket = latest.buckets().named(Bucket.DEFAULT_NAME);
+        Optional<SimDisk> disk = bucket != null && bucket.n() > 1 ? empty() : Optional.empty();
+        disk.ifPresent(fresh -> fresh.admitted(latest));
+        return disk;
     }
 
     /**
@@ -70,6 +86,7 @@ final class RedundantDisks {
         RingState ring = process.ring();
         // A cluster that shrinks to two nodes has one voter, whose lost disk needs 'cluster recover'.
         boolean keepsThree = room.machines().size() > 3
+                || settings.spec().grows()
                 || ring.staged().isEmpty()
                         && ring.moves().isEmpty()
                         && ring.newVoters().isEmpty();

@@ -44,7 +44,11 @@ public final class SimCluster implements FaultyPaths.Host {
         this.situations = situations;
         this.settings = settings;
         this.random = setup.random("asked nodes", 0);
-        this.ring = new AgreedRing(settings.genesis(), new KeyHasher(settings.hashSeed()), setup.n(), this::removed);
+        this.ring = new AgreedRing(
+                settings.genesis(),
+                new KeyHasher(settings.hashSeed()),
+                settings.spec().firstReplicas().defaultBucket(),
+                this::removed);
         this.network = new FaultyPaths(world, this, setup, situations);
         this.room = new MachineRoom(world, settings, subject, network, ring, lines, metrics, situations);
         ChaosCalendar calendar = new ChaosCalendar(world);
@@ -306,6 +310,19 @@ public final class SimCluster implements FaultyPaths.Host {
     public void beginChaos() {
         settings.spec().faults().forEach(faults::schedule);
         settings.spec().changes().forEach(operator::schedule);
+    }
+
+    /** Schedules a further fault, whose time counts from now. */
+    public void inflict(Fault fault) {
+        faults.schedule(fault);
+    }
+
+    /**
+     * Whether a client leaves this R or W to the default bucket. It does for majorities if the replicas grow, since no number fits every phase. The
+     * history then takes each strict answer for one of a majority of the final N.
+     */
+    public boolean leavesToBucket(int quorum) {
+        return settings.spec().grows() && quorum == setup.n() / 2 + 1;
     }
 
     /** Runs the action on the first loop of a random serving process, if there is one. */

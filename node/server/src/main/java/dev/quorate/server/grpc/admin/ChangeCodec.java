@@ -50,6 +50,7 @@ final class ChangeCodec {
         return switch (kind) {
             case MOVE -> MoveKind.MOVE_KIND_MOVE;
             case RECOVER -> MoveKind.MOVE_KIND_RECOVER;
+            case GROW -> MoveKind.MOVE_KIND_GROW;
         };
     }
 

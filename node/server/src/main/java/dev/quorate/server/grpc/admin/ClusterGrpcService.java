@@ -12,6 +12,7 @@ import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.core.ring.Quorums;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.ring.StagedChange;
@@ -48,11 +49,14 @@ import dev.quorate.proto.admin.v1.SplitSlotsRequest;
 import dev.quorate.proto.admin.v1.SplitSlotsResponse;
 import dev.quorate.proto.admin.v1.StageChangeRequest;
 import dev.quorate.proto.admin.v1.StageChangeResponse;
+import dev.quorate.proto.admin.v1.StageReplicasRequest;
+import dev.quorate.proto.admin.v1.StageReplicasResponse;
 import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
 import dev.quorate.proto.admin.v1.UpgradeClusterResponse;
 import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.StatusMapping;
+import dev.quorate.server.grpc.kv.KvCodec;
 import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.lmdb.StorageStats;
 import io.grpc.stub.StreamObserver;
@@ -83,6 +87,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
     private final long bytesPerSecond;
     private final NodeCore core;
     private final Topology topology;
+    private final GrowthMessages growth;
 
     /** @param bytesPerSecond that a transfer may send by the configuration */
     public ClusterGrpcService(
@@ -96,6 +101,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
         this.storage = storage;
         this.bytesPerSecond = bytesPerSecond;
         this.core = core;
+        this.growth = new GrowthMessages(core);
         this.topology = core.whole().topology();
     }
 
@@ -135,6 +141,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
                     .addAllCollectionWaitsForNodes(ProtoValues.names(collection.nodes()))
                     .addAllCollectionWaitsForLinks(collection.links());
         }
+        growth.addTo(response, ring);
         SortedMap<NodeId, MemberView> views = new TreeMap<>();
         core.whole().membership().members().forEach(view -> views.put(view.node(), view));
         SortedMap<NodeId, Integer> arriving = new TreeMap<>();
@@ -308,6 +315,30 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
     }
 
     @Override
+    public void stageReplicas(StageReplicasRequest request, StreamObserver<StageReplicasResponse> observer) {
+        String bucket = request.getChange().getBucket();
+        int replicas = request.getChange().getReplicas();
+        if (replicas < 1 || replicas > Quorums.MAX_REPLICAS) {
+            Answers.invalid(
+                    observer,
+                    "replicas",
+                    "must be 1 to " + Quorums.MAX_REPLICAS + ", not " + Integer.toUnsignedString(replicas));
+            return;
+        }
+        Consumer<ChangeOutcome> done = Answers.onceCommitted(
+                observer,
+                ring -> StageReplicasResponse.newBuilder()
+                        .setRingVersion(ring.version().packed())
+                        .addAllStaged(growth.staged(ring))
+                        .build());
+        if (bucket.isEmpty()) {
+            topology.stageReplicas(replicas, Answers.patience(), done);
+        } else {
+            topology.stageReplicas(KvCodec.bucketName(bucket), replicas, Answers.patience(), done);
+        }
+    }
+
+    @Override
     public void getPlan(GetPlanRequest request, StreamObserver<GetPlanResponse> observer) {
         RingState ring = ring();
         NodeId explain;
@@ -326,7 +357,8 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
         long bytesPerSlot = slots == 0 ? 0 : (stored.dataFileBytes() + stored.memoryTableBytes()) / slots;
         topology.plan(scope, slot -> bytesPerSlot, bytesPerSecond)
                 .match(
-                        plan -> Answers.send(observer, PlanCodec.response(plan, bytesPerSlot, explain)),
+                        plan -> Answers.send(
+                                observer, growth.addedTo(PlanCodec.response(plan, bytesPerSlot, explain), plan)),
                         rejection -> rejection.reason() == Rejection.Reason.NOTHING_STAGED
                                 ? Answers.send(observer, PlanCodec.empty(ring, scope.leftOut(ring)))
                                 : Answers.fail(observer, StatusMapping.of(rejection)));
@@ -364,12 +396,12 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
 
     @Override
     public void clearPlan(ClearPlanRequest request, StreamObserver<ClearPlanResponse> observer) {
-        int before = ring().staged().size();
+        int before = stagedChanges(ring());
         Consumer<ChangeOutcome> done = Answers.onceCommitted(
                 observer,
                 ring -> ClearPlanResponse.newBuilder()
                         .setRingVersion(ring.version().packed())
-                        .setCleared(Math.max(0, before - ring.staged().size()))
+                        .setCleared(Math.max(0, before - stagedChanges(ring)))
                         .build());
         if (request.getNode().isEmpty()) {
             topology.clear(Answers.patience(), done);
@@ -380,6 +412,10 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
         } catch (IllegalArgumentException unreadable) {
             Answers.invalid(observer, "node", unreadable.getMessage());
         }
+    }
+
+    private static int stagedChanges(RingState ring) {
+        return ring.staged().size() + ring.stagedReplicas().size();
     }
 
     @Override

@@ -1,7 +1,6 @@
 package dev.quorate.server.grpc.admin;
 
 import dev.quorate.core.model.NodeId;
-import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.topology.RingPlan;
 import dev.quorate.proto.admin.v1.GetPlanResponse;
@@ -105,12 +104,17 @@ final class PlanCodec {
         for (RingPlan.PlannedMove move : plan.moves()) {
             if (move.from().equals(node) || move.to().equals(node)) {
                 response.addExplanation("slot " + move.slot() + ", position " + move.position() + ": "
-                        + (move.kind() == Move.MoveKind.MOVE
-                                ? move.from() + had(shares.get(move.from())) + " transfers it to " + move.to()
-                                        + had(shares.get(move.to()))
-                                : move.to() + had(shares.get(move.to())) + " replaces " + move.from()
+                        + switch (move.kind()) {
+                            case MOVE ->
+                                move.from() + had(shares.get(move.from())) + " transfers it to " + move.to()
+                                        + had(shares.get(move.to()));
+                            case RECOVER ->
+                                move.to() + had(shares.get(move.to())) + " replaces " + move.from()
                                         + ", and gets the data from the other owners "
-                                        + ring(plan, move)));
+                                        + ring(plan, move);
+                            case GROW ->
+                                move.to() + had(shares.get(move.to())) + " gets an added replica from the old owners";
+                        });
             }
         }
     }
@@ -128,7 +132,8 @@ final class PlanCodec {
 
     private static String words(RingPlan.Warning warning) {
         String what = switch (warning.kind()) {
-            case FEWER_OWNERS_THAN_WANTED -> "slots have fewer owners than configured, because there are too few hosts";
+            case FEWER_OWNERS_THAN_WANTED ->
+                "slots have fewer owners than configured, because the cluster began with too few hosts: raise them with 'kvctl cluster replicas'";
             case RACKS_SHARED -> "one rack has more than an even share of a slot's owners";
             case RACKS_UNEVEN ->
                 "racks or datacenters have different sizes, so nodes in small ones get more data than their weight says";
@@ -146,10 +151,22 @@ final class PlanCodec {
                         + " 'kvctl repair start' when the moves are complete";
             case BUCKET_IN_ONE_DATACENTER ->
                 "a bucket has fewer replicas than the ring, and some of its keys would be lost with one"
-                        + " datacenter: use a bucket whose n is the ring's number of replicas";
+                        + " datacenter: raise its n with 'kvctl bucket set NAME --n N'";
             case JOINING_NODE_DOWN ->
                 "nodes that wait to join are down, and get no slots: start them and plan again, or give them up with"
                         + " 'kvctl cluster leave'";
+            case NUMERIC_QUORUMS ->
+                "R and W that applications give as numbers stay as they are, and may no longer overlap: use the bucket's defaults or named levels";
+            case BUCKET_NOT_RAISED ->
+                "a bucket has fewer replicas than the ring had, and keeps them: to raise it too, run 'kvctl bucket set NAME --n N'";
+            case LINEARIZABLE_NOT_RAISED ->
+                "a linearizable bucket keeps its replicas and their nodes: for more, stop its writers afterwards and use 'kvctl bucket copy'";
+            case TWO_DATACENTERS ->
+                "with replicas divided evenly between two datacenters, the level quorum needs both, and only one holds the majority of the voters: use local-quorum to work without the other";
+            case GROWTH_WAITS ->
+                "owners are down: writes may fail, and the replicas are not raised until these nodes are back or replaced";
+            case SHARES_STAY_UNEVEN ->
+                "no node gives slots away while the replicas are raised: afterwards, plan and commit again to even out the shares";
             case PAUSED -> "transfers are paused: nothing moves until 'kvctl cluster resume'";
             case FEW_SLOTS_PER_NODE ->
                 "nodes own so few slots that their shares cannot be equal: see 'kvctl cluster split'";

@@ -157,7 +157,8 @@ final class PeerCodec {
                                 notNegative(get.getPr()),
                                 mode(get.getSloppy()),
                                 get.getLocalQuorum(),
-                                notNegative(get.getTouchSeconds())),
+                                notNegative(get.getTouchSeconds()),
+                                QuorumLevelCodec.level(get.getLevel())),
                         get.getRowEpoch());
             }
             case FORWARD_WRITE ->
@@ -426,6 +427,7 @@ final class PeerCodec {
                 .setPr(command.pr())
                 .setTouchSeconds(command.touchSeconds())
                 .setSloppy(command.mode() == Mode.SLOPPY)
+                .setLevel(QuorumLevelCodec.message(command.level()))
                 .setLocalQuorum(command.localQuorum());
     }
 
@@ -443,6 +445,7 @@ final class PeerCodec {
                 .setRequestId(ProtoValues.wrap(command.requestId()))
                 .setAttempt(command.attempt())
                 .setSloppy(command.mode() == Mode.SLOPPY)
+                .setLevel(QuorumLevelCodec.message(command.level()))
                 .setLocalQuorum(command.localQuorum())
                 .setCompressed(command.kind() == Sibling.Content.COMPRESSED);
         if (!command.isDelete()) {
@@ -481,7 +484,8 @@ final class PeerCodec {
                 notNegative(message.getExpireAfterSeconds()),
                 notNegative(message.getExpirySeconds()),
                 message.getCarried(),
-                mutation(message));
+                mutation(message),
+                QuorumLevelCodec.level(message.getLevel()));
     }
 
     private static @Nullable Mutation mutation(ForwardWrite message) {

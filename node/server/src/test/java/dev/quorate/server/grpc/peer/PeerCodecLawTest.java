@@ -11,6 +11,7 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Contest;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.GetCommand;
@@ -240,7 +241,8 @@ class PeerCodecLawTest {
                                 random.nextInt(5),
                                 anyMode(random),
                                 random.nextBoolean(),
-                                random.nextInt(1000)),
+                                random.nextInt(1000),
+                                anyLevel(random)),
                         random.nextInt(100));
             default -> {
                 Sibling.Content kind = anyKind(random);
@@ -262,10 +264,15 @@ class PeerCodecLawTest {
                                 kind == Sibling.Content.TOMBSTONE ? 0 : random.nextInt(1000),
                                 kind == Sibling.Content.TOMBSTONE ? 0 : random.nextInt(1000),
                                 random.nextBoolean(),
-                                kind == Sibling.Content.VALUE ? anyMutation(random) : null),
+                                kind == Sibling.Content.VALUE ? anyMutation(random) : null,
+                                anyLevel(random)),
                         random.nextInt(100));
             }
         };
+    }
+
+    private static @Nullable Consistency anyLevel(Random random) {
+        return random.nextBoolean() ? null : Consistency.values()[random.nextInt(Consistency.values().length)];
     }
 
     private static PeerRequest anySmallRequest(Random random) {

@@ -378,6 +378,7 @@ class PeerGrpcServiceTest {
                         0,
                         0,
                         false,
+                        null,
                         null),
                 1);
         for (int id = 1; id <= 20; id++) {

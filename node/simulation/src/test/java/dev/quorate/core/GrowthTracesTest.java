@@ -1,0 +1,114 @@
+package dev.quorate.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.node.GrowthRules;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.simulation.GrowthMistake;
+import java.time.Duration;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Each trace returns whether a strict read missed a value that it had to show. */
+class GrowthTracesTest {
+    private static final Duration LONG_ENOUGH_FOR_ALL_PHASES = Duration.ofSeconds(10);
+
+    @ParameterizedTest
+    @EnumSource
+    void aReadIsStaleWithTheMistakeAndOnlyWithIt(GrowthMistake mistake) {
+        Predicate<GrowthRules> trace = switch (mistake) {
+            case H1_ONLY_THE_OLD_QUORUM -> this::onlyTheOldOwnerGetsAWriteAfterTheCopy;
+            case H1_ONLY_THE_NEW_QUORUM -> this::mostOldOwnersAreCutOffDuringTheCopy;
+            case H1_REPAIR_OF_THE_READERS_ONLY -> this::aBlockingReadShowsAnUnfinishedWrite;
+            case H2_ONE_OLD_OWNER_IS_ENOUGH -> this::anOldOwnerHasMissedAWrite;
+            case H2_COPY_FROM_A_STALE_OWNER -> this::theOldOwnerDoesNotLearnOfTheGrowth;
+            case H3_A_WRITE_KEEPS_ITS_PHASE -> this::aWriteWaitsForItsRecordThroughAllPhases;
+            case H4_JOINT_WRITES_END_AT_THE_SWITCH, H5_FINISH_WITHOUT_THE_OLD_OWNERS, H6_ROWS_ARE_REORDERED ->
+                this::theOldOwnerMissesTheSwitch;
+        };
+
+        assertThat(trace.test(new GrowthRules()))
+                .as("stale without the mistake")
+                .isFalse();
+        assertThat(trace.test(mistake.rules())).as("stale with the mistake").isTrue();
+    }
+
+    private boolean onlyTheOldOwnerGetsAWriteAfterTheCopy(GrowthRules rules) {
+        GrowthWorld world = new GrowthWorld(1, rules);
+        world.raiseTo(3);
+        world.awaitCopies();
+        world.hold(message -> message.request() instanceof PeerRequest.Replicate);
+        boolean acknowledged = world.acknowledges(5, "k");
+        world.awaitEnd();
+        world.isolate(5);
+        return acknowledged && world.misses(1, "k");
+    }
+
+    private boolean mostOldOwnersAreCutOffDuringTheCopy(GrowthRules rules) {
+        GrowthWorld world = new GrowthWorld(3, rules);
+        world.raiseTo(5);
+        world.isolate(4, 5);
+        return world.acknowledges(3, "k") && world.misses(5, "k");
+    }
+
+    private boolean aBlockingReadShowsAnUnfinishedWrite(GrowthRules rules) {
+        GrowthWorld world = new GrowthWorld(1, 1, Bucket.Repair.BLOCKING, rules);
+        world.raiseTo(3);
+        world.awaitCopies();
+        world.hold(message -> message.request() instanceof PeerRequest.Replicate);
+        assertThat(world.put(5, "k")).isNotDone();
+        world.dropHeld();
+        assertThat(ClientCalls.values(world.get(5, "k"))).containsExactly("v");
+        world.awaitEnd();
+        world.isolate(5);
+        return world.misses(1, "k");
+    }
+
+    private boolean anOldOwnerHasMissedAWrite(GrowthRules rules) {
+        GrowthWorld world = new GrowthWorld(3, rules);
+        world.hold(message -> message.to().number() == 3);
+        assertThat(world.acknowledges(5, "k")).isTrue();
+        world.dropHeld();
+        world.raiseTo(5);
+        world.awaitEnd();
+        world.isolate(4, 5);
+        return world.misses(1, "k");
+    }
+
+    private boolean theOldOwnerDoesNotLearnOfTheGrowth(GrowthRules rules) {
+        GrowthWorld world = new GrowthWorld(1, rules);
+        world.keepStale(5);
+        world.raiseTo(3);
+        world.pass(LONG_ENOUGH_FOR_ALL_PHASES);
+        assertThat(world.acknowledges(5, "k")).isTrue();
+        world.releaseAll();
+        world.awaitEnd();
+        world.isolate(5);
+        return world.misses(1, "k");
+    }
+
+    private boolean aWriteWaitsForItsRecordThroughAllPhases(GrowthRules rules) {
+        GrowthWorld world = new GrowthWorld(1, rules);
+        world.node(5).storage.holdReads();
+        var write = world.put(5, "k");
+        world.raiseTo(3);
+        world.awaitEnd();
+        world.node(5).storage.releaseReads();
+        assertThat(world.outcomeOf(write)).isInstanceOf(Result.Answered.class);
+        world.isolate(5);
+        return world.misses(1, "k");
+    }
+
+    private boolean theOldOwnerMissesTheSwitch(GrowthRules rules) {
+        GrowthWorld world = new GrowthWorld(1, rules);
+        world.raiseTo(3);
+        world.awaitCopies();
+        world.isolate(5);
+        world.pass(LONG_ENOUGH_FOR_ALL_PHASES);
+        return IntStream.range(0, 8).anyMatch(key -> world.acknowledges(1, "k" + key) && world.misses(5, "k" + key));
+    }
+}

@@ -1,0 +1,78 @@
+package dev.quorate.simulation;
+
+import static dev.quorate.core.Seeds.runsAllSeeds;
+import static dev.quorate.core.Seeds.seeds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.simulation.plan.GrowthPlans;
+import dev.quorate.simulation.plan.PlanGenerator;
+import dev.quorate.simulation.world.Subject;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The mistakes that chance hardly ever reveals are only in {@code GrowthTracesTest}. */
+class GrowthSimulationTest {
+    private static final int SEEDS = 40;
+    private static final CatchingSeeds CATCHING = CatchingSeeds.of(GrowthSimulationTest.class);
+
+    @Test
+    void noStrictReadMissesAStrictWriteWhateverFailsInAnyPhase() {
+        Sweep sweep = new Sweep();
+        for (long seed : seeds(SEEDS)) {
+            RunReport report = Simulation.run(GrowthPlans.plan(seed), new Subject());
+            assertThat(report.violations())
+                    .as(new SimCommand.OfGrowth().replay(report.plan()))
+                    .isEmpty();
+            sweep.add(report);
+        }
+        if (runsAllSeeds()) {
+            for (String counter : List.of(
+                    "stale_ring_total",
+                    "sim_growths_finished_before_healing_total",
+                    "sim_growths_cancelled_total",
+                    "sim_owners_replaced_while_growing_total",
+                    "sim_disks_lost_while_copying_total")) {
+                assertThat(sweep.counter(counter)).as(counter).isPositive();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void withoutFaultsNoRequestFails(GrowthPlans.GrowthShape shape) {
+        RunReport report = Simulation.run(GrowthPlans.withoutFaults(1, shape), new Subject());
+
+        assertThat(report.violations()).isEmpty();
+        assertThat(report.counters())
+                .containsKeys("sim_steady_steps_total", "sim_growths_finished_before_healing_total");
+    }
+
+    @Test
+    void theGeneralSimulationRaisesReplicasInEverySeventhSeed() {
+        SimCommand command = new SimCommand();
+
+        assertThat(LongStream.rangeClosed(1, 21)
+                        .filter(seed -> command.plan(seed).first().grows()))
+                .containsExactly(7L, 14L, 21L);
+        assertThat(command.replay(PlanGenerator.plan(7))).contains("--fixed-replicas");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"H1_ONLY_THE_OLD_QUORUM, I10", "H1_ONLY_THE_NEW_QUORUM, I5", "H4_JOINT_WRITES_END_AT_THE_SWITCH, I5"})
+    @PlantedMistake
+    void aPlantedMistakeIsCaught(GrowthMistake mistake, String invariant) {
+        long first = CATCHING.find(
+                mistake.name(),
+                seed -> Simulation.run(GrowthPlans.plan(seed), new GrowthSubject(mistake.rules()))
+                        .invariants()
+                        .contains(invariant));
+
+        assertThat(Simulation.run(GrowthPlans.plan(first), new Subject()).violations())
+                .as("seed %d without the mistake", first)
+                .isEmpty();
+    }
+}
