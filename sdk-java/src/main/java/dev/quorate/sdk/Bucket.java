@@ -2,9 +2,11 @@ package dev.quorate.sdk;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,6 +20,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of one bucket, with values of one type. Thread-safe; cheap to make and to drop.
+ *
+ * <h2>Bucket types</h2>
+ *
+ * <p>The type that the bucket was created with decides what becomes of concurrent writes. A call that it cannot serve fails with {@code WRONG_BUCKET_TYPE}.
+ *
+ * <ul>
+ *   <li>{@code siblings} keeps all concurrent values, as the next section describes.
+ *   <li>{@code latest} keeps the last write. It has no conditions and no {@code update}.
+ *   <li>{@code linearizable} makes {@code putIfAbsent}, {@code update} and {@code increment} atomic, and has leases. Each write with a {@code Versioned} is a
+ *       compare-and-set.
+ *   <li>{@code counter} adds up concurrent calls of {@code increment}.
+ *   <li>{@code set} merges concurrent calls of {@code add} and {@code remove}.
+ * </ul>
  *
  * <h2>What a write supersedes</h2>
  *
@@ -41,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Cluster level</h2>
  *
- * <p>Expiry, touch, {@code ifCurrent} and scans need level 3. Below it, such a call fails with {@code NOT_BUILT} and is not sent.
+ * <p>Expiry, touch, {@code ifCurrent} and scans need level 3, and the types level 6. Below that, such a call fails with {@code NOT_BUILT} and is not sent.
  *
  * <h2>Threads</h2>
  *
@@ -121,7 +136,9 @@ public final class Bucket<T> {
     }
 
     /**
-     * Creates a key. Of writers that race for it, at most one succeeds. With {@link Consistency#LOCAL_QUORUM} that holds only among the writers
+     * Creates a key. In a linearizable bucket this is atomic: of writers that race for the key, exactly one succeeds.
+     *
+     * <p>Its use in a bucket of siblings is deprecated. There, at most one writer succeeds. With {@link Consistency#LOCAL_QUORUM} that holds only among the writers
      * of one datacenter, and below cluster level 3 only among those that reach the same coordinator. A W below a majority does not weaken it:
      * success still needs a majority of the owners.
      *
@@ -149,7 +166,9 @@ public final class Bucket<T> {
     }
 
     /**
-     * Supersedes what the answer held, unless R owners know a value that it has not seen. Two such writes at the same time may both be
+     * In a linearizable bucket, this is a compare-and-set.
+     *
+     * <p>In a bucket of siblings it supersedes what the answer held, unless R owners know a value that it has not seen. Two such writes at the same time may both be
      * accepted, and both values stay as siblings; at most one of them gets {@code report().alone()}. To delete on the same condition, pass
      * {@link WriteOptions#withIfCurrent} to {@code delete(key, seen, options)}.
      *
@@ -199,13 +218,16 @@ public final class Bucket<T> {
     }
 
     /**
-     * Reads, resolves, changes and writes, which is not atomic: with {@link Resolver#latest()}, concurrent updates by different clients all
-     * succeed and only one counts. They leave siblings, so use a resolver that merges them, or {@link MergedType} for counters, sets and maps.
+     * Reads, changes and writes. In a linearizable bucket this is atomic, and keeps the expiry unless the options name one. It starts again whenever another
+     * write came first, and fails with {@code PRECONDITION_FAILED} if that goes on until the deadline.
+     *
+     * <p>In a bucket of siblings it is not atomic: with {@link Resolver#latest()}, concurrent updates by different clients all
+     * succeed and only one counts. They leave siblings, so use a resolver that merges them. The other types refuse it.
      *
      * <p>The change gets null for an absent key, and deletes by answering null; it may run several times
      * and so should do nothing else. It runs on the calling thread.
      *
-     * <p>When a node fails or falls silent before it has answered the write, all of this is done again through another node, if that does no
+     * <p>When a node fails or falls silent before it has answered a write of siblings, all of this is done again through another node, if that does no
      * harm: if the change leaves its own result as it is, and the bucket's resolver makes that result of two equal siblings. Adding an
      * element to a set does so. The change may then take effect twice: what it does and another client undoes during the call can be done
      * again.
@@ -218,8 +240,8 @@ public final class Bucket<T> {
     }
 
     /**
-     * @param writing its timeout is that of the whole update. The read uses the bucket's R, or a local quorum if the write does. The new value
-     *     takes over the old value's expiry only with {@link WriteOptions#withKeepTtl}
+     * @param writing its timeout is that of the whole update. The read uses the bucket's R, or a local quorum if the write does. In a bucket of siblings,
+     *     the new value takes over the old value's expiry only with {@link WriteOptions#withKeepTtl}
      */
     public Versioned<T> update(String key, UnaryOperator<@Nullable T> change, WriteOptions writing) {
         return update(utf8(key), change, ReadOptions.DEFAULT, writing);
@@ -366,6 +388,157 @@ public final class Bucket<T> {
         return creation.run(wait);
     }
 
+    // ---- Numbers ----
+
+    /**
+     * Adds 1 to the number of a key, in a counter or linearizable bucket, and returns the result. An absent key counts as 0. Only in a linearizable bucket is the
+     * result exact; a counter gives what one node knows. No codec runs, and the call does not wait for this client's other writes of the key.
+     */
+    public long increment(String key) {
+        return increment(key, 1);
+    }
+
+    /** @param amount may be negative */
+    public long increment(String key, long amount) {
+        return increment(key, amount, WriteOptions.DEFAULT);
+    }
+
+    /** @param options its {@code expireAfter} applies only if the increment creates the key */
+    public long increment(String key, long amount, WriteOptions options) {
+        return increment(utf8(key), amount, options);
+    }
+
+    public long increment(byte[] key, long amount, WriteOptions options) {
+        return waiting.await(incremented(key, amount, options, true), options.timeout(), true);
+    }
+
+    public CompletableFuture<Long> incrementAsync(String key, long amount) {
+        return incrementAsync(utf8(key), amount, WriteOptions.DEFAULT);
+    }
+
+    public CompletableFuture<Long> incrementAsync(byte[] key, long amount, WriteOptions options) {
+        return incremented(key, amount, options, false);
+    }
+
+    private CompletableFuture<Long> incremented(byte[] key, long amount, WriteOptions options, boolean wait) {
+        requireNonNull(key, "key");
+        requireNonNull(options, "options");
+        try {
+            IncrementCall call = new IncrementCall(engine, name(), key.clone(), amount, options, startNanos(wait));
+            submit(call, key.length, wait);
+            return call.result;
+        } catch (QuorateException cannotBeSent) {
+            return CompletableFuture.failedFuture(cannotBeSent);
+        }
+    }
+
+    // ---- Sets ----
+
+    /** Adds texts to the set of a key, as UTF-8 whatever the bucket's codec is. {@link #updateSet} takes other items, and options. */
+    public void add(String key, String... items) {
+        texts().updateSet(key, Arrays.asList(requireNonNull(items, "items")), List.of(), WriteOptions.DEFAULT);
+    }
+
+    /** Removes texts from the set of a key. A concurrent add of the same item wins. */
+    public void remove(String key, String... items) {
+        texts().updateSet(key, List.of(), Arrays.asList(requireNonNull(items, "items")), WriteOptions.DEFAULT);
+    }
+
+    /** The texts in the set of a key, each once, in the order of their bytes. An absent key has none. */
+    public List<String> members(String key) {
+        return texts().items(key, ReadOptions.DEFAULT);
+    }
+
+    private Bucket<String> texts() {
+        return new Bucket<>(engine, new ValueShape<>(name(), Codec.utf8(), null));
+    }
+
+    /**
+     * Adds and removes items in one write. Items are equal if the bucket's codec gives them the same bytes. Without items, nothing is sent.
+     *
+     * @param options its {@code expireAfter} applies to the added items
+     */
+    public Report updateSet(String key, Collection<T> add, Collection<T> remove, WriteOptions options) {
+        return updateSet(utf8(key), add, remove, options);
+    }
+
+    public Report updateSet(byte[] key, Collection<T> add, Collection<T> remove, WriteOptions options) {
+        return waiting.await(setUpdated(key, add, remove, options, true), options.timeout(), true);
+    }
+
+    public CompletableFuture<Report> updateSetAsync(
+            byte[] key, Collection<T> add, Collection<T> remove, WriteOptions options) {
+        return setUpdated(key, add, remove, options, false);
+    }
+
+    private CompletableFuture<Report> setUpdated(
+            byte[] key, Collection<T> add, Collection<T> remove, WriteOptions options, boolean wait) {
+        requireNonNull(key, "key");
+        requireNonNull(add, "add");
+        requireNonNull(remove, "remove");
+        requireNonNull(options, "options");
+        if (add.isEmpty() && remove.isEmpty()) {
+            return CompletableFuture.completedFuture(Report.NONE);
+        }
+        try {
+            SetCall<T> call = new SetCall<>(engine, shape, key.clone(), add, remove, options, startNanos(wait));
+            submit(call, key.length + call.itemBytes(), wait);
+            return call.result;
+        } catch (QuorateException cannotBeSent) {
+            return CompletableFuture.failedFuture(cannotBeSent);
+        }
+    }
+
+    /** As {@link #members}, but decoded by the bucket's codec. */
+    public List<T> items(String key, ReadOptions options) {
+        return items(utf8(key), options);
+    }
+
+    public List<T> items(byte[] key, ReadOptions options) {
+        return itemsOf(waiting.await(read(key, options, TypeDemand.MEMBERS, true), options.timeout(), false));
+    }
+
+    public CompletableFuture<List<T>> itemsAsync(byte[] key, ReadOptions options) {
+        return read(key, options, TypeDemand.MEMBERS, false).thenApply(this::itemsOf);
+    }
+
+    private List<T> itemsOf(Versioned<T> set) {
+        return set.stored().stream()
+                .filter(item -> item.hasValue())
+                .map(item -> item.getValue())
+                .distinct()
+                .sorted(ByteString.unsignedLexicographicalComparator())
+                .map(item -> shape.decode(item.toByteArray()))
+                .toList();
+    }
+
+    // ---- Leases ----
+
+    /**
+     * Takes a {@link Lease} on a key of a linearizable bucket.
+     *
+     * @param ttl how long it outlasts a holder that has died; at least 1 s
+     * @throws QuorateException with {@code PRECONDITION_FAILED} if it has another holder
+     */
+    public Lease lease(String key, Duration ttl) {
+        return lease(key, ttl, Duration.ZERO);
+    }
+
+    /** @param wait how long to keep trying. Those who wait get the lease in no particular order */
+    public Lease lease(String key, Duration ttl, Duration wait) {
+        return lease(utf8(key), ttl, wait, null);
+    }
+
+    /** @param timeout of each request of the lease; null for the client's */
+    public Lease lease(byte[] key, Duration ttl, Duration wait, @Nullable Duration timeout) {
+        requireNonNull(key, "key");
+        requireNonNull(ttl, "ttl");
+        if (requireNonNull(wait, "wait").isNegative()) {
+            throw new IllegalArgumentException("wait is " + wait + ", below 0");
+        }
+        return new LeaseAcquisition(new LeaseKey(engine, name(), key.clone(), ttl, timeout)).within(wait);
+    }
+
     // ---- Many keys ----
 
     /** Reads each key by itself; one failure says nothing about the others. In the order of the keys. */
@@ -509,6 +682,11 @@ public final class Bucket<T> {
     }
 
     private CompletableFuture<Versioned<T>> read(byte[] key, ReadOptions options, boolean wait) {
+        return read(key, options, null, wait);
+    }
+
+    private CompletableFuture<Versioned<T>> read(
+            byte[] key, ReadOptions options, @Nullable TypeDemand demand, boolean wait) {
         requireNonNull(key, "key");
         requireNonNull(options, "options");
         long nowNanos = startNanos(wait);
@@ -519,6 +697,7 @@ public final class Bucket<T> {
         }
         ReadCall<T> call = new ReadCall<>(
                 engine, shape, key.clone(), options, nowNanos, engine.deadlineNanos(nowNanos, options.timeout()));
+        call.demand = demand;
         submit(call, key.length, wait);
         return call.result;
     }

@@ -5,6 +5,7 @@ import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.sdk.routing.BucketType;
 import dev.quorate.sdk.routing.Ring;
 import dev.quorate.sdk.transport.Exchange;
 import dev.quorate.sdk.transport.Failure;
@@ -98,6 +99,13 @@ abstract class Call<A> extends Exchange implements Runnable {
     /** Tried again until its deadline, not only a few times: it is one step of a longer work. Set before it is submitted. */
     boolean persistent;
 
+    /** Null if the nodes check the bucket's type. Set before the call is submitted. */
+    @Nullable
+    TypeDemand demand;
+
+    /** How long it waits before its first attempt. Set before it is submitted. */
+    long pauseNanos;
+
     /** Ended, perhaps applied, so that its update makes it anew. */
     boolean leftToUpdate;
 
@@ -157,15 +165,29 @@ abstract class Call<A> extends Exchange implements Runnable {
         return false;
     }
 
-    /** The option or method of this call that needs level 3; null if there is none. */
+    /** The option or method of this call that needs {@link #featureLevel}; null if there is none. */
     @Nullable
-    String lifecycleFeature() {
+    String feature() {
         return null;
+    }
+
+    int featureLevel() {
+        return TopologyCheck.LIFECYCLE_LEVEL;
     }
 
     /** Whether a topology that is out of date would cost more than a hop. */
     boolean needsPresentTopology() {
-        return false;
+        return placement == null ? isWrite() || demand != null : unmetDemand() != null;
+    }
+
+    /** As of the last {@link #locate}. A bucket that the ring lacks gets the rules of siblings, which are the most careful ones. */
+    final BucketType type() {
+        return placement == null ? BucketType.SIBLINGS : placement.type();
+    }
+
+    /** Null also for a bucket that the ring lacks: a node will say so. */
+    final @Nullable TypeDemand unmetDemand() {
+        return demand == null || placement == null || demand.isMetBy(placement.type()) ? null : demand;
     }
 
     /** Whether the program is being asked if duplicates do harm; the first call asks, {@link #allowsDuplicates} then has the answer. */
@@ -186,7 +208,12 @@ abstract class Call<A> extends Exchange implements Runnable {
 
     /** What the call does once it is its turn. */
     void proceed() {
-        engine.dispatch(this);
+        if (pauseNanos > 0) {
+            stage = Stage.DELAY;
+            resumeAtNanos = startNanos + pauseNanos;
+        } else {
+            engine.dispatch(this);
+        }
     }
 
     /** Whether the request listener hears of it. */
@@ -266,6 +293,16 @@ abstract class Call<A> extends Exchange implements Runnable {
         attempts.add(attempt);
     }
 
+    final int possiblyAppliedAttempts() {
+        int count = 0;
+        for (QuorateException.Attempt attempt : attempts) {
+            if (attempt.possiblyApplied()) {
+                count++;
+            }
+        }
+        return count;
+    }
+
     /** What a node said matters more than that another could not be reached. */
     final void remember(Failure failure) {
         if (mostTelling == null || weight(failure) >= weight(mostTelling)) {
@@ -338,7 +375,7 @@ abstract class Call<A> extends Exchange implements Runnable {
     RequestListener.Operation operation() {
         return switch (kind()) {
             case GET -> RequestListener.Operation.GET;
-            case PUT -> RequestListener.Operation.PUT;
+            case PUT, INCREMENT, UPDATE_SET -> RequestListener.Operation.PUT;
             case DELETE -> RequestListener.Operation.DELETE;
             // A new constant would break the exhaustive switches in existing listeners.
             case SCAN -> throw new IllegalStateException("a scan is not reported to the listener");

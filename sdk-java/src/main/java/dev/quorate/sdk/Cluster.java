@@ -1,5 +1,6 @@
 package dev.quorate.sdk;
 
+import dev.quorate.sdk.routing.BucketType;
 import dev.quorate.sdk.routing.Ring;
 import dev.quorate.sdk.transport.ClientLoop;
 import dev.quorate.sdk.transport.Failure;
@@ -209,6 +210,10 @@ final class Cluster implements NodeConnection.Watcher {
         Node best = null;
         double bestCost = Double.MAX_VALUE;
         if (call.locate(known)) {
+            Node first = call.type() == BucketType.LINEARIZABLE ? firstOwner(call, known) : null;
+            if (first != null) {
+                return first.isConnected() ? first : gateways.chooseOr(first, call);
+            }
             long nowNanos = System.nanoTime();
             for (int place = 0; place < call.owners(); place++) {
                 Node owner = members[known.owner(call.position(), place)];
@@ -234,6 +239,17 @@ final class Cluster implements NodeConnection.Watcher {
             }
         }
         return gateways.chooseOr(best, call);
+    }
+
+    /** The requests for a linearizable key queue at its first owner that is up, and any other node would forward them there. */
+    private @Nullable Node firstOwner(Call<?> call, Ring known) {
+        for (int place = 0; place < call.owners(); place++) {
+            Node owner = members[known.owner(call.position(), place)];
+            if (owner.mayServe(call) && !owner.isInTrouble()) {
+                return owner;
+            }
+        }
+        return null;
     }
 
     private static double cost(Node node) {

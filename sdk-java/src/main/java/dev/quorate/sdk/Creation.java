@@ -1,6 +1,7 @@
 package dev.quorate.sdk;
 
 import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.sdk.routing.BucketType;
 import dev.quorate.sdk.routing.Ring;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One {@code putIfAbsent}: a put with that condition, which succeeds only if its value is known to be the only one. A contested value is
  * withdrawn, and the put is made again, because the rival may have withdrawn too. Holds the key's lane throughout, so that no later write of
- * this client continues a value that is about to be withdrawn.
+ * this client continues a value that is about to be withdrawn. In a linearizable bucket the first put decides.
  */
 final class Creation<T> {
     private static final int MAX_ROUNDS = 5;
@@ -75,6 +76,9 @@ final class Creation<T> {
     }
 
     private CompletableFuture<Versioned<T>> judge(Versioned<T> written, int round, WriteLanes.Lane lane) {
+        if (put.type() == BucketType.LINEARIZABLE) {
+            return CompletableFuture.completedFuture(written);
+        }
         Report report = written.report();
         if (report.contested()) {
             return withdraw(written, round, lane);

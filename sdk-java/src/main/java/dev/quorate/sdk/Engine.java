@@ -2,6 +2,7 @@ package dev.quorate.sdk;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import dev.quorate.sdk.routing.BucketType;
 import dev.quorate.sdk.routing.Ring;
 import dev.quorate.sdk.transport.Channels;
 import dev.quorate.sdk.transport.ClientLoop;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -132,6 +134,11 @@ final class Engine implements Cluster.Listener {
         if (warnings.add(warning)) {
             LoggerFactory.getLogger(QuorateClient.class).warn(warning);
         }
+    }
+
+    /** Throws {@link RejectedExecutionException} once the client is closed. */
+    Future<?> schedule(Runnable task, long delayNanos) {
+        return loop.schedule(task, delayNanos);
     }
 
     boolean isLoopThread() {
@@ -257,7 +264,10 @@ final class Engine implements Cluster.Listener {
             call.rounds = Math.min(MAX_ROUNDS, call.rounds + 1);
             node = cluster.choose(call, known);
         }
-        if (node != null && !call.topologyRefreshed && (missingLevel != null || call.needsPresentTopology())) {
+        TypeDemand unmet = call.unmetDemand();
+        if (unmet != null && call.topologyRefreshed) {
+            fail(call, unmet.refusal(call.bucket, call.type()));
+        } else if (node != null && !call.topologyRefreshed && (missingLevel != null || call.needsPresentTopology())) {
             topologyCheck.refreshFor(call, node);
         } else if (node != null) {
             send(call, node);
@@ -363,6 +373,12 @@ final class Engine implements Cluster.Listener {
                 node.avoid(RetryPolicy.reason(failure), failure.retryAfterNanos());
                 cluster.gateways().refused(node, failure);
             }
+        }
+        if (call.type() == BucketType.LINEARIZABLE
+                && call.possiblyAppliedAttempts() == 1
+                && RetryPolicy.reason(failure) == QuorateException.Reason.PRECONDITION_FAILED) {
+            // A node refuses a retry only if it has refused an earlier attempt. Of several, another may have succeeded.
+            call.uncertain = null;
         }
         if (dropsRefusedContext(call, failure)) {
             dispatch(call);
@@ -497,7 +513,10 @@ final class Engine implements Cluster.Listener {
         boolean answers = nowNanos - node.connection.lastReceivedNanos()
                 < settings.timeouts().attempt().toNanos();
         // If both nodes are merely overloaded, the call would only lose its place in the queue.
-        if (other == null || (answers && other.connection.isBackedUp()) || (sent && !budget.tryRetry())) {
+        // A linearizable call would be forwarded back to the node that it has left.
+        if (other == null
+                || (answers && (other.connection.isBackedUp() || call.type() == BucketType.LINEARIZABLE))
+                || (sent && !budget.tryRetry())) {
             call.overdueAtNanos = nowNanos + attemptTimeoutNanos(call);
             return;
         }

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * passes on is a new one, and may be modified. Thread-safe.
  *
  * <pre>{@code
- * MergedBucket<Set<String>> carts = client.bucket("carts", MergedType.set());
- * carts.update("alice", cart -> { cart.add("book"); return cart; });
+ * MergedBucket<Map<String, String>> settings = client.bucket("settings", MergedType.map());
+ * settings.update("alice", all -> { all.put("theme", "dark"); return all; });
  * }</pre>
  */
 public final class MergedBucket<T> {

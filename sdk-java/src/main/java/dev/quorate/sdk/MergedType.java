@@ -26,7 +26,12 @@ public final class MergedType<T> {
         this.entries = entries;
     }
 
-    /** Keeps additions and removals; of concurrent changes of one item, the later one. */
+    /**
+     * Keeps additions and removals; of concurrent changes of one item, the later one.
+     *
+     * @deprecated Use {@link Bucket#add} in a bucket of the type set, where no clock decides.
+     */
+    @Deprecated
     public static MergedType<Set<String>> set() {
         return new MergedType<>(Kind.KIND_SET, entries -> new TreeSet<>(entries.keySet()), (items, old, writer) -> {
             Map<String, String> entries = new TreeMap<>();
@@ -40,7 +45,12 @@ public final class MergedType<T> {
         return new MergedType<>(Kind.KIND_MAP, TreeMap::new, (entries, old, writer) -> entries);
     }
 
-    /** Adds up concurrent changes. It stores a sum for each {@linkplain QuorateClient.Builder#writer writer}. */
+    /**
+     * Adds up concurrent changes. It stores a sum for each {@linkplain QuorateClient.Builder#writer writer}.
+     *
+     * @deprecated Use {@link Bucket#increment(String)} in a bucket of the type counter, which does not grow with its clients.
+     */
+    @Deprecated
     public static MergedType<Long> counter() {
         return new MergedType<>(Kind.KIND_COUNTER, MergedType::total, (value, old, writer) -> {
             Map<String, String> sums = new TreeMap<>(old);

@@ -145,7 +145,10 @@ public final class QuorateClient implements AutoCloseable {
         /**
          * This client's name in counters, unique among running clients. The default is random, so each start of the program adds an entry to the counters that
          * it changes.
+         *
+         * @deprecated Only {@link MergedType#counter()} uses it. {@link Bucket#increment(String)} needs no name.
          */
+        @Deprecated
         public Builder writer(String name) {
             writer = requireNonNull(name, "name");
             return this;

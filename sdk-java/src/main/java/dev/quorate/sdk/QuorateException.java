@@ -40,7 +40,7 @@ public final class QuorateException extends RuntimeException {
         KEY_TOO_LARGE,
         /** Key and value together are larger than the record limit. Written: no. Retry: no. */
         VALUE_TOO_LARGE,
-        /** The key would hold too many concurrent values: read, merge and write with the context, as {@code update} does. Written: no. Retry: no. */
+        /** The key would hold too many concurrent values: read, merge and write with the context, as {@code update} does. Or a set or counter is full. Written: no. Retry: no. */
         TOO_MANY_SIBLINGS,
         /** The context is damaged, or belongs to another key, bucket or cluster. Written: no. Retry: no. */
         CONTEXT_INVALID,
@@ -83,7 +83,11 @@ public final class QuorateException extends RuntimeException {
         /** The client was closed. Written: maybe. Retry: no. */
         CLIENT_CLOSED,
         /** A reason that this version of the client does not know; the message has the node's words. Written: maybe. Retry: no. */
-        UNKNOWN
+        UNKNOWN,
+        /** The type of the bucket cannot serve this call or option; the message names a type that can. Written: no. Retry: no. */
+        WRONG_BUCKET_TYPE,
+        /** In a linearizable or counter bucket, the node cannot tell whether the write was applied. Written: maybe. Retry: no. */
+        OUTCOME_UNKNOWN
     }
 
     /**
@@ -166,7 +170,7 @@ public final class QuorateException extends RuntimeException {
         return reason;
     }
 
-    /** Whether the same call may succeed later. With {@link #outcomeUnknown()} a repeated write may leave two siblings of one value. */
+    /** Whether the same call may succeed later. With {@link #outcomeUnknown()} a repeated write may leave two siblings of one value, or count twice. */
     public boolean retryable() {
         return retryable;
     }

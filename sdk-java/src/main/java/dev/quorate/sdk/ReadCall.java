@@ -45,7 +45,7 @@ final class ReadCall<T> extends Call<Versioned<T>> {
 
     @Override
     @Nullable
-    String lifecycleFeature() {
+    String feature() {
         return request.hasTouch() ? "touch" : null;
     }
 

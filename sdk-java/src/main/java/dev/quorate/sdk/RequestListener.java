@@ -36,6 +36,7 @@ public interface RequestListener {
     /** What the call does. */
     enum Operation {
         GET,
+        /** Also an increment, or a change of a set. */
         PUT,
         DELETE
     }

@@ -16,7 +16,7 @@ public interface Resolver<T> {
 
     /**
      * Keeps the last write and drops the others, so {@code update} with this resolver is not atomic: of concurrent updates by different
-     * clients, all succeed and only one counts. Use {@link MergedType} for counters, sets and maps.
+     * clients, all succeed and only one counts. In a linearizable bucket, {@code update} is atomic and needs no resolver.
      */
     static <T> Resolver<T> latest() {
         return siblings -> siblings.get(siblings.size() - 1);

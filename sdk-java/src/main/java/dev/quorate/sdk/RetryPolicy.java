@@ -119,6 +119,7 @@ final class RetryPolicy {
                     CONTEXT_REQUIRED,
                     NOT_BUILT,
                     NODE_NOT_FOUND,
+                    WRONG_BUCKET_TYPE,
                     TOKEN_UNKNOWN,
                     RIGHT_MISSING,
                     INTERNAL,
@@ -126,6 +127,7 @@ final class RetryPolicy {
                     CODEC_FAILED,
                     INTERRUPTED,
                     CLIENT_CLOSED,
+                    OUTCOME_UNKNOWN,
                     UNKNOWN -> false;
         };
     }
@@ -152,6 +154,7 @@ final class RetryPolicy {
                     CONTEXT_REQUIRED,
                     NOT_BUILT,
                     NODE_NOT_FOUND,
+                    WRONG_BUCKET_TYPE,
                     TOKEN_UNKNOWN,
                     RIGHT_MISSING -> true;
             case QUORUM_NOT_MET,
@@ -163,6 +166,7 @@ final class RetryPolicy {
                     CODEC_FAILED,
                     INTERRUPTED,
                     CLIENT_CLOSED,
+                    OUTCOME_UNKNOWN,
                     UNKNOWN -> false;
         };
     }

@@ -40,7 +40,7 @@ final class ScanCall extends Call<ScanResponse> {
     }
 
     @Override
-    String lifecycleFeature() {
+    String feature() {
         return "scan";
     }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param valueOrNull null when this sibling is a deletion
  * @param versionId identifies the write, the same on every replica; empty for a value that no node has answered yet
- * @param updateTime the coordinator's clock at the write; informative, no rule of the store orders writes by it
+ * @param updateTime the coordinator's clock at the write; only buckets of the type latest order writes by it
  * @param expireTime from this time on nodes do not show the value; null if it does not expire, and for a value that no node has answered
  *     yet
  */

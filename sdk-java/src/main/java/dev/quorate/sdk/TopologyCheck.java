@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TopologyCheck {
     static final int LIFECYCLE_LEVEL = 3;
+    static final int TYPES_LEVEL = 6;
 
     private final RingFetcher fetcher;
     private final Consumer<Call<?>> dispatch;
@@ -27,11 +28,11 @@ final class TopologyCheck {
 
     /** Why the call must not be sent under this ring; null if it may. */
     static @Nullable String missingLevel(Call<?> call, Ring known) {
-        String feature = known.level() >= LIFECYCLE_LEVEL ? null : call.lifecycleFeature();
+        String feature = known.level() >= call.featureLevel() ? null : call.feature();
         if (feature == null) {
             return null;
         }
-        return feature + " needs cluster level " + LIFECYCLE_LEVEL + ", and "
+        return feature + " needs cluster level " + call.featureLevel() + ", and "
                 + (known.level() == 0
                         ? "a node runs an earlier release; nothing was written. Restart all nodes with the new release, then run"
                         : "the cluster has level " + known.level() + "; nothing was written. Run")

@@ -1,8 +1,11 @@
 package dev.quorate.sdk;
 
+import dev.quorate.sdk.routing.BucketType;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -11,10 +14,15 @@ import org.jspecify.annotations.Nullable;
  * other clients write meanwhile becomes a sibling, never lost; a node that refuses the write because of it is the reason for a new round.
  * So is a write that may have been applied, if a {@link Repetition} does no harm. Sent to another node as it is, it would bring back what
  * others have read and removed since; read again, it is at worst done twice.
+ *
+ * <p>In a linearizable bucket the write is a compare-and-set. Rounds go on until the deadline, and none follows a write that may have been applied.
  */
 final class Update<T> {
     /** Those after a write that may have been applied do not count: the deadline and the budget of retries bound them. */
     private static final int MAX_ROUNDS = 5;
+
+    /** The bound of the random pause after a lost compare-and-set. It doubles six times. */
+    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final Engine engine;
     private final @Nullable RequestListener listener;
@@ -33,6 +41,10 @@ final class Update<T> {
     /** This round makes one value of those that fit into an answer, and leaves the change to a later one. */
     private volatile boolean onlyMerges;
 
+    /** Whether the last read was one of a linearizable bucket. */
+    private volatile boolean atomic;
+
+    private volatile long roundStartNanos;
     private volatile @Nullable WriteCall<T> lastWrite;
 
     /** The first failure after which the change may have been applied. */
@@ -78,9 +90,15 @@ final class Update<T> {
                 : Math.min(leftNanos, reading.timeout().toNanos());
         ReadCall<T> read = new ReadCall<>(engine, shape, key, reading, nowNanos, nowNanos + readNanos);
         read.persistent = true;
+        read.demand = TypeDemand.UPDATE;
+        if (atomic) {
+            read.pauseNanos = ThreadLocalRandom.current()
+                    .nextLong(Math.max(1, Math.min(longestPauseNanos(number), readNanos / 2)));
+        }
+        roundStartNanos = nowNanos + read.pauseNanos;
         engine.submitAdmitted(read, listener);
         return read.result
-                .thenApplyAsync(seen -> change(number, seen), changeRunsOn)
+                .thenApplyAsync(seen -> change(number, seen, read.type()), changeRunsOn)
                 .thenCompose(changed -> write(changed, lane))
                 .handle((answer, failure) -> new Ended<>(answer, failure))
                 .thenCompose(ended -> next(ended, number, lane));
@@ -93,7 +111,8 @@ final class Update<T> {
 
     // Of values that do not fit into one answer the change would see a part. In the last round it has to do: the others
     // stay beside it, since the context does not cover them.
-    private Changed<T> change(int number, Versioned<T> seen) {
+    private Changed<T> change(int number, Versioned<T> seen, BucketType type) {
+        atomic = type == BucketType.LINEARIZABLE || seen.version() != 0;
         onlyMerges = seen.isPartial() && number < MAX_ROUNDS;
         return new Changed<>(seen, step().apply(seen.valueOrNull()));
     }
@@ -120,7 +139,7 @@ final class Update<T> {
                 false,
                 System.nanoTime(),
                 deadlineNanos);
-        write.repetition = new Repetition<>(shape, step(), writing.allowDuplicates(), changeRunsOn);
+        write.repetition = atomic ? null : new Repetition<>(shape, step(), writing.allowDuplicates(), changeRunsOn);
         write.keepExpiryOf(seen);
         write.persistent = true;
         write.lane = lane;
@@ -136,6 +155,9 @@ final class Update<T> {
     private WriteOptions conditioned(boolean creates, Versioned<T> seen) {
         if (creates) {
             return writing.withIfCurrent(false).withIfAbsent(true);
+        }
+        if (atomic && writing.expireAfter() == null) {
+            return writing.withKeepTtl(true);
         }
         // The context of a partial answer never covers all values, so ifCurrent would refuse every round.
         return seen.isPartial() ? writing.withIfCurrent(false) : writing;
@@ -158,13 +180,26 @@ final class Update<T> {
                 unsettled = earlier == null ? known : earlier;
                 return round(number, lane);
             }
-        } else if (number < MAX_ROUNDS && mayTryAgain(known.reason())) {
+        } else if (atomic
+                ? mayCompareAgain(known.reason(), number + 1)
+                : number < MAX_ROUNDS && mayTryAgain(known.reason())) {
             return round(number + 1, lane);
         } else if (earlier != null) {
             earlier.addSuppressed(known); // nothing was written this time, and perhaps before
             return CompletableFuture.failedFuture(earlier);
         }
         return CompletableFuture.failedFuture(failure);
+    }
+
+    // A round that runs into the deadline would turn a clear refusal into an unknown outcome.
+    private boolean mayCompareAgain(QuorateException.Reason reason, int round) {
+        long nowNanos = System.nanoTime();
+        boolean inTime = longestPauseNanos(round) + 2 * (nowNanos - roundStartNanos) < deadlineNanos - nowNanos;
+        return reason == QuorateException.Reason.PRECONDITION_FAILED && !writing.ifAbsent() && inTime;
+    }
+
+    private static long longestPauseNanos(int round) {
+        return FIRST_PAUSE_NANOS << Math.min(6, round - 2);
     }
 
     /** Nothing was written, and another round may see why. */

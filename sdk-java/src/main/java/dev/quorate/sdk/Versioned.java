@@ -25,6 +25,7 @@ public final class Versioned<T> {
     private final Context context;
     private final dev.quorate.proto.kv.v1.@Nullable Report report;
     private final boolean partial;
+    private final long version;
     private @Nullable List<Sibling<T>> decoded;
     private @Nullable T resolved;
 
@@ -35,7 +36,9 @@ public final class Versioned<T> {
             @Nullable List<Sibling<T>> decoded,
             Context context,
             dev.quorate.proto.kv.v1.@Nullable Report report,
-            boolean partial) {
+            boolean partial,
+            long version) {
+        this.version = version;
         this.shape = shape;
         this.key = key;
         this.stored = stored;
@@ -49,7 +52,7 @@ public final class Versioned<T> {
     public static <T> Versioned<T> of(T value, Context context) {
         requireNonNull(value, "value");
         requireNonNull(context, "context");
-        return new Versioned<>(null, ByteString.EMPTY, List.of(), List.of(unwritten(value)), context, null, false);
+        return new Versioned<>(null, ByteString.EMPTY, List.of(), List.of(unwritten(value)), context, null, false, 0);
     }
 
     static <T> Versioned<T> answered(
@@ -59,7 +62,8 @@ public final class Versioned<T> {
             Context context,
             dev.quorate.proto.kv.v1.@Nullable Report report,
             boolean partial) {
-        return new Versioned<>(shape, key, siblings, null, context, report, partial);
+        long version = siblings.isEmpty() ? 0 : siblings.get(0).getVersion();
+        return new Versioned<>(shape, key, siblings, null, context, report, partial, version);
     }
 
     static <T> Versioned<T> written(
@@ -67,9 +71,10 @@ public final class Versioned<T> {
             ByteString key,
             @Nullable T value,
             Context context,
-            dev.quorate.proto.kv.v1.Report report) {
+            dev.quorate.proto.kv.v1.Report report,
+            long version) {
         List<Sibling<T>> siblings = value == null ? List.of() : List.of(unwritten(value));
-        return new Versioned<>(shape, key, List.of(), siblings, context, report, false);
+        return new Versioned<>(shape, key, List.of(), siblings, context, report, false, version);
     }
 
     private static <T> Sibling<T> unwritten(T value) {
@@ -79,7 +84,7 @@ public final class Versioned<T> {
     /** The same knowledge with another value, to be put. */
     public Versioned<T> with(T value) {
         requireNonNull(value, "value");
-        return new Versioned<>(shape, key, List.of(), List.of(unwritten(value)), context, report, false);
+        return new Versioned<>(shape, key, List.of(), List.of(unwritten(value)), context, report, false, version);
     }
 
     /** Whether the key holds a value. */
@@ -167,6 +172,11 @@ public final class Versioned<T> {
                 : Optional.empty();
     }
 
+    /** In a linearizable bucket, a number that grows with every write of the key, and has gaps. It is 0 for an absent key, and in other buckets. */
+    public long version() {
+        return version;
+    }
+
     /** What a write with this has seen. */
     public Context context() {
         return context;
@@ -174,9 +184,10 @@ public final class Versioned<T> {
 
     /** Which nodes took part. */
     public Report report() {
-        if (report == null) {
-            return Report.NONE;
-        }
+        return report == null ? Report.NONE : reportOf(report);
+    }
+
+    static Report reportOf(dev.quorate.proto.kv.v1.Report report) {
         return new Report(
                 report.getCoordinator(),
                 report.getAcknowledgements(),
@@ -221,7 +232,7 @@ public final class Versioned<T> {
         if (shape == null || shape.resolver() == null) {
             throw QuorateException.local(
                     QuorateException.Reason.CONFLICT,
-                    "the key '%s' holds %s%s concurrent values (versions %s) and its bucket has no resolver: choose among siblings() and put the choice with with(...)"
+                    "the key '%s' holds %s%s concurrent values (versions %s) and its bucket has no resolver: choose among siblings() and put the choice with with(...), or read a set with members(...)"
                             .formatted(
                                     key.toStringUtf8(),
                                     partial ? "more than " : "",

@@ -68,6 +68,14 @@ final class Waiting {
         return await(future, timeout, true);
     }
 
+    void pause(long nanos, boolean mayHaveWritten) {
+        try {
+            TimeUnit.NANOSECONDS.sleep(nanos);
+        } catch (InterruptedException interruption) {
+            throw interrupted(interruption, mayHaveWritten);
+        }
+    }
+
     /** Whether the client had no room for a call that was just submitted. */
     boolean isOverloaded(CompletableFuture<?> submitted) {
         return submitted.isCompletedExceptionally()

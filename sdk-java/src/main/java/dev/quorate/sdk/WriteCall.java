@@ -9,6 +9,7 @@ import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.Report;
 import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.sdk.routing.BucketType;
 import dev.quorate.sdk.transport.NodeConnection;
 import java.time.Instant;
 import java.util.List;
@@ -29,8 +30,6 @@ final class WriteCall<T> extends Call<Versioned<T>> {
 
     /** The put is to keep the key's expiry, and no read has shown that yet. */
     private boolean needsExpiry;
-
-    private long pauseNanos;
 
     /**
      * @param value null to delete
@@ -100,11 +99,8 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     void proceed() {
         if (needsExpiry) {
             readExpiry();
-        } else if (pauseNanos > 0) {
-            stage = Stage.DELAY;
-            resumeAtNanos = startNanos + pauseNanos;
         } else {
-            engine.dispatch(this);
+            super.proceed();
         }
     }
 
@@ -150,7 +146,7 @@ final class WriteCall<T> extends Call<Versioned<T>> {
 
     @Override
     @Nullable
-    String lifecycleFeature() {
+    String feature() {
         if (options.ifCurrent()) {
             return "ifCurrent";
         }
@@ -160,7 +156,9 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     @Override
     boolean allowsDuplicates() {
         // Two deletions of what an update has read leave what one leaves.
-        return options.allowDuplicates() || (repetition != null && (encoded == null || repetition.isHarmless()));
+        return options.allowDuplicates()
+                || type().repeatsAnywhere()
+                || (repetition != null && (encoded == null || repetition.isHarmless()));
     }
 
     @Override
@@ -187,6 +185,9 @@ final class WriteCall<T> extends Call<Versioned<T>> {
      * update's own and no longer holds, and what was read must do.
      */
     private boolean requiresAbsence(int possiblyApplied) {
+        if (type() == BucketType.LINEARIZABLE) {
+            return options.ifAbsent() || (explicitContext != null && explicitContext.isEmpty());
+        }
         return options.ifAbsent() && (possiblyApplied == 0 || repetition == null || !allowsDuplicates());
     }
 
@@ -199,7 +200,8 @@ final class WriteCall<T> extends Call<Versioned<T>> {
         int possiblyApplied = possiblyAppliedAttempts();
         boolean ifAbsent = requiresAbsence(possiblyApplied);
         ByteString context = ifAbsent ? ByteString.EMPTY : context();
-        boolean seenNothing = context.isEmpty() && !ifAbsent && explicitContext != null;
+        boolean seenNothing =
+                context.isEmpty() && !ifAbsent && explicitContext != null && type() == BucketType.SIBLINGS;
         wireOptions
                 .setIfAbsent(ifAbsent)
                 .setCarried(explicitContext == null && !context.isEmpty())
@@ -228,27 +230,17 @@ final class WriteCall<T> extends Call<Versioned<T>> {
         return lane == null ? ByteString.EMPTY : lane.context();
     }
 
-    private int possiblyAppliedAttempts() {
-        int count = 0;
-        for (QuorateException.Attempt attempt : attempts) {
-            if (attempt.possiblyApplied()) {
-                count++;
-            }
-        }
-        return count;
-    }
-
     @Override
     protected void put(NodeConnection from, PutResponse response) {
-        written(response.getContext(), response.getSiblingsList(), response.getReport());
+        written(response.getContext(), response.getSiblingsList(), response.getReport(), response.getVersion());
     }
 
     @Override
     protected void deleted(NodeConnection from, DeleteResponse response) {
-        written(response.getContext(), response.getSiblingsList(), response.getReport());
+        written(response.getContext(), response.getSiblingsList(), response.getReport(), 0);
     }
 
-    private void written(ByteString context, List<Sibling> siblings, Report report) {
+    private void written(ByteString context, List<Sibling> siblings, Report report, long version) {
         if (lane != null) {
             lane.answered(context);
         }
@@ -257,6 +249,6 @@ final class WriteCall<T> extends Call<Versioned<T>> {
                 this,
                 options.returnSiblings()
                         ? Versioned.answered(shape, key, siblings, seen, report, false)
-                        : Versioned.written(shape, key, value, seen, report));
+                        : Versioned.written(shape, key, value, seen, report, version));
     }
 }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param pw owners among them
  * @param timeout the deadline of the whole call, retries included
  * @param ifAbsent refuse with {@link QuorateException.Reason#PRECONDITION_FAILED} when R owners know a value, whatever this client
- *     has seen of the key before. Not a lock: two writers may both be accepted, and {@link Report#contested()} tells. Both values stay
+ *     has seen of the key before. Outside linearizable buckets it is not a lock: two writers may both be accepted, and {@link Report#contested()} tells. Both values stay
  *     then, as siblings; {@link Bucket#putIfAbsent(String, Object)} lets at most one writer succeed
  * @param returnSiblings answer with what the coordinator holds after the write, and a context that has seen all of it
  * @param allowDuplicates retry at another node although an earlier attempt may have been applied. Such a retry never replaces another

@@ -37,6 +37,7 @@ class BinaryKeysTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation")
     void theyNameMergedValuesToo() {
         MergedBucket<Long> counters = client.bucket("default", MergedType.counter());
         counters.update(one.array(), count -> count + 3, WriteOptions.DEFAULT);

@@ -49,8 +49,8 @@ class NullArgumentsTest {
                         client,
                         QuorateClient.builder(),
                         client.bucket("default", Codec.utf8()),
-                        client.bucket("default", MergedType.set()),
-                        MergedType.set(),
+                        client.bucket("default", MergedType.map()),
+                        MergedType.map(),
                         VERSIONED,
                         Context.EMPTY,
                         Codec.utf8(),
@@ -73,6 +73,7 @@ class NullArgumentsTest {
                         true)
                 .forEach(sample -> samples.put(sample.getClass(), sample));
         samples.put(Path.class, Path.of("ca.crt"));
+        samples.put(String[].class, new String[] {"item"});
         samples.put(int.class, 1);
         samples.put(long.class, 1L);
         samples.put(boolean.class, true);

@@ -45,6 +45,7 @@ final class Failures {
                     VALUE_TOO_LARGE,
                     CONTEXT_REQUIRED,
                     QUORUM_INVALID,
+                    WRONG_BUCKET_TYPE,
                     REQUEST_INVALID -> Status.BAD_REQUEST;
             case TOKEN_UNKNOWN, RIGHT_MISSING -> Status.FORBIDDEN;
             case RECORD_CORRUPT, CODEC_FAILED -> Status.UNEXPECTED_STATE;
@@ -58,6 +59,7 @@ final class Failures {
                     CONFLICT,
                     INTERRUPTED,
                     CLIENT_CLOSED,
+                    OUTCOME_UNKNOWN,
                     UNKNOWN -> Status.ERROR;
         };
     }

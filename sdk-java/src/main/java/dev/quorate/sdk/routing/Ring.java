@@ -51,7 +51,11 @@ public record Ring(
      *
      * @param owners how many of a row, from its first on, own a key of this bucket
      */
-    public record BucketPlacement(int id, int owners) {}
+    public record BucketPlacement(int id, int owners, BucketType type) {
+        public BucketPlacement(int id, int owners) {
+            this(id, owners, BucketType.SIBLINGS);
+        }
+    }
 
     /** The same ring with its members, in the same order, at other addresses. */
     public Ring withMembers(List<Member> placed) {

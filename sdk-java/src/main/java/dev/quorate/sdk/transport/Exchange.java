@@ -3,8 +3,10 @@ package dev.quorate.sdk.transport;
 import com.google.protobuf.MessageLite;
 import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetResponse;
+import dev.quorate.proto.kv.v1.IncrementResponse;
 import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.proto.kv.v1.UpdateSetResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +21,9 @@ public abstract class Exchange {
         PUT,
         DELETE,
         /** Always a call of its own: the pipeline has no such operation. */
-        SCAN
+        SCAN,
+        INCREMENT,
+        UPDATE_SET
     }
 
     /** Zero while it has not been sent on a stream. */
@@ -43,7 +47,7 @@ public abstract class Exchange {
 
     public abstract RequestKind kind();
 
-    /** Called when the connection is about to send it: a GetRequest, PutRequest, DeleteRequest or ScanRequest as {@link #kind} says. */
+    /** Called when the connection is about to send it: the request message of its {@link #kind}. */
     protected abstract MessageLite request();
 
     /** Of its key on the ring; 0 if unknown. */
@@ -59,6 +63,14 @@ public abstract class Exchange {
     protected abstract void deleted(NodeConnection from, DeleteResponse response);
 
     protected abstract void scanned(NodeConnection from, ScanResponse response);
+
+    protected void incremented(NodeConnection from, IncrementResponse response) {
+        throw new IllegalStateException("a " + kind() + " was answered as an increment");
+    }
+
+    protected void setUpdated(NodeConnection from, UpdateSetResponse response) {
+        throw new IllegalStateException("a " + kind() + " was answered as a change of a set");
+    }
 
     protected abstract void failed(NodeConnection from, Failure failure);
 

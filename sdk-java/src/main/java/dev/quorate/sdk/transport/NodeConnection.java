@@ -581,6 +581,8 @@ public final class NodeConnection {
             case GET -> exchange.got(this, outcome.getGet());
             case PUT -> exchange.put(this, outcome.getPut());
             case DELETE -> exchange.deleted(this, outcome.getDelete());
+            case INCREMENT -> exchange.incremented(this, outcome.getIncrement());
+            case UPDATE_SET -> exchange.setUpdated(this, outcome.getUpdateSet());
             case ERROR -> exchange.failed(this, Failures.answered(outcome.getError(), node(), address, boot));
             case OUTCOME_NOT_SET ->
                 exchange.failed(

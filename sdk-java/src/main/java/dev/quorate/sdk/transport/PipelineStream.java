@@ -4,9 +4,11 @@ import com.google.protobuf.Duration;
 import com.google.protobuf.MessageLite;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.GetRequest;
+import dev.quorate.proto.kv.v1.IncrementRequest;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.UpdateSetRequest;
 import io.grpc.ClientCall;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -111,6 +113,8 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
             case GET -> operation.setGet((GetRequest) request);
             case PUT -> operation.setPut((PutRequest) request);
             case DELETE -> operation.setDelete((DeleteRequest) request);
+            case INCREMENT -> operation.setIncrement((IncrementRequest) request);
+            case UPDATE_SET -> operation.setUpdateSet((UpdateSetRequest) request);
             case SCAN -> throw new IllegalStateException("a scan is no operation of a pipeline");
         }
         next.addOperations(operation);

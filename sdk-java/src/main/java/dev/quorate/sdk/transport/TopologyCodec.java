@@ -1,6 +1,7 @@
 package dev.quorate.sdk.transport;
 
 import dev.quorate.proto.kv.v1.Topology;
+import dev.quorate.sdk.routing.BucketType;
 import dev.quorate.sdk.routing.KeySlots;
 import dev.quorate.sdk.routing.Ring;
 import java.util.HashMap;
@@ -20,7 +21,7 @@ final class TopologyCodec {
         for (Topology.Bucket bucket : topology.getBucketsList()) {
             // A cluster with fewer hosts than the bucket wants replicas has rows as wide as it can.
             int owners = Math.min(bucket.getN(), topology.getRowWidth());
-            buckets.put(bucket.getName(), new Ring.BucketPlacement(bucket.getId(), owners));
+            buckets.put(bucket.getName(), new Ring.BucketPlacement(bucket.getId(), owners, typeOf(bucket)));
         }
         return new Ring(
                 topology.getClusterId(),
@@ -32,5 +33,16 @@ final class TopologyCodec {
                 topology.getRowWidth(),
                 buckets,
                 topology.getLevel());
+    }
+
+    private static BucketType typeOf(Topology.Bucket bucket) {
+        return switch (bucket.getType()) {
+            case BUCKET_TYPE_UNSPECIFIED, BUCKET_TYPE_SIBLINGS -> BucketType.SIBLINGS;
+            case BUCKET_TYPE_LATEST -> BucketType.LATEST;
+            case BUCKET_TYPE_LINEARIZABLE -> BucketType.LINEARIZABLE;
+            case BUCKET_TYPE_COUNTER -> BucketType.COUNTER;
+            case BUCKET_TYPE_SET -> BucketType.SET;
+            case UNRECOGNIZED -> BucketType.UNKNOWN;
+        };
     }
 }

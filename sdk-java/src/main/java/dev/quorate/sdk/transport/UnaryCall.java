@@ -4,11 +4,15 @@ import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
+import dev.quorate.proto.kv.v1.IncrementRequest;
+import dev.quorate.proto.kv.v1.IncrementResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.proto.kv.v1.UpdateSetRequest;
+import dev.quorate.proto.kv.v1.UpdateSetResponse;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -37,6 +41,10 @@ final class UnaryCall {
             case PUT -> start(channel, KvServiceGrpc.getPutMethod(), (PutRequest) exchange.request(), nowNanos);
             case DELETE ->
                 start(channel, KvServiceGrpc.getDeleteMethod(), (DeleteRequest) exchange.request(), nowNanos);
+            case INCREMENT ->
+                start(channel, KvServiceGrpc.getIncrementMethod(), (IncrementRequest) exchange.request(), nowNanos);
+            case UPDATE_SET ->
+                start(channel, KvServiceGrpc.getUpdateSetMethod(), (UpdateSetRequest) exchange.request(), nowNanos);
             case SCAN -> start(channel, KvServiceGrpc.getScanMethod(), (ScanRequest) exchange.request(), nowNanos);
         }
     }
@@ -87,6 +95,8 @@ final class UnaryCall {
             case GET -> exchange.got(connection, (GetResponse) response);
             case PUT -> exchange.put(connection, (PutResponse) response);
             case DELETE -> exchange.deleted(connection, (DeleteResponse) response);
+            case INCREMENT -> exchange.incremented(connection, (IncrementResponse) response);
+            case UPDATE_SET -> exchange.setUpdated(connection, (UpdateSetResponse) response);
             case SCAN -> exchange.scanned(connection, (ScanResponse) response);
         }
     }

@@ -1,0 +1,41 @@
+package dev.quorate.sdk;
+
+/** A write whose result the coordinator computes from what the key holds. It has no context. */
+abstract class MutationCall<A> extends Call<A> {
+    private final WriteOptions options;
+    private final dev.quorate.proto.kv.v1.WriteOptions.Builder wireOptions;
+
+    MutationCall(Engine engine, String bucket, byte[] key, WriteOptions options, boolean usesLane, long startNanos) {
+        super(engine, bucket, key, usesLane, startNanos, engine.deadlineNanos(startNanos, options.timeout()));
+        Sizes.checkKey(key);
+        this.options = options;
+        this.wireOptions = Options.toWire(options).clearReturnSiblings().setRequestId(engine.newRequestId());
+        if (options.expireAfter() != null) {
+            wireOptions.setExpireAfter(Options.toWire(options.expireAfter()));
+        }
+    }
+
+    final dev.quorate.proto.kv.v1.WriteOptions.Builder optionsOfAttempt() {
+        return wireOptions.setAttempt(1 + possiblyAppliedAttempts());
+    }
+
+    @Override
+    final boolean isWrite() {
+        return true;
+    }
+
+    @Override
+    final boolean allowsDuplicates() {
+        return type().repeatsAnywhere();
+    }
+
+    @Override
+    final boolean isLocalQuorum() {
+        return options.consistency() == Consistency.LOCAL_QUORUM && options.w() == null;
+    }
+
+    @Override
+    final int featureLevel() {
+        return TopologyCheck.TYPES_LEVEL;
+    }
+}

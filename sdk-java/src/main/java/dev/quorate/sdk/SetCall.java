@@ -1,0 +1,66 @@
+package dev.quorate.sdk;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import dev.quorate.proto.kv.v1.UpdateSetRequest;
+import dev.quorate.proto.kv.v1.UpdateSetResponse;
+import dev.quorate.sdk.transport.NodeConnection;
+import java.util.Collection;
+import java.util.List;
+
+/** A change of a set. It waits in the key's lane, so that a removal does not overtake the add before it. */
+final class SetCall<T> extends MutationCall<Report> {
+    private final UpdateSetRequest items;
+
+    SetCall(
+            Engine engine,
+            ValueShape<T> shape,
+            byte[] key,
+            Collection<T> add,
+            Collection<T> remove,
+            WriteOptions options,
+            long startNanos) {
+        super(engine, shape.bucket(), key, options, options.carryContext(), startNanos);
+        items = UpdateSetRequest.newBuilder()
+                .addAllAdd(encoded(shape, add))
+                .addAllRemove(encoded(shape, remove))
+                .build();
+        Sizes.checkWrite(key, itemBytes(), null);
+    }
+
+    private static <T> List<ByteString> encoded(ValueShape<T> shape, Collection<T> items) {
+        return items.stream()
+                .map(item -> ByteString.copyFrom(shape.encode(requireNonNull(item, "an item"))))
+                .toList();
+    }
+
+    int itemBytes() {
+        return items.getSerializedSize();
+    }
+
+    @Override
+    public RequestKind kind() {
+        return RequestKind.UPDATE_SET;
+    }
+
+    @Override
+    String feature() {
+        return "a change of a set";
+    }
+
+    @Override
+    protected MessageLite request() {
+        return items.toBuilder()
+                .setBucket(bucket)
+                .setKey(key)
+                .setOptions(optionsOfAttempt())
+                .build();
+    }
+
+    @Override
+    protected void setUpdated(NodeConnection from, UpdateSetResponse response) {
+        engine.succeed(this, Versioned.reportOf(response.getReport()));
+    }
+}
