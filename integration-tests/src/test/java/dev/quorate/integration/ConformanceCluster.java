@@ -46,7 +46,13 @@ final class ConformanceCluster implements AutoCloseable {
         cluster.upgrade();
         // Situations read their own writes, which a sloppy write on a busy machine does not guarantee. The carts keep
         // the default.
-        for (String command : List.of("bucket set default --write-mode strict", "bucket create carts")) {
+        for (String command : List.of(
+                "bucket set default --write-mode strict",
+                "bucket create merged",
+                "bucket create carts --type set",
+                "bucket create views --type counter",
+                "bucket create names --type linearizable",
+                "bucket create profiles --type latest")) {
             String[] words = (command + " --timeout 30s -e " + cluster.seeds()).split(" ", -1);
             Programs.Ended ended = InProcessKvctl.run(folder, Map.of(), words);
             assertThat(ended.exitCode()).as("%s", ended).isZero();

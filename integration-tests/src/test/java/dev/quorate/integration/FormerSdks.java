@@ -16,15 +16,26 @@ record FormerSdks(Path folder) {
             "A carried context that the node refuses is dropped");
 
     static FormerSdks unpack(Path folder) throws IOException, InterruptedException {
-        FormerRelease.PREVIOUS.unpack(folder, "sdk-python", "sdk-go", "sdk-typescript", "sdk-conformance");
+        FormerRelease.PREVIOUS.unpack(
+                folder, "sdk-python", "sdk-go", "sdk-typescript", "sdk-conformance", "docs/errors.md");
         return new FormerSdks(folder);
     }
 
     /** Those of that release that leave the nodes running. */
     List<Situation> situations() throws IOException {
-        return Situation.in(folder.resolve("sdk-conformance/situations.txt")).stream()
+        return Situation.in(folder.resolve("sdk-conformance/situations.txt"), folder.resolve("docs/errors.md")).stream()
                 .filter(situation -> !situation.disturbsNodes() && !CORRECTED.contains(situation.name()))
+                .map(FormerSdks::withTodaysBuckets)
                 .toList();
+    }
+
+    private static Situation withTodaysBuckets(Situation situation) {
+        return new Situation(
+                situation.name(),
+                situation.lines().stream()
+                        .map(line -> new Situation.Line(
+                                line.text().replace("carts,default", "carts,default,merged,names,profiles,views")))
+                        .toList());
     }
 
     /** The previous driver with the previous SDK. */

@@ -8,6 +8,7 @@ import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.Consistency;
 import dev.quorate.sdk.Context;
+import dev.quorate.sdk.Lease;
 import dev.quorate.sdk.MergedBucket;
 import dev.quorate.sdk.MergedType;
 import dev.quorate.sdk.Mode;
@@ -25,6 +26,9 @@ import dev.quorate.sdk.ScanToken;
 import dev.quorate.sdk.Sibling;
 import dev.quorate.sdk.Versioned;
 import dev.quorate.sdk.WriteOptions;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,6 +41,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +53,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The driver of the Java SDK, in the test's process. */
+@SuppressWarnings("deprecation") // The suite also covers the sets and counters that clients merge.
 final class JavaDriver implements SdkDriver {
     private static final Gson GSON = new GsonBuilder().serializeNulls().create();
     private static final HexFormat HEX = HexFormat.of();
@@ -56,6 +62,7 @@ final class JavaDriver implements SdkDriver {
     private final Map<String, QuorateClient.Builder> builders = new HashMap<>();
     private final Map<String, QuorateClient> clients = new HashMap<>();
     private final Map<String, Recording> listeners = new HashMap<>();
+    private final Map<List<String>, Lease> leases = new HashMap<>();
 
     private static final class Recording implements RequestListener {
         private final List<String> calls = new ArrayList<>();
@@ -160,6 +167,17 @@ final class JavaDriver implements SdkDriver {
         }
     }
 
+    /** Serves steps in a process of its own, for {@link JavaMutant}. Logs go to standard error. */
+    public static void main(String[] arguments) {
+        PrintStream results = new PrintStream(System.out, true, StandardCharsets.UTF_8);
+        System.setOut(System.err);
+        try (JavaDriver driver = new JavaDriver()) {
+            new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
+                    .lines()
+                    .forEach(line -> results.println(driver.perform(GSON.fromJson(line, JsonObject.class))));
+        }
+    }
+
     @Override
     public JsonObject perform(JsonObject step) {
         Map<String, ?> result;
@@ -183,6 +201,7 @@ final class JavaDriver implements SdkDriver {
         return switch (step.text("op")) {
             case "connect" -> connect(step);
             case "race" -> race(step);
+            case "lease", "held", "renew", "release" -> lease(step);
             case "heard" -> listeners.get(client).heard();
             case "rotateToken" -> {
                 client(client).rotateToken(step.text("token"));
@@ -228,6 +247,24 @@ final class JavaDriver implements SdkDriver {
 
     private QuorateClient client(String client) {
         return clients.computeIfAbsent(client, name -> builders.get(name).build());
+    }
+
+    private Map<String, ?> lease(Step step) {
+        List<String> name = List.of(step.text("client"), step.text("key"));
+        switch (step.text("op")) {
+            case "lease" -> {
+                Duration wait = Objects.requireNonNullElse(step.millis("wait"), Duration.ZERO);
+                Lease lease = client(step.text("client"))
+                        .bucket(step.text("bucket"))
+                        .lease(step.bytes("key"), step.millis("ttl"), wait, step.millis("timeout"));
+                leases.put(name, lease);
+                return Map.of("fence", Long.toString(lease.fence()));
+            }
+            case "renew" -> leases.get(name).renew();
+            case "release" -> leases.get(name).release();
+            default -> {}
+        }
+        return Map.of("held", leases.get(name).isHeld());
     }
 
     private Map<String, ?> race(Step step) {
@@ -283,6 +320,13 @@ final class JavaDriver implements SdkDriver {
                         step,
                         () -> bucket.update(key, old -> changed(step, old), step.reading(), step.writing())
                                 .valueOrNull());
+            case "increment" -> {
+                long amount = step.optional("by").map(JsonElement::getAsLong).orElse(1L);
+                yield atOnce(step, () -> Long.toString(bucket.increment(key, amount, step.writing())));
+            }
+            case "add" -> fieldsOf(bucket.updateSet(key, step.texts("items"), List.of(), step.writing()));
+            case "remove" -> fieldsOf(bucket.updateSet(key, List.of(), step.texts("items"), step.writing()));
+            case "members" -> Map.of("members", bucket.items(key, step.reading()));
             case "getMany" -> many(bucket.multiGet(step.texts("keys"), step.reading()));
             case "putMany" -> {
                 Map<String, String> values = new TreeMap<>();
@@ -335,6 +379,7 @@ final class JavaDriver implements SdkDriver {
                 .toList();
         Map<String, Object> result = fieldsOf(seen.report());
         result.put("siblings", siblings);
+        result.put("version", Long.toString(seen.version()));
         result.put("context", HEX.formatHex(seen.context().toBytes()));
         result.put(
                 "expiresIn",
@@ -396,6 +441,7 @@ final class JavaDriver implements SdkDriver {
 
     private static Map<String, ?> done(Versioned<String> written) {
         Map<String, Object> result = fieldsOf(written.report());
+        result.put("version", Long.toString(written.version()));
         result.put("written", HEX.formatHex(written.context().toBytes()));
         return result;
     }

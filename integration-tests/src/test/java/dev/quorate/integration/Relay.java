@@ -16,6 +16,7 @@ import dev.quorate.proto.kv.v1.Mode;
 import dev.quorate.proto.kv.v1.PipelineRequest.Operation;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.Report;
+import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,6 +39,8 @@ final class Relay implements AutoCloseable {
         NONE,
         /** It gets an error, and does not reach the node. */
         REFUSE,
+        /** The node applies it, and it gets an error all the same. */
+        MASK,
         /** It does not reach the node, and the stream ends with the reason. */
         END,
         /** The node applies it, and the stream ends in place of the answer. */
@@ -74,6 +77,7 @@ final class Relay implements AutoCloseable {
     private int streams;
     private boolean reversed;
     private boolean hidden;
+    private String unlisted = "";
     private @Nullable Integer level;
 
     /** The address by which clients reach that node. */
@@ -101,6 +105,16 @@ final class Relay implements AutoCloseable {
     /** Topologies list a closed port for each node from now on, as the ring's addresses are for a client outside the cluster's network. */
     synchronized void hideNodes() {
         hidden = true;
+    }
+
+    /** Topologies lack this bucket from now on, and are an epoch behind. An empty name ends that. */
+    synchronized void unlist(String bucket) {
+        unlisted = bucket;
+    }
+
+    /** The epoch that clients learn in place of this one. */
+    synchronized long shownEpoch(long epoch) {
+        return unlisted.isEmpty() ? epoch : epoch - 1;
     }
 
     synchronized Fault faultOf(RelayPort port, Operation operation) {
@@ -170,6 +184,13 @@ final class Relay implements AutoCloseable {
                 }
                 changed.getTopologyBuilder().clearOwners().addAllOwners(owners);
             }
+            List<Topology.Bucket> listed = response.getTopology().getBucketsList().stream()
+                    .filter(bucket -> !bucket.getName().equals(unlisted))
+                    .toList();
+            changed.getTopologyBuilder()
+                    .clearBuckets()
+                    .addAllBuckets(listed)
+                    .setEpoch(shownEpoch(response.getTopology().getEpoch()));
             if (level != null) {
                 changed.getTopologyBuilder().setLevel(level);
             }
@@ -181,12 +202,8 @@ final class Relay implements AutoCloseable {
     synchronized JsonObject seen() {
         List<Passed> writes =
                 passed.stream().filter(each -> !each.operation.hasGet()).toList();
-        List<WriteOptions> options = writes.stream()
-                .map(Passed::operation)
-                .map(write -> write.hasPut()
-                        ? write.getPut().getOptions()
-                        : write.getDelete().getOptions())
-                .toList();
+        List<WriteOptions> options =
+                writes.stream().map(Passed::operation).map(Relay::optionsOf).toList();
         JsonArray attempts = new JsonArray();
         options.forEach(each -> attempts.add(each.getAttempt()));
         JsonObject seen = new JsonObject();
@@ -219,6 +236,15 @@ final class Relay implements AutoCloseable {
         forwarded.clear();
         streams = 0;
         return seen;
+    }
+
+    private static WriteOptions optionsOf(Operation write) {
+        return switch (write.getOpCase()) {
+            case PUT -> write.getPut().getOptions();
+            case INCREMENT -> write.getIncrement().getOptions();
+            case UPDATE_SET -> write.getUpdateSet().getOptions();
+            default -> write.getDelete().getOptions();
+        };
     }
 
     /** Each choice of W or R with its mode once, those of writes first. */

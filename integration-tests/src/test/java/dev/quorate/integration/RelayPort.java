@@ -159,6 +159,8 @@ final class RelayPort implements AutoCloseable {
                 nodeId = response.getGreeting().getNode();
                 // All streams through this port end at one loop of the node.
                 changed.getGreetingBuilder().clearLoops().clearLoop();
+                changed.getGreetingBuilder()
+                        .setEpoch(relay.shownEpoch(response.getGreeting().getEpoch()));
                 switch (lasting) {
                     case RESTART ->
                         changed.getGreetingBuilder()
@@ -173,6 +175,8 @@ final class RelayPort implements AutoCloseable {
                 Fault fault = Objects.requireNonNull(faults.remove(outcome.getId()));
                 if (fault.isRace()) {
                     reportRace(fault, outcome);
+                } else if (fault == Fault.MASK) {
+                    outcome.setError(relay.refusal());
                 } else if (fault != Fault.NONE) {
                     lasting = fault;
                     if (fault != Fault.FREEZE) {

@@ -158,13 +158,26 @@ final class SdkIT {
                         && CHOSEN.test(mutant.catching().name()))
                 .map(mutant -> dynamicTest(mutant.toString(), () -> {
                     assumeThat(firstCarts).containsKey(mutant.sdk());
-                    try (SdkDriver driver = mutant.driver(work(mutant.sdk()))) {
-                        assertThat(suite.run(mutant.catching(), Map.of("mutant", driver))
-                                        .get("mutant"))
-                                .as("%s", mutant)
-                                .contains("gave ");
-                    }
+                    assertCaught(mutant.toString(), mutant.driver(work(mutant.sdk())), mutant.catching());
                 }));
+    }
+
+    @TestFactory
+    Stream<DynamicTest> aJavaClientWithoutOneOfItsRulesFails() throws IOException {
+        return JavaMutant.all().stream()
+                .filter(mutant -> drivers.containsKey("JAVA")
+                        && CHOSEN.test(mutant.catching().name()))
+                .map(mutant -> dynamicTest(
+                        mutant.toString(),
+                        () -> assertCaught(mutant.toString(), mutant.driver(folder), mutant.catching())));
+    }
+
+    private void assertCaught(String mutant, SdkDriver driver, Situation catching) throws Exception {
+        try (driver) {
+            assertThat(suite.run(catching, Map.of("mutant", driver)).get("mutant"))
+                    .as("%s", mutant)
+                    .contains("gave ");
+        }
     }
 
     @Test

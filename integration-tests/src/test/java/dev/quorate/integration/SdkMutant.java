@@ -9,29 +9,37 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiFunction;
 
 /** A mistake that is planted in an SDK by replacing a text in one of its files, and the situation that must then fail. */
 record SdkMutant(Sdk sdk, String file, String text, String replacement, Situation catching) {
     private static final Path LISTS = Sdk.REPOSITORY.resolve("integration-tests/sdk-conformance/mutants");
 
     static List<SdkMutant> all() throws IOException {
-        List<Situation> situations = Situation.all();
         List<SdkMutant> all = new ArrayList<>();
         for (Sdk sdk : Sdk.values()) {
-            Files.readAllLines(LISTS.resolve(sdk.name().toLowerCase(Locale.ROOT) + ".txt")).stream()
-                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                    .forEach(line -> all.add(parse(sdk, line, situations)));
+            all.addAll(listed(
+                    sdk.name().toLowerCase(Locale.ROOT),
+                    (parts, catching) -> new SdkMutant(sdk, parts[0], parts[1], parts[2], catching)));
         }
         return all;
     }
 
-    private static SdkMutant parse(Sdk sdk, String line, List<Situation> situations) {
-        String[] parts = line.split(" \\| ", -1);
-        Situation catching = situations.stream()
-                .filter(each -> each.name().startsWith(parts[3]))
+    /** @param mutant gets the columns of a line, and the situation that it names */
+    static <M> List<M> listed(String language, BiFunction<String[], Situation, M> mutant) throws IOException {
+        List<Situation> situations = Situation.all();
+        return Files.readAllLines(LISTS.resolve(language + ".txt")).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .map(line -> line.split(" \\| ", -1))
+                .map(parts -> mutant.apply(parts, named(parts[3], situations)))
+                .toList();
+    }
+
+    private static Situation named(String start, List<Situation> situations) {
+        return situations.stream()
+                .filter(each -> each.name().startsWith(start))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no situation has the name in: " + line));
-        return new SdkMutant(sdk, parts[0], parts[1], parts[2], catching);
+                .orElseThrow(() -> new IllegalArgumentException("no situation has a name that begins with: " + start));
     }
 
     /** Starts a driver with the mistake. The SDK's copy in {@code work} is as it was afterwards. */

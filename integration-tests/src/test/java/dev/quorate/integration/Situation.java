@@ -69,12 +69,14 @@ record Situation(String name, List<Line> lines) {
     }
 
     static List<Situation> all() throws IOException {
-        return in(REPOSITORY.resolve("integration-tests/sdk-conformance/situations.txt"));
+        return in(
+                REPOSITORY.resolve("integration-tests/sdk-conformance/situations.txt"),
+                REPOSITORY.resolve("docs/errors.md"));
     }
 
-    /** A situation with {@code %REASON} is repeated for each reason of {@code docs/errors.md} that has the columns in its name. */
-    static List<Situation> in(Path file) throws IOException {
-        String table = Files.readString(REPOSITORY.resolve("docs/errors.md"));
+    /** A situation with {@code %REASON} is repeated for each reason in the table of errors that has the columns in its name. */
+    static List<Situation> in(Path file, Path errors) throws IOException {
+        String table = Files.readString(errors);
         String suite = Files.readString(file);
         List<Situation> all = new ArrayList<>();
         for (String text : suite.substring(suite.indexOf("\n= ") + 3).split("\n= ", -1)) {

@@ -39,6 +39,8 @@ final class SituationRun implements AutoCloseable {
     private final Map<String, String> placeholders;
     private final Set<String> clients = new HashSet<>();
     private final Set<String> scanned = new HashSet<>();
+    private JsonObject used = new JsonObject();
+    private long lastVersion;
     private @Nullable String failure;
 
     /** @param placeholders texts of the steps, such as {@code %TOKEN}, and what they stand for */
@@ -95,6 +97,8 @@ final class SituationRun implements AutoCloseable {
         switch (line.op()) {
             case "relay" -> relay.plan(fields);
             case "level" -> relay.pretendLevel(fields.get("level").getAsInt());
+            case "use" -> used = fields;
+            case "unlist" -> relay.unlist(fields.get("bucket").getAsString());
             case "reverse" -> relay.reverseOwners();
             case "hide" -> relay.hideNodes();
             case "race" -> {
@@ -142,6 +146,7 @@ final class SituationRun implements AutoCloseable {
 
     private JsonObject ask(String op, JsonObject fields) throws IOException {
         JsonObject step = JsonParser.parseString(filledIn(DEFAULTS)).getAsJsonObject();
+        used.asMap().forEach(step::add);
         fields.asMap().forEach(step::add);
         step.addProperty("op", op);
         String client = step.get("client").getAsString();
@@ -156,6 +161,7 @@ final class SituationRun implements AutoCloseable {
         JsonObject result = (client.equals("java") ? java : driver).perform(step);
         result.addProperty("millis", (System.nanoTime() - beganNanos) / 1_000_000);
         remember(result);
+        compareVersion(result);
         if (result.has("keys")) {
             result.getAsJsonArray("keys").forEach(key -> scanned.add(key.getAsString()));
             result.addProperty("scanned", scanned.size());
@@ -167,6 +173,16 @@ final class SituationRun implements AutoCloseable {
             relay.seen().asMap().forEach(result::add);
         }
         return result;
+    }
+
+    private void compareVersion(JsonObject result) {
+        String field = result.has("fence") ? "fence" : "version";
+        long version = result.has(field) ? result.get(field).getAsLong() : 0;
+        if (version != 0) {
+            result.addProperty(
+                    "versionIs", version == lastVersion ? "same" : version > lastVersion ? "higher" : "lower");
+            lastVersion = version;
+        }
     }
 
     /** Keeps what later steps may refer to. */
