@@ -11,11 +11,14 @@ import dev.quorate.cli.dev.DevGroup;
 import dev.quorate.cli.hints.HintsGroup;
 import dev.quorate.cli.key.DelCommand;
 import dev.quorate.cli.key.GetCommand;
+import dev.quorate.cli.key.IncrCommand;
 import dev.quorate.cli.key.KeyGroup;
+import dev.quorate.cli.key.LockCommand;
 import dev.quorate.cli.key.MgetCommand;
 import dev.quorate.cli.key.MputCommand;
 import dev.quorate.cli.key.PutCommand;
 import dev.quorate.cli.key.ScanCommand;
+import dev.quorate.cli.key.SetGroup;
 import dev.quorate.cli.link.LinkGroup;
 import dev.quorate.cli.repair.RepairGroup;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -92,7 +95,20 @@ public final class Kvctl {
 
     /** The commands that help lists after those of the annotation: see {@link #lateCommand}. */
     private static final List<String> LATE_COMMANDS = List.of(
-            "scan", "top", "bucket", "backup", "cert", "user", "autoscale", "bench", "sim", "completion", "version");
+            "incr",
+            "set",
+            "lock",
+            "scan",
+            "top",
+            "bucket",
+            "backup",
+            "cert",
+            "user",
+            "autoscale",
+            "bench",
+            "sim",
+            "completion",
+            "version");
 
     static {
         // Picocli looks for converters to these by reflection, for each command it builds.
@@ -166,6 +182,9 @@ public final class Kvctl {
 
     private static @Nullable Class<?> lateCommand(String name) {
         return switch (name) {
+            case "incr" -> IncrCommand.class;
+            case "set" -> SetGroup.class;
+            case "lock" -> LockCommand.class;
             case "scan" -> ScanCommand.class;
             case "top" -> TopCommand.class;
             case "bucket" -> BucketGroup.class;

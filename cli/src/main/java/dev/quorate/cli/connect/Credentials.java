@@ -207,7 +207,7 @@ public final class Credentials {
         return isGuessed() && harmless && withoutTls.add(endpoint.toString());
     }
 
-    /** Sets up a client of the SDK alike. An administrator's certificate is not renewed there. */
+    /** Sets up a client of the SDK alike. */
     public QuorateClient.Builder configure(QuorateClient.Builder client) {
         if (user.token != null) {
             client.token(user.token);
@@ -218,9 +218,7 @@ public final class Credentials {
         try {
             ClientTls.Source<Credential> own = certificate(ca);
             if (own != null) {
-                Path file = Files.createTempFile("kvctl-", ".pem");
-                file.toFile().deleteOnExit();
-                client.certificate(Files.writeString(file, own.read().pem()));
+                client.certificate(new CertificateFile(own).path());
             }
         } catch (PemException e) {
             throw unusable(e);

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RpcFailure extends Exception {
     private static final long serialVersionUID = 1L;
+    private static final String UNLESS_LINEARIZABLE = ", unless the bucket is linearizable";
 
     private final Endpoint endpoint;
     private final ExitCode exitCode;
@@ -133,10 +134,10 @@ final class RpcFailure extends Exception {
         };
         RpcFailure failure = new RpcFailure(
                 endpoint,
-                exitCode(status.getCode()),
+                reason.equals("OUTCOME_UNKNOWN") ? ExitCode.DEADLINE : exitCode(status.getCode()),
                 nothingDone,
                 description(status) + " [" + reason + "]",
-                nextStep(reason, effect),
+                nextStep(info, effect),
                 e);
         failure.refused = refused(status.getCode());
         failure.ofAnotherCluster = reason.equals("CLUSTER_MISMATCH");
@@ -159,17 +160,23 @@ final class RpcFailure extends Exception {
         };
     }
 
-    private static @Nullable String nextStep(String reason, Effect effect) {
-        return switch (reason) {
+    private static @Nullable String nextStep(ErrorInfo info, Effect effect) {
+        return switch (info.getReason()) {
             case "QUORUM_NOT_MET" ->
                 effect == Effect.WRITES
                         ? "the write is not rolled back: read the key before you write again; or require fewer replicas"
-                                + " with --w"
-                        : "find the missing nodes with 'kvctl cluster status'; or require fewer replicas with --r";
+                                + " with --w" + UNLESS_LINEARIZABLE
+                        : "find the missing nodes with 'kvctl cluster status'; or require fewer replicas with --r"
+                                + UNLESS_LINEARIZABLE;
             case "NOT_ENOUGH_REPLICAS_ALIVE" ->
                 (effect == Effect.WRITES ? "nothing was written; " : "")
-                        + "find the missing nodes with 'kvctl cluster status'; or require fewer replicas with -c one";
-            case "TOO_MANY_SIBLINGS" -> "merge them first: kvctl key resolve KEY --value MERGED";
+                        + "find the missing nodes with 'kvctl cluster status'; or require fewer replicas with -c one"
+                        + UNLESS_LINEARIZABLE;
+            case "WRONG_BUCKET_TYPE" -> "list the buckets and their types with 'kvctl bucket ls'";
+            case "OUTCOME_UNKNOWN" -> doubt(effect);
+            // A full set or counter has a cause, which says what to do.
+            case "TOO_MANY_SIBLINGS" ->
+                info.containsMetadata("cause") ? null : "merge them first: kvctl key resolve KEY --value MERGED";
             case "CONTEXT_INVALID" -> "use a context of this key: kvctl get KEY --context-only";
             case "CONTEXT_REQUIRED" -> "read first: kvctl get KEY --context-only, then put with --context";
             case "BUCKET_NOT_FOUND" ->

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.kv.v1.BucketType;
+import dev.quorate.proto.kv.v1.Topology;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -40,8 +42,12 @@ public final class DelCommand extends WriteCommand {
             if (!ifCurrent) {
                 return printWritten(key, delete(cluster, key, seen, false));
             }
-            Levels.requireLifecycle(cluster.topology(), "--if-current");
-            return printConditional(key, delete(cluster, key, seen, true), "it stays");
+            Topology topology = cluster.topology();
+            Levels.requireLifecycle(topology, "--if-current");
+            WriteAnswer answer = delete(cluster, key, seen, true);
+            return BucketTypes.of(topology, bucket()) == BucketType.BUCKET_TYPE_LINEARIZABLE
+                    ? printWritten(key, answer)
+                    : printConditional(key, answer, "it stays");
         }
     }
 }

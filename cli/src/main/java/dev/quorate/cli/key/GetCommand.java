@@ -5,6 +5,7 @@ import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.Sibling;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Prints the value, or a numbered table if the key has several concurrent values (siblings)."
+                    + " A set has one line for each item."
                     + " -o json also prints the context, the expiry, and \"partial\": true if not all values fit into one"
                     + " answer. Exits with 4 if the key does not exist.",
             "",
@@ -53,7 +55,8 @@ public final class GetCommand extends KeyCommand {
 
     @Option(
             names = "--report",
-            description = "Print on standard error which nodes answered, and when the value expires.")
+            description = "Print on standard error which nodes answered, when the value expires, and in a linearizable"
+                    + " bucket its version.")
     private boolean report;
 
     @Option(
@@ -72,11 +75,14 @@ public final class GetCommand extends KeyCommand {
             request.setTouch(Lifetimes.of("--touch", touch));
         }
         GetResponse response;
+        boolean severalItems;
         try (ClusterConnection cluster = connect()) {
             if (touch != null) {
                 Levels.requireLifecycle(cluster.topology(), "--touch");
             }
             response = read(cluster, request.build());
+            severalItems = response.getSiblingsCount() > 1
+                    && BucketTypes.orSiblings(cluster, bucket()) == BucketType.BUCKET_TYPE_SET;
         }
         List<Sibling> siblings = Siblings.ordered(response.getSiblingsList());
         if (options().json()) {
@@ -84,6 +90,8 @@ public final class GetCommand extends KeyCommand {
         } else {
             if (contextOnly) {
                 printLine(ContextToken.text(response.getContext()));
+            } else if (severalItems) {
+                printItems(key, siblings);
             } else {
                 printSiblings(key, siblings);
             }
@@ -91,16 +99,35 @@ public final class GetCommand extends KeyCommand {
                 sayPartial(bucket(), key);
             }
             if (report) {
-                say(Reports.line(response.getReport()));
-                if (siblings.size() == 1 && siblings.get(0).hasExpireTime()) {
-                    say("expires " + Siblings.expires(siblings.get(0)));
-                }
+                sayReport(response);
             }
         }
         if (touch != null && !siblings.isEmpty() && siblings.stream().noneMatch(Sibling::hasExpireTime)) {
             say(key + " does not expire, and --touch adds no expiry; write it with 'kvctl put --ttl'");
         }
         return siblings.isEmpty() && !contextOnly ? ExitCode.NOT_FOUND : ExitCode.OK;
+    }
+
+    private void sayReport(GetResponse response) {
+        say(Reports.line(response.getReport()));
+        if (response.getSiblingsCount() == 1) {
+            Sibling only = response.getSiblings(0);
+            if (only.getVersion() != 0) {
+                say("version " + only.getVersion());
+            }
+            if (only.hasExpireTime()) {
+                say("expires " + Siblings.expires(only));
+            }
+        }
+    }
+
+    private void printItems(Key key, List<Sibling> items) {
+        if (raw) {
+            throw CommandFailure.precondition(
+                    key + " has " + items.size() + " items, but --raw prints only one; nothing was printed",
+                    "read them without --raw, or with -o json");
+        }
+        Siblings.itemLines(items).forEach(this::printLine);
     }
 
     private void printSiblings(Key key, List<Sibling> siblings) {

@@ -4,6 +4,7 @@ import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
@@ -79,6 +80,7 @@ public final class KeyResolveCommand extends WriteCommand {
             if (siblings.isEmpty()) {
                 throw new CommandFailure(ExitCode.NOT_FOUND, "not found: " + key, null);
             }
+            requireSiblings(BucketTypes.orSiblings(cluster, bucket()));
             Sibling chosen = merged == null ? picked(siblings) : merged;
             if (!chosen.hasValue()) {
                 return printResolved(key, delete(cluster, key, found.getContext(), false), found.getPartial());
@@ -94,6 +96,16 @@ public final class KeyResolveCommand extends WriteCommand {
                     .setOptions(writing)
                     .build();
             return printResolved(key, write(cluster, resolved), found.getPartial());
+        }
+    }
+
+    private void requireSiblings(BucketType type) {
+        if (type != BucketType.BUCKET_TYPE_SIBLINGS) {
+            throw BucketTypes.refusal(
+                    bucket(),
+                    type,
+                    "its keys have no conflicts, as those of the type siblings do; nothing was written",
+                    "change the key with " + (type == BucketType.BUCKET_TYPE_SET ? "kvctl set" : "kvctl put"));
         }
     }
 

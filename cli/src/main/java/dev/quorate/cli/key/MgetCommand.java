@@ -96,7 +96,7 @@ public final class MgetCommand extends KeyCommand {
                     table.row(key, "(none)", "", "");
                 }
                 siblings.forEach(sibling ->
-                        table.row(key, Siblings.cell(sibling), sibling.getVersionId(), Siblings.expires(sibling)));
+                        table.row(key, Siblings.cell(sibling), Siblings.version(sibling), Siblings.expires(sibling)));
                 if (outcome.getResponse().getPartial()) {
                     sayPartial(bucket(), key);
                 }

@@ -32,6 +32,10 @@ import picocli.CommandLine.Parameters;
                     + " not know of each other, at most one is. A contested write exits with 0, and its value stays as a"
                     + " sibling.",
             "",
+            "That describes buckets of the type siblings. In a linearizable bucket, conditions are atomic, and the new"
+                    + " version and context are printed. A bucket of the type latest keeps the last write, a counter takes"
+                    + " a decimal number, and a set is changed with kvctl set.",
+            "",
             "Examples:",
             "  kvctl put hello world",
             "  kvctl put photo @photo.jpg",
@@ -54,8 +58,8 @@ public final class PutCommand extends WriteCommand {
 
     @Option(
             names = "--if-absent",
-            description = "Fail with exit code 6 if R owners know a value. This is no lock: two writers at the"
-                    + " same time may both succeed.")
+            description = "Fail with exit code 6 if R owners know a value. Unless the bucket is linearizable, two"
+                    + " writers at the same time may both succeed.")
     private boolean ifAbsent;
 
     @Option(names = "--if-current", description = WriteCommand.IF_CURRENT)
@@ -92,7 +96,7 @@ public final class PutCommand extends WriteCommand {
                 keepExpiry(cluster, request);
             }
             WriteAnswer answer = write(cluster, request.build());
-            return ifAbsent || ifCurrent
+            return (ifAbsent || ifCurrent) && answer.version() == 0
                     ? printConditional(key, answer, "this one is its sibling now")
                     : printWritten(key, answer);
         }

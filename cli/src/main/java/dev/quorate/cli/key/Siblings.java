@@ -1,6 +1,7 @@
 package dev.quorate.cli.key;
 
 import com.google.gson.JsonObject;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.kv.v1.Sibling;
@@ -26,9 +27,24 @@ final class Siblings {
         Table table = new Table("#", "VALUE", "VERSION", "WRITTEN", EXPIRES).optional(EXPIRES);
         int number = 1;
         for (Sibling sibling : ordered) {
-            table.row(number++, cell(sibling), sibling.getVersionId(), text(sibling.getUpdateTime()), expires(sibling));
+            table.row(number++, cell(sibling), version(sibling), text(sibling.getUpdateTime()), expires(sibling));
         }
         return table;
+    }
+
+    /** The number of a linearizable value, or else the id of its write. */
+    static String version(Sibling sibling) {
+        return sibling.getVersion() == 0 ? sibling.getVersionId() : Long.toString(sibling.getVersion());
+    }
+
+    /** The items of a set, each once, in the order of their bytes. */
+    static List<String> itemLines(List<Sibling> items) {
+        return items.stream()
+                .map(Sibling::getValue)
+                .distinct()
+                .sorted(ByteString.unsignedLexicographicalComparator())
+                .map(ValueText::whole)
+                .toList();
     }
 
     static String cell(Sibling sibling) {
@@ -45,7 +61,7 @@ final class Siblings {
         if (sibling.hasValue()) {
             ValueText.addTo(json, sibling.getValue());
         }
-        json.addProperty("version", sibling.getVersionId());
+        json.addProperty("version", version(sibling));
         json.addProperty("written", text(sibling.getUpdateTime()));
         if (sibling.hasExpireTime()) {
             json.addProperty("expires", expires(sibling));

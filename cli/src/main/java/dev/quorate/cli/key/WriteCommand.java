@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 abstract class WriteCommand extends KeyCommand {
     static final String CONTEXT =
             "Context of a read, from kvctl get KEY --context-only: replace or delete only the values that"
-                    + " it returned.";
+                    + " it returned. In a linearizable bucket, fail with exit code 6 if the key has changed since.";
 
     static final String PLAIN_TERMS =
             " whichever client wrote them. That needs the bucket's default policy for blind writes"
@@ -66,7 +66,7 @@ abstract class WriteCommand extends KeyCommand {
     }
 
     /** Adds to a refusal that nothing was written. */
-    private static WriteAnswer written(ClusterConnection cluster, ClusterConnection.Call<WriteAnswer> write) {
+    static <A> A written(ClusterConnection cluster, ClusterConnection.Call<A> write) {
         try {
             return cluster.call(Effect.WRITES, write);
         } catch (CommandFailure failure) {
@@ -132,6 +132,10 @@ abstract class WriteCommand extends KeyCommand {
             return ExitCode.OK;
         }
         printLine("OK");
+        if (answer.version() != 0) {
+            printLine("version " + answer.version());
+            printLine("context " + ContextToken.text(answer.context()));
+        }
         if (returnSiblings) {
             print(Siblings.table(answer.siblings()));
         }
@@ -141,22 +145,28 @@ abstract class WriteCommand extends KeyCommand {
         return ExitCode.OK;
     }
 
-    /** The answer to a put or a delete. */
-    record WriteAnswer(ByteString context, List<Sibling> siblings, Report report) {
+    /** The answer to a put or a delete. Only a put in a linearizable bucket has a version. */
+    record WriteAnswer(ByteString context, List<Sibling> siblings, Report report, long version) {
 
         static WriteAnswer of(PutResponse response) {
             return new WriteAnswer(
-                    response.getContext(), Siblings.ordered(response.getSiblingsList()), response.getReport());
+                    response.getContext(),
+                    Siblings.ordered(response.getSiblingsList()),
+                    response.getReport(),
+                    response.getVersion());
         }
 
         static WriteAnswer of(DeleteResponse response) {
             return new WriteAnswer(
-                    response.getContext(), Siblings.ordered(response.getSiblingsList()), response.getReport());
+                    response.getContext(), Siblings.ordered(response.getSiblingsList()), response.getReport(), 0);
         }
 
         JsonObject json(String bucket, Key key, boolean withSiblings) {
             JsonObject json = key.json(bucket);
             json.addProperty("context", ContextToken.text(context));
+            if (version != 0) {
+                json.addProperty("version", Long.toString(version));
+            }
             if (withSiblings) {
                 json.add("siblings", Json.array(siblings, Siblings::json));
             }

@@ -25,7 +25,12 @@ public abstract class KvctlCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() throws Exception {
-        return run().number();
+        return statusOf(run());
+    }
+
+    /** What the process exits with. A command that runs another program passes on that program's code. */
+    protected int statusOf(ExitCode exitCode) {
+        return exitCode.number();
     }
 
     protected final GlobalOptions options() {

@@ -1,0 +1,47 @@
+package dev.quorate.cli.key;
+
+import com.google.gson.JsonObject;
+import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.kv.v1.Report;
+import dev.quorate.proto.kv.v1.WriteOptions;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** What the commands share that change a number or a set. */
+abstract class MutationCommand extends KeyCommand {
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+    String argument;
+
+    @Mixin
+    private QuorumOptions.WriteQuorum quorum;
+
+    @Option(names = "--report", description = "Print on standard error which nodes stored the write.")
+    private boolean report;
+
+    final WriteOptions.Builder writeOptions(@Nullable Duration ttl) {
+        return ttl == null ? quorum.options() : quorum.options().setExpireAfter(Lifetimes.of("--ttl", ttl));
+    }
+
+    final <A> A send(ClusterConnection cluster, ClusterConnection.Call<A> write) {
+        Levels.requireTypes(cluster.topology(), spec().qualifiedName());
+        return WriteCommand.written(cluster, write);
+    }
+
+    final ExitCode printAnswer(String line, JsonObject json, Report answered) {
+        if (options().json()) {
+            json.add("report", Reports.json(answered));
+            printJson(json);
+        } else {
+            printLine(line);
+            if (report) {
+                say(Reports.line(answered));
+            }
+        }
+        return ExitCode.OK;
+    }
+}

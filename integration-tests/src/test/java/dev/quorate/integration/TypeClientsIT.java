@@ -1,0 +1,239 @@
+package dev.quorate.integration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonParser;
+import dev.quorate.integration.Programs.Ended;
+import dev.quorate.sdk.Bucket;
+import dev.quorate.sdk.Codec;
+import dev.quorate.sdk.Lease;
+import dev.quorate.sdk.QuorateClient;
+import dev.quorate.sdk.Transport;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The bucket types through kvctl, and what the conformance suite leaves out of the Java SDK. */
+@ExtendWith(NodeLogs.class)
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+final class TypeClientsIT {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    /** Ignores SIGTERM, as does its child. It names the child in the file {@code $0}. */
+    private static final String STUBBORN_JOB = "trap '' TERM; sleep 300 & echo $! >$0.new; mv $0.new $0; wait";
+
+    @TempDir
+    private static Path folder;
+
+    private static Cluster cluster;
+
+    @BeforeAll
+    static void start() throws IOException {
+        cluster = Cluster.start(folder, ClusterPlan.of(3, 139));
+        for (String type : List.of("latest", "linearizable", "counter", "set")) {
+            succeeds("bucket create " + type + " --type " + type);
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    @Test
+    void aCounterIsANumberInEveryCommand() {
+        assertThat(succeeds("incr home --by -5 -b counter")).isEqualTo("-5\n");
+        succeeds("incr home --by 4005 -b counter -c all");
+        assertThat(succeeds("get home -b counter")).isEqualTo("4000\n");
+        assertThat(succeeds("scan --prefix home -b counter")).isEqualTo("home\t4000\n");
+        assertThat(succeeds("key inspect home -b counter")).contains(" 4000 ");
+        succeeds("put home 7 -b counter");
+        assertThat(succeeds("mget home -b counter")).contains(" 7 ");
+        succeeds("del home -b counter");
+        exitsWith(4, "get home -b counter");
+    }
+
+    @Test
+    void theItemsOfASetAreNoConflict() {
+        assertThat(succeeds("set members alice -b set")).isEmpty();
+        succeeds("set add alice pen lamp book -b set");
+        succeeds("set remove alice lamp -b set");
+        assertThat(succeeds("get alice -b set")).isEqualTo("book\npen\n");
+        assertThat(succeeds("set members alice -b set")).isEqualTo("book\npen\n");
+        assertThat(succeeds("scan --prefix alice -b set").lines())
+                .containsExactlyInAnyOrder("alice\tbook", "alice\tpen");
+        assertThat(exitsWith(6, "get alice --raw -b set")).contains("2 items");
+        assertThat(exitsWith(6, "key resolve alice --pick 1 -b set")).contains("no conflicts");
+    }
+
+    @Test
+    void aLinearizablePutPrintsWhatTheNextOneNeeds() {
+        String printed = succeeds("put name first --if-absent -b linearizable");
+        assertThat(printed).matches("OK\nversion \\d+\ncontext \\S+\n");
+        String[] words = printed.split("\\s", -1);
+        assertThat(succeeds("get name --report -b linearizable")).contains("version " + words[2]);
+        assertThat(succeeds("get name -o json -b linearizable")).contains("\"version\":\"" + words[2] + "\"");
+        assertThat(succeeds("key inspect name -b linearizable")).contains(" first ", words[2]);
+
+        String second = succeeds("put name second -o json -b linearizable --context " + words[4]);
+        exitsWith(6, "put name third -b linearizable --context " + words[4]);
+        exitsWith(2, "incr name -b linearizable");
+        String context =
+                JsonParser.parseString(second).getAsJsonObject().get("context").getAsString();
+        assertThat(succeeds("del name --if-current -b linearizable --context " + context))
+                .isEqualTo("OK\n");
+    }
+
+    @Test
+    void aRefusalNamesTheTypeThatFits() {
+        assertThat(exitsWith(6, "incr refused -b latest")).contains("counter or linearizable");
+        assertThat(exitsWith(6, "set add refused item -b latest")).contains("WRONG_BUCKET_TYPE");
+        assertThat(exitsWith(6, "set members refused -b latest")).contains("type set");
+        assertThat(exitsWith(2, "lock refused -b latest -- true")).contains("--type linearizable", "was not run");
+        exitsWith(4, "get refused -b latest");
+    }
+
+    @Test
+    void lockPassesOnArgumentsFenceAndExitCode() throws IOException {
+        Path file = folder.resolve("fence");
+        long earlier;
+        try (QuorateClient client = client().build();
+                Lease lease = client.bucket("linearizable").lease("job", PATIENCE)) {
+            earlier = lease.fence();
+            assertThat(exitsWith(6, "lock job -b linearizable -- touch", file.toString()))
+                    .contains("another holder");
+            assertThat(file).doesNotExist();
+        }
+        exitsWith(
+                2,
+                "lock job -b linearizable --",
+                folder.resolve("no-such-program").toString());
+        exitsWith(
+                42,
+                "lock job -b linearizable -- sh -c",
+                "printf '%s\\n' $QUORATE_FENCE \"$1\" >$0; exit 42",
+                file.toString(),
+                "Zoë's $HOME");
+
+        List<String> lines = Files.readAllLines(file);
+        assertThat(Long.parseLong(lines.get(0))).isGreaterThan(earlier);
+        assertThat(lines.get(1)).isEqualTo("Zoë's $HOME");
+        exitsWith(4, "get job -b linearizable");
+    }
+
+    @Test
+    void lockEndsTheCommandWhenTheLeaseIsLost() throws Exception {
+        Path file = folder.resolve("lost");
+        CompletableFuture<String> lock = CompletableFuture.supplyAsync(
+                () -> exitsWith(8, "lock lost -b linearizable --ttl 6s -- sh -c", STUBBORN_JOB, file.toString()));
+        ProcessHandle child = childNamedIn(file);
+
+        succeeds("put lost successor -b linearizable");
+
+        assertThat(lock.get()).contains("was lost");
+        awaitEnd(child);
+        assertThat(succeeds("get lost -b linearizable")).isEqualTo("successor\n");
+    }
+
+    @Test
+    void aSignalEndsTheCommandAndFreesTheLease() throws Exception {
+        Path file = folder.resolve("signal");
+        List<String> command = new ArrayList<>(Programs.kvctl());
+        command.addAll(List.of("lock", "signal", "-b", "linearizable", "--ttl", "12s", "--timeout", "30s"));
+        command.addAll(List.of(
+                "-e",
+                cluster.seeds(),
+                "--ca",
+                cluster.operator().publicAuthority().toString()));
+        command.addAll(List.of("--", "sh", "-c", STUBBORN_JOB, file.toString()));
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("signal.out").toFile());
+        builder.environment().keySet().removeIf(Programs::isOfTheShell);
+        builder.environment().put("KVCTL_TOKEN", cluster.operator().token());
+        Process lock = builder.start();
+        Orphans.started(lock);
+        ProcessHandle child = childNamedIn(file);
+
+        lock.destroy();
+
+        assertThat(lock.waitFor()).isEqualTo(143);
+        exitsWith(4, "get signal -b linearizable");
+        awaitEnd(child);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void numbersAndSetsNeedNoCodec(Transport transport) {
+        String key = transport.name();
+        try (QuorateClient client = client().transport(transport).build()) {
+            assertThat(client.bucket("counter").increment(key)).isEqualTo(1);
+            client.bucket("set").add(key, "pen", "lamp", "book");
+            client.bucket("set").remove(key, "lamp");
+            assertThat(client.bucket("set").members(key)).containsExactly("book", "pen");
+        }
+    }
+
+    @Test
+    void updatesOfSeveralClientsAllCount() {
+        List<QuorateClient> clients =
+                Stream.generate(() -> client().build()).limit(4).toList();
+        try {
+            List<Bucket<String>> buckets = clients.stream()
+                    .map(client -> client.bucket("linearizable", Codec.utf8()))
+                    .toList();
+            IntStream.range(0, 60)
+                    .mapToObj(each -> buckets.get(each % 4).updateAsync("tally", old -> old == null ? "|" : old + "|"))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            assertThat(buckets.get(0).get("tally").value()).hasSize(60);
+        } finally {
+            clients.forEach(QuorateClient::close);
+        }
+    }
+
+    private static QuorateClient.Builder client() {
+        return cluster.authorize(QuorateClient.builder().seeds(cluster.seeds()))
+                .requestTimeout(Duration.ofSeconds(30))
+                .attemptTimeout(Duration.ofSeconds(15));
+    }
+
+    private static ProcessHandle childNamedIn(Path file) throws IOException {
+        await().atMost(PATIENCE).until(() -> Files.exists(file));
+        return ProcessHandle.of(Long.parseLong(Files.readString(file).strip())).orElseThrow();
+    }
+
+    /** In a container an orphan may stay a zombie, which has no command. */
+    private static void awaitEnd(ProcessHandle process) {
+        await().atMost(PATIENCE).until(() -> process.info().command().isEmpty());
+    }
+
+    private static String succeeds(String command) {
+        return exitsWith(0, command);
+    }
+
+    private static String exitsWith(int exitCode, String command, String... moreWords) {
+        Ended ended = cluster.kvctl(Stream.concat(Stream.of(command.split(" ", -1)), Stream.of(moreWords))
+                .toArray(String[]::new));
+        assertThat(ended.exitCode()).as("%s", ended).isEqualTo(exitCode);
+        return ended.said();
+    }
+}
