@@ -5,9 +5,11 @@ import static dev.quorate.core.ClientCalls.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.GrowthRules;
 import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Contest;
 import dev.quorate.core.operation.Failure;
@@ -185,5 +187,32 @@ class GrowthTest {
         world.awaitEnd();
         assertThat(world.nodes())
                 .allSatisfy(node -> assertThat(node.storage.content(Table.DATA)).hasSize(2));
+    }
+
+    @Test
+    void aFallbackThatOwnsTheSlotButNotTheBucketDropsADeliveredHint() {
+        GrowthWorld world = new GrowthWorld(1, RULES);
+        world.raiseTo(5, 2);
+        world.awaitEnd();
+        world.isolate(5);
+        ClientWrite sloppy = new ClientWrite(
+                "",
+                Bytes.utf8("k"),
+                Bytes.utf8("v"),
+                Bytes.EMPTY,
+                Consistency.DEFAULT,
+                OptionalInt.empty(),
+                OptionalInt.empty(),
+                false,
+                false,
+                Bytes.EMPTY,
+                1,
+                Mode.SLOPPY);
+        assertThat(answer(world.write(1, sloppy)).report().fallbacks()).isEqualTo(1);
+
+        world.heal();
+        world.pass(Duration.ofSeconds(60));
+
+        assertThat(world.holders()).hasSize(2).contains(5);
     }
 }

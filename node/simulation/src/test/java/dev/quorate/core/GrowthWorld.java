@@ -119,8 +119,12 @@ final class GrowthWorld extends Testbed<GrowthWorld.Node> {
 
     /** Stages so many replicas for the ring and the bucket, and commits the plan. */
     void raiseTo(int replicas) {
+        raiseTo(replicas, replicas);
+    }
+
+    void raiseTo(int replicas, int ofBucket) {
         change(done -> topology().stageReplicas(replicas, PATIENCE, done));
-        change(done -> topology().stageReplicas("default", replicas, PATIENCE, done));
+        change(done -> topology().stageReplicas("default", ofBucket, PATIENCE, done));
         long planId = ((PlanOutcome.Planned) topology().plan(PlanScope.STAGED, slot -> 1, 1))
                 .plan()
                 .planId();
