@@ -40,7 +40,7 @@ func TestWithKeepsEveryEarlierOption(t *testing.T) {
 }
 
 func TestOptionsThatWouldBeDroppedAreRefused(t *testing.T) {
-	bucket := seedless(t, Bytes())
+	bucket := NewBucket(fakeNode{}.start(t, Config{}).client, "default", Bytes())
 	for _, options := range []Options{{TTL: 3600}, {TTL: -time.Second}, {Context: []byte{}}} {
 		expectRefusal(t, bucket.With(options).Put(t.Context(), "key", nil), "REQUEST_INVALID")
 	}

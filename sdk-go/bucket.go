@@ -25,6 +25,12 @@ func NewBucket[T any](client *Client, name string, codec Codec[T]) Bucket[T] {
 	return Bucket[T]{client: client, name: cmp.Or(name, "default"), codec: codec}
 }
 
+// Bucket returns a handle whose values, or the items of whose sets, are strings. It is short for
+// [NewBucket] with the codec [Text] and no resolver.
+func (c *Client) Bucket(name string) Bucket[string] {
+	return NewBucket(c, name, Text(nil))
+}
+
 // Get returns the value of a key, and whether the key has one. An absent key is not an error.
 // Siblings are resolved as in [Versioned.Value].
 func (b Bucket[T]) Get(ctx context.Context, key string) (value T, found bool, err error) {
@@ -57,6 +63,7 @@ func (b Bucket[T]) read(ctx context.Context, key string, request *kvpb.GetReques
 	response, err := run[*kvpb.GetResponse](ctx, &get)
 	seen := newVersioned(b.codec, key, response)
 	seen.report = response.GetReport()
+	seen.answeredBy = get.node
 	return seen, err
 }
 

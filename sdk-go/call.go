@@ -119,12 +119,18 @@ func (c *call) prepare(ctx context.Context) *Error {
 	if size := proto.Size(c.request); size > maxRequestBytes {
 		return newError(ReasonValueTooLarge, "the request has %d bytes; nodes take at most 1 MiB", size)
 	}
-	if known := c.client.ring.Load(); known.epoch == 0 {
+	// A client whose calls are all refused here would never hear of an upgrade, so it asks again.
+	if known := c.client.ring.Load(); known.epoch == 0 || known.level < typesLevel && needsTypesLevel(c.request) {
 		if err, failed := errors.AsType[*Error](c.client.fetchRing(ctx, known, nil)); failed {
 			return err
 		}
 	}
-	if level := c.client.ring.Load().level; level < expiryLevel && needsExpiryLevel(c.request) {
+	level := c.client.ring.Load().level
+	if level < typesLevel && needsTypesLevel(c.request) {
+		return newError(ReasonNotBuilt,
+			"bucket types need cluster level %d, not %d; run 'kvctl cluster upgrade'", typesLevel, level)
+	}
+	if level < expiryLevel && needsExpiryLevel(c.request) {
 		return newError(ReasonNotBuilt,
 			"TTL, Touch and IfCurrent need cluster level %d, not %d; run 'kvctl cluster upgrade'", expiryLevel, level)
 	}
@@ -164,7 +170,14 @@ func (c *call) leavesSlowNode(a *attempt) bool {
 	if !c.hasBetterNode() || c.pinnedTo != nil || !c.client.budget.available() {
 		return false
 	}
-	return a.withdraw() || !isWrite(c.request) || c.terms.idempotent || c.terms.canRestart()
+	return a.withdraw() || !isWrite(c.request) || c.mayRepeatAnywhere() || c.terms.canRestart()
+}
+
+// mayRepeatAnywhere reports whether any node may get a write that may have been applied. That does no
+// harm to a latest value or a set, and the owners of a linearizable key never apply a write twice.
+func (c *call) mayRepeatAnywhere() bool {
+	kind := c.client.ring.Load().typeOf(c.bucket)
+	return c.terms.idempotent || kind == typeLatest || kind == typeSet || kind == typeLinearizable
 }
 
 // recordFailure notes what a failed attempt says about the write and about the node.
@@ -183,11 +196,21 @@ func (c *call) recordFailure(result outcome) failedAttempt {
 	if isWrite(c.request) && failure.mayHaveApplied() {
 		c.unsettled = cmp.Or(c.unsettled, result.err)
 		c.request = withNextAttempt(c.request)
-		if !c.terms.idempotent {
+		if !c.mayRepeatAnywhere() {
 			c.pinnedTo = new(result.boot)
 		}
 	}
+	if result.err.hasReason(ReasonPreconditionFailed) && c.isFirstLinearizableRetry() {
+		// A node refuses such a retry only if the first attempt was refused. With more attempts, another
+		// one may have been applied.
+		c.unsettled = nil
+	}
 	return failure
+}
+
+func (c *call) isFirstLinearizableRetry() bool {
+	write, ok := c.request.(writeRequest)
+	return ok && write.GetOptions().GetAttempt() == 2 && c.client.ring.Load().typeOf(c.bucket) == typeLinearizable
 }
 
 // nextNode waits until the next attempt is due, and returns its node. It returns nil to end the call.

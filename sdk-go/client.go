@@ -42,9 +42,11 @@ type Config struct {
 
 	// Writer is this client's name in counters. No two running clients may share a name. The default
 	// is a random one.
+	//
+	// Deprecated: Only the codec [Counter] uses it. [Bucket.Increment] needs no name.
 	Writer string
 
-	// Listener is told about each get, put and delete, for metrics and tracing.
+	// Listener is told about each read and write, for metrics and tracing.
 	Listener Listener
 }
 

@@ -60,7 +60,7 @@ func JSON[T any](resolve func(oldestFirst []T) T) Codec[T] {
 }
 
 // Latest is a resolver that keeps the last write by the nodes' clocks, and drops the others. With it,
-// [Bucket.Update] loses concurrent updates by other clients. Use [Counter], [Set] or [Map] to keep them.
+// [Bucket.Update] loses concurrent updates by other clients. In a linearizable bucket it loses none.
 func Latest[T any](oldestFirst []T) T {
 	return oldestFirst[len(oldestFirst)-1]
 }

@@ -30,6 +30,10 @@ func (b Bucket[T]) create(ctx context.Context, m mutation) (writeResponse, error
 		if err != nil {
 			return nil, err
 		}
+		// Only a linearizable bucket gives a version, and there the nodes have decided.
+		if versionOf(response) != 0 {
+			return response, nil
+		}
 		alone, err := b.isAlone(ctx, m, response.GetReport())
 		if err != nil {
 			return nil, err

@@ -16,6 +16,8 @@ var errCounterRange = errors.New("the counter, or one writer's share of it, is n
 // Set returns a codec for a sorted set of strings, in which concurrent additions and removals merge.
 // Of concurrent changes to one item, the later one by the clients' clocks wins. Change a set with
 // [Bucket.Update].
+//
+// Deprecated: Use [Bucket.Add], [Bucket.Remove] and [Bucket.Members] in a bucket of the type set.
 func Set() Codec[[]string] {
 	fromEntries := func(live entries) ([]string, error) {
 		items := slices.AppendSeq(make([]string, 0, len(live)), maps.Keys(live))
@@ -43,6 +45,8 @@ func Map() Codec[map[string]string] {
 
 // Counter returns a codec for a number whose concurrent changes add up. It stores one share for each
 // [Config.Writer]. Change a counter with [Bucket.Update].
+//
+// Deprecated: Use [Bucket.Increment] in a bucket of the type counter.
 func Counter() Codec[int64] {
 	return mergingCodec(kvpb.MergedValue_KIND_COUNTER, sumOfShares, withOwnShare)
 }

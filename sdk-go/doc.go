@@ -8,8 +8,14 @@
 //
 // A key is a string of 1 to 2048 bytes, which need not be UTF-8. A [Codec] converts values to the
 // stored bytes and back. When clients write a key at the same time, the cluster keeps all their
-// values as siblings, and the codec resolves them at the next read. [Set], [Map] and [Counter] merge
-// siblings by themselves.
+// values as siblings, and the codec resolves them at the next read. [Map] merges siblings by itself.
+//
+// # Bucket types
+//
+// A bucket from "kvctl bucket create --type" has no conflicts to resolve. The type latest keeps the last
+// write. A counter serves [Bucket.Increment], and a set serves [Bucket.Add], [Bucket.Remove] and
+// [Bucket.Members]. A linearizable bucket makes conditions, increments and [Bucket.Update] atomic, and
+// serves [Bucket.Lease].
 //
 // # Deadlines and errors
 //

@@ -68,6 +68,11 @@ func refused(err error, reasons ...string) bool {
 	return ok && !e.OutcomeUnknown && e.hasReason(reasons...)
 }
 
+func outcomeUnknown(err error) bool {
+	e, ok := errors.AsType[*Error](err)
+	return ok && e.OutcomeUnknown
+}
+
 // statusError translates a node's status. It uses the fallback if the status names no reason.
 func statusError(address string, s *statuspb.Status, fallback string) *Error {
 	e := newError(fallback, "%s: %s", address, s.GetMessage())

@@ -80,15 +80,12 @@ func ExampleError() {
 }
 
 func ExampleBucket_Update() {
-	carts := quorate.NewBucket(client, "default", quorate.Set())
-	cart, err := carts.Update(ctx, "gopher-carts/ada", func(items []string) ([]string, error) {
-		items = slices.DeleteFunc(items, func(item string) bool { return item == "lamp" })
-		return append(items, "book"), nil
-	})
+	balances := quorate.NewBucket(client, "names", quorate.JSON[int](nil))
+	balance, err := balances.Update(ctx, "gopher-balance", func(old int) (int, error) { return min(old+30, 100), nil })
 	if err != nil {
 		log.Fatal(err)
 	}
-	fmt.Println(cart)
+	fmt.Println(balance)
 }
 
 func ExampleMap() {
@@ -102,13 +99,36 @@ func ExampleMap() {
 	}
 }
 
-func ExampleCounter() {
-	visits := quorate.NewBucket(client, "default", quorate.Counter())
-	count, err := visits.Update(ctx, "gopher-visits", func(count int64) (int64, error) { return count + 1, nil })
+func ExampleBucket_Increment() {
+	views, err := client.Bucket("views").Increment(ctx, "gopher-home", 1)
 	if err != nil {
 		log.Fatal(err)
 	}
-	fmt.Println(count)
+	fmt.Println(views)
+}
+
+func ExampleBucket_Add() {
+	carts := client.Bucket("carts")
+	if err := carts.Add(ctx, "gopher-ada", "book", "pen"); err != nil {
+		log.Fatal(err)
+	}
+	if err := carts.Remove(ctx, "gopher-ada", "pen"); err != nil {
+		log.Fatal(err)
+	}
+	items, err := carts.Members(ctx, "gopher-ada")
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println(items)
+}
+
+func ExampleBucket_Lease() {
+	lease, err := client.Bucket("names").Lease(ctx, "gopher-nightly", 30*time.Second)
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer lease.Release(ctx)
+	slog.InfoContext(lease.Context(), "exporting", "fence", lease.Fence())
 }
 
 func ExampleBucket_With() {

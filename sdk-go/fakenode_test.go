@@ -25,6 +25,9 @@ type fakeNode struct {
 	admits    func(token string) bool
 	beforePut func()
 	scan      func(*kvpb.ScanRequest) (*kvpb.ScanResponse, error)
+	// describe changes the topology, and perform replaces the answers.
+	describe func(*kvpb.Topology)
+	perform  func(*kvpb.PipelineRequest_Operation, *kvpb.PipelineResponse_Outcome)
 
 	address string
 }
@@ -55,7 +58,7 @@ func (f fakeNode) start(t testing.TB, config Config) Bucket[string] {
 func (f fakeNode) handle(_ any, stream grpc.ServerStream) error {
 	switch method, _ := grpc.MethodFromServerStream(stream); method {
 	case topologyMethod:
-		return stream.SendMsg(&kvpb.GetTopologyResponse{Topology: &kvpb.Topology{
+		topology := &kvpb.Topology{
 			Epoch:    1,
 			Level:    expiryLevel,
 			HashSeed: fakeHashSeed,
@@ -63,7 +66,11 @@ func (f fakeNode) handle(_ any, stream grpc.ServerStream) error {
 			Owners:   []uint32{0},
 			RowWidth: 1,
 			Buckets:  []*kvpb.Topology_Bucket{{Name: "default", Id: fakeBucketID, N: 1}},
-		}})
+		}
+		if f.describe != nil {
+			f.describe(topology)
+		}
+		return stream.SendMsg(&kvpb.GetTopologyResponse{Topology: topology})
 	case scanMethod:
 		var request kvpb.ScanRequest
 		if err := stream.RecvMsg(&request); err != nil {
@@ -104,6 +111,10 @@ func (f fakeNode) servePipeline(stream grpc.ServerStream) error {
 
 func (f fakeNode) answer(operation *kvpb.PipelineRequest_Operation, token string) *kvpb.PipelineResponse_Outcome {
 	answer := &kvpb.PipelineResponse_Outcome{Id: operation.GetId()}
+	if f.perform != nil {
+		f.perform(operation, answer)
+		return answer
+	}
 	if operation.GetGet() != nil {
 		siblings := []*kvpb.Sibling{{Value: []byte(token)}}
 		answer.Outcome = &kvpb.PipelineResponse_Outcome_Get{Get: &kvpb.GetResponse{Siblings: siblings}}

@@ -11,7 +11,7 @@ import (
 	"quorate.dev/sdk-go/internal/kvpb"
 )
 
-// Listener is called once for each get, put and delete, after its last attempt and before the call
+// Listener is called once for each read and write, after its last attempt and before the call
 // returns. Its context has the values of the caller's, so a span can find its parent there.
 //
 // A call that makes several requests reports each of them: an update is a get and a put. The pages of
@@ -26,9 +26,11 @@ type Operation string
 
 // These are the operations that a [Listener] hears of.
 const (
-	OperationGet    Operation = "get"
-	OperationPut    Operation = "put"
-	OperationDelete Operation = "delete"
+	OperationGet       Operation = "get"
+	OperationPut       Operation = "put"
+	OperationDelete    Operation = "delete"
+	OperationIncrement Operation = "increment"
+	OperationUpdateSet Operation = "update_set"
 )
 
 // CallInfo describes a call that has ended.
@@ -54,6 +56,10 @@ func operationOf(request proto.Message) Operation {
 		return OperationPut
 	case *kvpb.DeleteRequest:
 		return OperationDelete
+	case *kvpb.IncrementRequest:
+		return OperationIncrement
+	case *kvpb.UpdateSetRequest:
+		return OperationUpdateSet
 	}
 	return ""
 }

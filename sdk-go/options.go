@@ -24,7 +24,7 @@ type Options struct {
 	IfAbsent bool
 
 	// IfCurrent makes a write fail with [ReasonPreconditionFailed] if the key has a value that Context
-	// has not seen. It is not a lock: two concurrent writers may both pass.
+	// has not seen. Two concurrent writers may both pass, except in a linearizable bucket.
 	IfCurrent bool
 
 	// KeepTTL makes the new value expire when the key's present value would have. TTL then applies only

@@ -131,6 +131,10 @@ func (p *pipeline) add(a *attempt) {
 		operation.Op = &kvpb.PipelineRequest_Operation_Put{Put: request}
 	case *kvpb.DeleteRequest:
 		operation.Op = &kvpb.PipelineRequest_Operation_Delete{Delete: request}
+	case *kvpb.IncrementRequest:
+		operation.Op = &kvpb.PipelineRequest_Operation_Increment{Increment: request}
+	case *kvpb.UpdateSetRequest:
+		operation.Op = &kvpb.PipelineRequest_Operation_UpdateSet{UpdateSet: request}
 	case *kvpb.ScanRequest:
 		go p.invoke(a, scanMethod, &kvpb.ScanResponse{})
 		return
@@ -248,6 +252,10 @@ func (p *pipeline) deliver(message *kvpb.PipelineResponse) {
 			a.finish(p.boot, result.Put, nil)
 		case *kvpb.PipelineResponse_Outcome_Delete:
 			a.finish(p.boot, result.Delete, nil)
+		case *kvpb.PipelineResponse_Outcome_Increment:
+			a.finish(p.boot, result.Increment, nil)
+		case *kvpb.PipelineResponse_Outcome_UpdateSet:
+			a.finish(p.boot, result.UpdateSet, nil)
 		default:
 			a.finish(p.boot, nil, statusError(p.node.address, answer.GetError(), ReasonUnknown))
 		}

@@ -1,6 +1,7 @@
 package quorate_test
 
 import (
+	"errors"
 	"os"
 	"regexp"
 	"strings"
@@ -31,7 +32,8 @@ func TestTheExamplesRunOnACluster(t *testing.T) {
 		t.Skip("QUORATE_TEST_SEED names no cluster")
 	}
 	for _, example := range []func(){
-		ExampleBucket, ExampleError, ExampleBucket_Update, ExampleMap, ExampleCounter, ExampleBucket_With,
+		ExampleBucket, ExampleError, ExampleBucket_Update, ExampleMap, ExampleBucket_With,
+		ExampleBucket_Increment, ExampleBucket_Add, ExampleBucket_Lease,
 		ExampleBucket_Read, ExampleBucket_GetMany, ExampleBucket_Scan, ExampleScanner, ExampleListener,
 	} {
 		example()
@@ -40,8 +42,12 @@ func TestTheExamplesRunOnACluster(t *testing.T) {
 	if err != nil || len(left) != 1 || left["gophers/ken"].Name != "Ken" {
 		t.Errorf("got %v and %v, want only the profile of Ken", left, err)
 	}
-	err = profiles.DeleteMany(ctx,
-		"gophers/ken", "gopher-carts/ada", "gopher-settings/ada", "gopher-visits", "gopher-sessions/7f3a", "gopher-record")
+	err = errors.Join(
+		profiles.DeleteMany(ctx, "gophers/ken", "gopher-settings/ada", "gopher-sessions/7f3a", "gopher-record"),
+		client.Bucket("names").Delete(ctx, "gopher-balance"),
+		client.Bucket("views").Delete(ctx, "gopher-home"),
+		client.Bucket("carts").Delete(ctx, "gopher-ada"),
+	)
 	if err != nil {
 		t.Error(err)
 	}

@@ -16,6 +16,7 @@ const (
 	ReasonNodeStarting           = "NODE_STARTING"
 	ReasonNotBuilt               = "NOT_BUILT"
 	ReasonNotEnoughReplicasAlive = "NOT_ENOUGH_REPLICAS_ALIVE"
+	ReasonOutcomeUnknown         = "OUTCOME_UNKNOWN"
 	ReasonOverloaded             = "OVERLOADED"
 	ReasonPreconditionFailed     = "PRECONDITION_FAILED"
 	ReasonQuorumInvalid          = "QUORUM_INVALID"
@@ -27,6 +28,7 @@ const (
 	ReasonTokenUnknown           = "TOKEN_UNKNOWN"
 	ReasonTooManySiblings        = "TOO_MANY_SIBLINGS"
 	ReasonValueTooLarge          = "VALUE_TOO_LARGE"
+	ReasonWrongBucketType        = "WRONG_BUCKET_TYPE"
 )
 
 // These values of [Error.Reason] arise only in the client.
@@ -60,7 +62,7 @@ func nothingWritten(reason string) bool {
 		ReasonNodeStarting, ReasonNotBuilt, ReasonNotEnoughReplicasAlive, ReasonOverloaded,
 		ReasonPreconditionFailed, ReasonQuorumInvalid, ReasonRecordCorrupt, ReasonRequestInvalid,
 		ReasonRightMissing, ReasonStorageFull, ReasonTokenUnknown, ReasonTooManySiblings,
-		ReasonValueTooLarge:
+		ReasonValueTooLarge, ReasonWrongBucketType:
 		return true
 	}
 	return false

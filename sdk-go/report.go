@@ -13,6 +13,8 @@ type WriteResult struct {
 	Context []byte
 	// Report says which replicas have stored the write.
 	Report Report
+	// Version is that of the new value after a put in a linearizable bucket. Otherwise it is 0.
+	Version uint64
 }
 
 // Report says what a read or a write had achieved when its coordinator answered.
@@ -48,7 +50,11 @@ func newWriteResult(response writeResponse, err error) (WriteResult, error) {
 		return WriteResult{}, err
 	}
 	// The client keeps the original context for its next write of the key.
-	return WriteResult{Context: bytes.Clone(response.GetContext()), Report: newReport(response.GetReport())}, nil
+	return WriteResult{
+		Context: bytes.Clone(response.GetContext()),
+		Report:  newReport(response.GetReport()),
+		Version: versionOf(response),
+	}, nil
 }
 
 func newReport(r *kvpb.Report) Report {

@@ -9,7 +9,10 @@ import (
 // expiryLevel is the cluster level from which values can expire and all owners check conditions.
 const expiryLevel = 3
 
-// writeRequest is a PutRequest or a DeleteRequest.
+// typesLevel is the cluster level from which buckets have types.
+const typesLevel = 6
+
+// writeRequest is the request of a put, a delete, an increment or a change of a set.
 type writeRequest interface {
 	proto.Message
 	GetKey() []byte
@@ -21,6 +24,12 @@ type writeResponse interface {
 	proto.Message
 	GetContext() []byte
 	GetReport() *kvpb.Report
+}
+
+// versionOf returns 0 unless the response is that of a put in a linearizable bucket.
+func versionOf(response writeResponse) uint64 {
+	put, _ := response.(*kvpb.PutResponse)
+	return put.GetVersion()
 }
 
 func isWrite(request proto.Message) bool {
@@ -44,4 +53,10 @@ func needsExpiryLevel(request proto.Message) bool {
 		return request.GetOptions().GetExpireAfter() != nil || request.GetOptions().GetIfCurrent()
 	}
 	return false
+}
+
+// needsTypesLevel reports whether older nodes do not know the request.
+func needsTypesLevel(request proto.Message) bool {
+	operation := operationOf(request)
+	return operation == OperationIncrement || operation == OperationUpdateSet
 }

@@ -19,12 +19,14 @@ type tries struct {
 // prefers healthy nodes, those that the call has tried least, near ones, and the owners of the key.
 func (c *call) chooseNode(except *node) *node {
 	ring := c.client.ring.Load()
+	// Two coordinators of a linearizable key would compete, so the clients of all datacenters choose the same one.
+	preferNear := ring.typeOf(c.bucket) != typeLinearizable
 	var best *node
 	lowest := math.MaxInt
 	for _, candidates := range [][]*node{ring.owners(c.bucket, c.key), ring.nodes} {
 		for _, n := range candidates {
 			penalty := triedPenalty * c.tried[n].count
-			if ring.far[n] {
+			if preferNear && ring.far[n] {
 				penalty += farPenalty
 			}
 			if n.avoided.Load() {

@@ -5,8 +5,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math/rand/v2"
 	"reflect"
 	"sync"
+	"time"
 
 	"quorate.dev/sdk-go/internal/kvpb"
 )
@@ -17,11 +19,17 @@ var ErrDelete = errors.New("quorate: delete the key")
 // maxUpdateRounds limits how often an update reads again because of other clients' writes.
 const maxUpdateRounds = 5
 
-// Update reads a key, resolves its siblings, applies change, and writes and returns the result. It
-// replaces the key's expiry, unless [Options.KeepTTL] is set.
+// The pause after a lost compare-and-set is random, and its limit doubles between these two.
+const (
+	firstUpdatePause = 2 * time.Millisecond
+	maxUpdatePause   = 100 * time.Millisecond
+)
+
+// Update reads a key, resolves its siblings, applies change, and writes and returns the result.
 //
-// Update is not atomic. With the resolver [Latest], concurrent updates by other clients are lost.
-// [Counter], [Set] and [Map] merge them.
+// In a linearizable bucket it is atomic, and keeps the key's expiry unless [Options.TTL] is set. In a
+// bucket of the type siblings it is not: the resolver [Latest] loses concurrent updates by other
+// clients, and only [Options.KeepTTL] keeps the expiry. Other types refuse it.
 //
 // The function gets the zero value for an absent key, and may run several times. It can return
 // [ErrDelete] to delete the key. Any other error ends the update, and is returned as it is.
@@ -74,6 +82,13 @@ func (u *updater[T]) run(ctx context.Context) (writeResponse, error) {
 		if err != nil {
 			return nil, err
 		}
+		kind, err := b.checkType(ctx, seen, updateDemand)
+		if err != nil {
+			return nil, err
+		}
+		if kind == typeLinearizable {
+			return u.compareAndSet(ctx, seen)
+		}
 		// The function should not see only some of the siblings, so a partial read is just merged.
 		mergeOnly := seen.Partial && round < maxUpdateRounds
 		m, err := u.mutate(seen, mergeOnly)
@@ -98,6 +113,33 @@ func (u *updater[T]) run(ctx context.Context) (writeResponse, error) {
 			round++
 		default:
 			return response, err
+		}
+	}
+}
+
+// compareAndSet tries until the deadline. Only a certain refusal leads to another try, so the change
+// is applied at most once.
+func (u *updater[T]) compareAndSet(ctx context.Context, seen Versioned[T]) (writeResponse, error) {
+	b := u.bucket.With(Options{KeepTTL: u.bucket.options.TTL == 0})
+	for longestPause := firstUpdatePause; ; longestPause = min(2*longestPause, maxUpdatePause) {
+		began := time.Now()
+		m, err := u.mutate(seen, false)
+		if err != nil {
+			return nil, err
+		}
+		if m.deletes && !seen.Found() {
+			return &kvpb.DeleteResponse{Context: seen.Context, Report: seen.report}, nil
+		}
+		response, err := b.send(ctx, b.writeRequest(m), retryTerms{persistent: true})
+		// A try that runs into the deadline would turn a clear refusal into an unknown outcome.
+		inTime := longestPause+3*time.Since(began) < time.Until(b.client.deadline(ctx))
+		if !refused(err, ReasonPreconditionFailed) || b.options.IfAbsent || !inTime {
+			return response, err
+		}
+		// If the pause is interrupted, the read reports why.
+		b.client.sleep(ctx, rand.N(longestPause))
+		if seen, err = b.read(ctx, u.key, b.getRequest(u.key), retryTerms{persistent: true}); err != nil {
+			return nil, err
 		}
 	}
 }

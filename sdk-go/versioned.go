@@ -22,8 +22,9 @@ type Versioned[T any] struct {
 
 	codec Codec[T]
 	// siblings is sorted from the oldest to the newest.
-	siblings []*kvpb.Sibling
-	report   *kvpb.Report
+	siblings   []*kvpb.Sibling
+	report     *kvpb.Report
+	answeredBy *node
 	// keyOnly is true if the key has values, but the scan has not fetched them.
 	keyOnly bool
 }
@@ -59,6 +60,15 @@ func (v Versioned[T]) Found() bool {
 func (v Versioned[T]) ExpiresAt() (at time.Time, expires bool) {
 	at = expiryOf(v.siblings).at
 	return at, !at.IsZero()
+}
+
+// Version returns a number that grows with every write of a key in a linearizable bucket. It is 0 in
+// other buckets, and for an absent key.
+func (v Versioned[T]) Version() uint64 {
+	if len(v.siblings) == 0 {
+		return 0
+	}
+	return v.siblings[0].GetVersion()
 }
 
 // Report says which replicas have answered the read. It is zero for the entry of a scan.

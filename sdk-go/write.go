@@ -2,6 +2,7 @@ package quorate
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"time"
 
@@ -75,8 +76,10 @@ func (b Bucket[T]) delete(ctx context.Context, key string) (writeResponse, error
 
 func (b Bucket[T]) write(ctx context.Context, m mutation) (writeResponse, error) {
 	if m.context != nil && len(m.context) == 0 && !b.options.IfAbsent {
-		return nil, invalidRequest(m.key, "the context is empty, but a read never returns an empty one; "+
-			"nothing was written; omit it to replace whatever the key holds")
+		if err := b.checkEmptyContext(ctx, m.key); err != nil {
+			return nil, err
+		}
+		b.options.IfAbsent = true
 	}
 	operation := OperationPut
 	if m.deletes {
@@ -90,8 +93,9 @@ func (b Bucket[T]) write(ctx context.Context, m mutation) (writeResponse, error)
 	})
 }
 
-// inLane runs a write after the client's earlier writes of the key, and remembers its context. If
-// its turn never comes, the listener hears that the first operation has failed.
+// inLane runs a write after the client's earlier writes of the key, and remembers the context of its
+// response, if it gives one. If its turn never comes, the listener hears that the first operation
+// has failed.
 func (b Bucket[T]) inLane(
 	ctx context.Context, first Operation, key string, write func(context.Context) (writeResponse, error),
 ) (writeResponse, error) {
@@ -107,7 +111,7 @@ func (b Bucket[T]) inLane(
 	}
 	defer leave()
 	response, err := write(turn)
-	if err != nil {
+	if err != nil || response == nil {
 		return nil, err
 	}
 	forgotten := b.client.contexts.put(lane, response.GetContext())
@@ -153,4 +157,17 @@ func (b Bucket[T]) writeRequest(m mutation) writeRequest {
 	// The request may be encoded after a cancelled call has returned, when the caller owns its bytes again.
 	value := bytes.Clone(m.value)
 	return &kvpb.PutRequest{Bucket: b.name, Key: []byte(m.key), Value: value, Context: m.context, Options: options}
+}
+
+// changeOptions returns the options of an increment or of a change of a set.
+func (b Bucket[T]) changeOptions(key string) (*kvpb.WriteOptions, error) {
+	if b.options.Context != nil || b.options.KeepTTL {
+		return nil, invalidRequest(key, "Increment, Add and Remove take neither Context nor KeepTTL; nothing was written; omit them")
+	}
+	if b.options.Touch != 0 && b.options.TTL == 0 {
+		return nil, invalidRequest(key, "Touch gives a write no expiry; nothing was written; set TTL too")
+	}
+	options := b.writeOptions()
+	options.ExpireAfter, _ = b.options.expiryFields(expiry{})
+	return options, cmp.Or(b.options.checkTTL(key), b.checkWriteQuorum(key))
 }

@@ -40,7 +40,7 @@ def main() -> None:
     trace.set_tracer_provider(provider)
 
     with quorate.Client(*sys.argv[1:], timeout=30, listener=record_span) as client, tracer.start_as_current_span("add to cart"):
-        client.bucket("default", quorate.SET).update("traced-cart", lambda cart: (cart or set()) | {"book"})
+        client.bucket("default", quorate.MAP).update("traced-quantities", lambda cart: (cart or {}) | {"book": "1"})
 
 
 if __name__ == "__main__":

@@ -15,6 +15,7 @@ CODECS: dict[str, Any] = {"json": quorate.json_codec(), "latest": quorate.json_c
 CODECS |= {"text": quorate.TEXT, "set": quorate.SET, "map": quorate.MAP, "counter": quorate.COUNTER}
 clients: dict[str, Any] = {}
 heard: dict[str, list[quorate.CallEvent]] = {}
+leases: dict[tuple[str, str], Any] = {}
 
 
 def change_of(step: dict[str, Any]) -> Callable[[Any], Any]:
@@ -110,13 +111,29 @@ async def perform(step: dict[str, Any]) -> dict[str, Any]:
         case "read":
             seen = await call(bucket.read, key_of(step), **options)
             expires_in = seen.expires_at and round(1000 * (seen.expires_at.timestamp() - time.time()))
-            return {"siblings": seen.siblings, "context": seen.context.hex(), "expiresIn": expires_in} | describe(seen.report)
+            found = {"siblings": seen.siblings, "context": seen.context.hex(), "expiresIn": expires_in, "version": str(seen.version)}
+            return found | describe(seen.report)
         case "put":
             written = await call(bucket.put, key_of(step), step["value"], **options)
-            return {"written": written.context.hex()} | describe(written.report)
+            return {"written": written.context.hex(), "version": str(written.version)} | describe(written.report)
         case "delete":
             written = await call(bucket.delete, key_of(step), **options)
             return {"written": written.context.hex()} | describe(written.report)
+        case "increment":
+            increments = (call(bucket.increment, key_of(step), int(step.get("by", 1)), **options) for _ in range(step.get("times", 1)))
+            return {"value": str((await asyncio.gather(*increments))[0])}
+        case "add" | "remove":
+            await call(getattr(bucket, step["op"]), key_of(step), *step["items"], **options)
+        case "members":
+            return {"members": await call(bucket.members, key_of(step), **options)}
+        case "lease":
+            lease = await call(bucket.lease, key_of(step), options["ttl"], wait=step.get("wait", 0) / 1000, timeout=options["timeout"])
+            leases[step["client"], step["key"]] = lease
+            return {"fence": str(lease.fence)}
+        case "held":
+            return {"held": leases[step["client"], step["key"]].held}
+        case "renew" | "release":
+            await call(getattr(leases[step["client"], step["key"]], step["op"]))
         case "race":
             return await race(step)
         case "update":

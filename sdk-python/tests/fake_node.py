@@ -29,7 +29,10 @@ class FakeNode:
         self.writes: list[Any] = []
         self.callers: list[str] = []  # This has the token or the certificate's name for each operation.
         self.unknown_tokens: set[str] = set()
+        self.refusals: list[str] = []  # The next writes fail for these reasons, and are not applied.
         self.streams = 0
+        self.level = 3
+        self.types: dict[str, int] = {}  # The node has these buckets beside "default" and "other".
         self.before_answer: Callable[[Any], object] = lambda outcome: None
 
         def unary(method: Any, request: Any) -> grpc.RpcMethodHandler:
@@ -62,10 +65,12 @@ class FakeNode:
         self.siblings.setdefault(key, []).append(pb.Sibling(value=value, expire_time=expire_time))
 
     def _topology(self, *_: object) -> pb.GetTopologyResponse:
-        topology = pb.Topology(cluster_id="fake", epoch=1, level=3, hash_seed=HASH_SEED, owners=[0], row_width=1)
+        topology = pb.Topology(cluster_id="fake", epoch=1, level=self.level, hash_seed=HASH_SEED, owners=[0], row_width=1)
         topology.nodes.add(client_address=self.address, datacenter="dc1")
         topology.buckets.add(name="default", id=1, n=1)
         topology.buckets.add(name="other", id=2, n=1)
+        for name, bucket_type in self.types.items():
+            topology.buckets.add(name=name, id=len(topology.buckets) + 1, n=1, type=bucket_type)
         return pb.GetTopologyResponse(topology=topology)
 
     def _scan(self, request: pb.ScanRequest, _: object) -> pb.ScanResponse:
@@ -95,8 +100,20 @@ class FakeNode:
     def _apply(self, operation: Any) -> dict[str, object]:
         if operation.HasField("get"):
             return {"get": pb.GetResponse(siblings=self.siblings.get(operation.get.key), context=b"read")}
+        if self.refusals:
+            return {"error": refusal(self.refusals.pop(0))}
+        if operation.HasField("increment"):
+            self.writes.append(operation.increment)
+            return {"increment": pb.IncrementResponse(value=operation.increment.amount)}
+        if operation.HasField("update_set"):
+            self.writes.append(operation.update_set)
+            return {"update_set": pb.UpdateSetResponse(report=pb.Report())}
         if operation.HasField("put"):
             self.writes.append(operation.put)
+            if self.types.get(operation.put.bucket) == pb.BUCKET_TYPE_LINEARIZABLE:
+                version = len(self.writes)
+                self.siblings[operation.put.key] = [pb.Sibling(value=operation.put.value, version=version)]
+                return {"put": pb.PutResponse(context=b"written", version=version)}
             self.siblings[operation.put.key] = [pb.Sibling(value=operation.put.value)]
             return {"put": pb.PutResponse(context=b"written", report=pb.Report(alone=operation.put.options.if_absent))}
         self.writes.append(operation.delete)

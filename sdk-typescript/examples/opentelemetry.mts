@@ -1,9 +1,9 @@
-// Turns each get, put and delete into an OpenTelemetry span, and prints the spans of one update.
+// Turns each read and write into an OpenTelemetry span, and prints the spans of one update.
 //
 //     npm ci && node dist/examples/opentelemetry.mjs 127.0.0.1:7400
 import { SpanKind, SpanStatusCode, trace } from '@opentelemetry/api';
 import { ConsoleSpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node';
-import { type CallEvent, Client, set } from 'quorate';
+import { type CallEvent, Client, map } from 'quorate';
 
 const provider = new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(new ConsoleSpanExporter())] });
 provider.register();
@@ -27,11 +27,11 @@ function recordSpan({ operation, bucket, startTime, duration, attempts, error }:
 }
 
 const client = new Client(process.argv[2] ?? '127.0.0.1:7400', { listener: recordSpan });
-const carts = client.bucket('default', set);
+const carts = client.bucket('default', map);
 try {
   await tracer.startActiveSpan('checkout', async (span) => {
     try {
-      await carts.update('traced-cart/typescript', (cart = []) => [...cart, 'book'], { ttl: 60_000 });
+      await carts.update('traced-quantities/typescript', (cart) => ({ ...cart, book: '1' }), { ttl: 60_000 });
     } finally {
       span.end();
     }

@@ -60,6 +60,15 @@ export function count(name: string, value: unknown): number | undefined {
   throw new RangeError(`${name} must be an integer from 1 to ${2 ** 31 - 1}, not ${number}`);
 }
 
+export function int64(name: string, value: unknown): bigint {
+  if (typeof value !== 'number' && typeof value !== 'bigint') {
+    throw new TypeError(`${name} must be a number or a bigint, not of type ${kindOf(value)}`);
+  }
+  if (typeof value === 'bigint' ? BigInt.asIntN(64, value) === value : Number.isSafeInteger(value))
+    return BigInt(value);
+  throw new RangeError(`${name} must be a safe integer, or a bigint that fits into 64 bits with a sign, not ${value}`);
+}
+
 export function flag(name: string, value: unknown): boolean {
   if (!value || value === true || value === 1) return Boolean(value);
   throw new TypeError(`${name} must be true or false, not of type ${typeof value}`);

@@ -1,14 +1,25 @@
 import { setMaxListeners } from 'node:events';
+import { int64, MAX_TIMEOUT_MILLIS, millis } from './arguments.js';
 import { type AnyCodec, counter, isMerged } from './codecs.js';
-import { encodeValue, oldestFirst, resolveValue } from './coding.js';
+import { decodeItems, encodeItems, encodeValue, oldestFirst, resolveValue } from './coding.js';
 import { DELETE, Deletion } from './deletion.js';
-import { invalidRequest } from './errors.js';
+import { MEMBERS } from './demands.js';
+import { invalidRequest, QuorateError } from './errors.js';
 import { encodeKey, type Key } from './key.js';
+import type { Lease, LeaseOptions } from './lease.js';
+import { acquire } from './operations/lease.js';
 import { forEachKey } from './operations/many.js';
 import { Scan } from './operations/scan.js';
 import { Update } from './operations/update.js';
 import { write } from './operations/write.js';
-import { checkedOptions, checkedScanOptions, type Options, type ScanOptions, warnOfWriteOptions } from './options.js';
+import {
+  checkedLeaseOptions,
+  checkedOptions,
+  checkedScanOptions,
+  type Options,
+  type ScanOptions,
+  warnOfWriteOptions,
+} from './options.js';
 import type { WriteResult } from './results.js';
 import type { Scope } from './scope.js';
 import type { Session } from './session.js';
@@ -112,11 +123,11 @@ export class Bucket<T, K extends Key = string> {
   }
 
   /**
-   * Reads a value, changes it, writes it back, and returns the new value. It replaces the key's expiry too, unless
-   * `keepTtl` is set.
+   * Reads a value, changes it, writes it back, and returns the new value.
    *
-   * An update is not atomic. With the resolver `latest`, concurrent updates by other clients are lost. The codecs
-   * `counter`, `set` and `map` merge them.
+   * In a linearizable bucket it is atomic, and keeps the key's expiry unless `ttl` is set. In a bucket of the type
+   * siblings it is not: the resolver `latest` loses concurrent updates by other clients, and only `keepTtl` keeps the
+   * expiry. Other types refuse it.
    *
    * If a node fails during the write, the update goes on through another one where that does no harm: for sets, maps
    * and counters, and if the function and the resolver leave the new value as it is. Otherwise it fails with
@@ -124,7 +135,7 @@ export class Bucket<T, K extends Key = string> {
    *
    * @param change Gets undefined for an absent key, and returns the new value or DELETE. It may run several times.
    * @example
-   * const cart = await carts.update('alice', (cart = []) => [...cart, 'book']);
+   * const balance = await accounts.update('alice', (balance = 0) => balance * 2);
    */
   update(key: K, change: (value: T | undefined) => T, options?: Options): Promise<T>;
   update(key: K, change: (value: T | undefined) => T | Deletion, options?: Options): Promise<T | undefined>;
@@ -132,6 +143,65 @@ export class Bucket<T, K extends Key = string> {
     const scope = this.scope(key, checkedOptions(options));
     const { value } = await new Update(this.store, scope, this.codec).run(change);
     return value;
+  }
+
+  /**
+   * Adds to the number of a key in a counter or linearizable bucket, and returns the new number. An absent key counts
+   * as 0, and a `ttl` applies only then. The result is unique only in a linearizable bucket.
+   *
+   * @param by The default is 1. A bigint gives a bigint, which numbers beyond 2^53 need.
+   * @example
+   * const views = await client.bucket('views').increment('home');
+   */
+  increment(key: K, by?: number, options?: Options): Promise<number>;
+  increment(key: K, by: bigint, options?: Options): Promise<bigint>;
+  async increment(key: K, by: number | bigint = 1, options: Options = {}): Promise<number | bigint> {
+    const scope = this.scope(key, checkedOptions(options));
+    const value = await this.store.increment(scope, int64('the amount of an increment', by));
+    if (typeof by === 'bigint') return value;
+    if (Number.isSafeInteger(Number(value))) return Number(value);
+    const message = `the increment was applied, but a number cannot hold its result ${value}; give the amount as a bigint`;
+    // Without this flag, a program would conclude that nothing was written.
+    throw Object.assign(new QuorateError('CODEC_FAILED', message, scope.key), { outcomeUnknown: true });
+  }
+
+  /**
+   * Adds items to the set of a key, in a bucket of the type set. An add wins over a concurrent removal. The codec
+   * encodes each item, and items with equal bytes are the same. A `ttl` applies to these items.
+   *
+   * @example
+   * await client.bucket('carts').add('alice', ['book', 'pen']);
+   */
+  async add(key: K, items: readonly T[] | ReadonlySet<T>, options: Options = {}): Promise<void> {
+    const scope = this.scope(key, checkedOptions(options));
+    await this.store.updateSet(scope, { add: encodeItems(this.codec, scope.key, items) });
+  }
+
+  /** Removes items from the set of a key, and ignores those that it lacks. */
+  async remove(key: K, items: readonly T[] | ReadonlySet<T>, options: Options = {}): Promise<void> {
+    const scope = this.scope(key, checkedOptions(options));
+    await this.store.updateSet(scope, { remove: encodeItems(this.codec, scope.key, items) });
+  }
+
+  /** Returns each item of a set once, in the order of the stored bytes. An absent key has none. */
+  async members(key: K, options: Options = {}): Promise<T[]> {
+    const scope = this.readScope(key, options);
+    const { seen } = await this.store.readFor(MEMBERS, scope);
+    return decodeItems(this.codec, scope.key, seen.siblings);
+  }
+
+  /**
+   * Takes the exclusive right to a key in a linearizable bucket. It rejects with PRECONDITION_FAILED if another holder
+   * has it.
+   *
+   * @param ttl The milliseconds after its last renewal at which the lease expires.
+   * @example
+   * const lease = await locks.lease('nightly', 30_000);
+   * await writeReport(lease.fence, lease.signal).finally(() => lease.release());
+   */
+  async lease(key: K, ttl: number, options: LeaseOptions = {}): Promise<Lease> {
+    const { wait = 0, ...ofRequests } = checkedLeaseOptions(options);
+    return acquire(this.store, this.scope(key, ofRequests), millis('ttl', ttl, MAX_TIMEOUT_MILLIS) ?? 0, wait);
   }
 
   /**

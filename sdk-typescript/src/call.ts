@@ -2,7 +2,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { RetryBudget } from './budget.js';
 import type { Counters } from './counters.js';
 import { interrupted, QuorateError } from './errors.js';
-import { isWrite, numbered, payloadBytes, type Request, type Response, type ResponseTo } from './protocol.js';
+import {
+  isMutation,
+  isWrite,
+  numbered,
+  payloadBytes,
+  type Request,
+  type Response,
+  type ResponseTo,
+} from './protocol.js';
 import { decide, type Failure, isUnreachable, mayHaveApplied, shouldLeave } from './retry.js';
 import type { Ring } from './ring.js';
 import { Route } from './route.js';
@@ -14,6 +22,7 @@ import type { Node } from './transport/node.js';
 const PATIENCE_MILLIS = 500;
 /** An oversized message would end the stream, and with it all other calls to that node. */
 const MAX_REQUEST_BYTES = 2 << 20;
+const TYPES_LEVEL = 6;
 
 /** What a call needs from its client. */
 export interface CallHost {
@@ -21,7 +30,7 @@ export interface CallHost {
   readonly closed: boolean;
   readonly budget: RetryBudget;
   readonly counters: Counters;
-  /** Waits for the first topology. */
+  /** Waits for a topology that is fetched from now on, or is being fetched. */
   discover(scope: Scope): Promise<void>;
 }
 
@@ -66,7 +75,8 @@ export class Call<R extends Request> {
   async run(first?: Node): Promise<ResponseTo<R>> {
     const { host, scope } = this;
     this.checkSize();
-    if (!host.ring.epoch && this.request.kind !== 'topology') {
+    // A client whose calls are all refused for the level would never hear of an upgrade, so it asks again.
+    if ((!host.ring.epoch && this.request.kind !== 'topology') || this.lacksTypes()) {
       await host.discover(scope).catch((error: QuorateError) => this.fail(error));
     }
     this.checkLevel();
@@ -93,9 +103,17 @@ export class Call<R extends Request> {
     }
   }
 
-  /** Refuses the options that older nodes would ignore. */
+  private lacksTypes(): boolean {
+    return isMutation(this.request) && this.host.ring.level < TYPES_LEVEL;
+  }
+
+  /** Refuses the calls and options that older nodes do not know. */
   private checkLevel(): void {
     const { options } = this.scope;
+    if (this.lacksTypes()) {
+      const message = `bucket types need cluster level ${TYPES_LEVEL}; run 'kvctl cluster upgrade'`;
+      this.fail(new QuorateError('NOT_BUILT', message));
+    }
     if (this.host.ring.level < 3 && (options.ttl || options.touch || options.ifCurrent)) {
       const message = "ttl, touch and ifCurrent need cluster level 3; run 'kvctl cluster upgrade'";
       this.fail(new QuorateError('NOT_BUILT', message));
@@ -150,12 +168,18 @@ export class Call<R extends Request> {
     const wait = {
       pinned: this.pinnedBoot !== undefined,
       hasBudget: this.host.budget.available,
-      repeatable: !mayBeApplied || this.rules.idempotent === true,
+      repeatable: !mayBeApplied || this.mayRepeatAnywhere(),
       troubled: node.troubled,
       alternative: other && { troubled: other.troubled, tried: this.route.hasTried(other) },
     };
     // The test for a restart runs the program's function, so it is made only if the decision depends on it.
     return shouldLeave(wait) || (shouldLeave({ ...wait, repeatable: true }) && this.isRestartable());
+  }
+
+  /** A second write does no harm to a latest value or a set, and a linearizable write is never applied twice. */
+  private mayRepeatAnywhere(): boolean {
+    const type = this.host.ring.typeOf(this.scope.bucket);
+    return this.rules.idempotent === true || type === 'latest' || type === 'set' || type === 'linearizable';
   }
 
   private isRestartable(): boolean {
@@ -167,7 +191,12 @@ export class Call<R extends Request> {
     if (isWrite(this.request) && mayHaveApplied(failure)) {
       this.uncertainAttempts++;
       this.uncertainFailure ??= error;
-      if (!this.rules.idempotent) this.pinnedBoot = boot;
+      if (!this.mayRepeatAnywhere()) this.pinnedBoot = boot;
+    }
+    // A linearizable retry is refused only if the first attempt was. With more attempts, another may have been applied.
+    const linearizable = this.host.ring.typeOf(this.scope.bucket) === 'linearizable';
+    if (linearizable && error.reason === 'PRECONDITION_FAILED' && this.uncertainAttempts === 1) {
+      this.uncertainFailure = undefined;
     }
     if (error.reason === 'NODE_STARTING' || error.reason === 'NODE_DRAINING') node.avoid();
     if (isUnreachable(failure)) this.route.exclude(node);

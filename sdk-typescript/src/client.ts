@@ -1,5 +1,5 @@
 import { Bucket } from './bucket.js';
-import type { Codec, Merged } from './codecs.js';
+import { type Codec, type Merged, text } from './codecs.js';
 import type { Counters } from './counters.js';
 import { Session } from './session.js';
 import { checkedSettings, type Settings } from './settings.js';
@@ -29,14 +29,18 @@ export class Client {
   /**
    * Returns the bucket "default", or one that `kvctl bucket create` has made. This sends no request.
    *
+   * @param codec The format of the values, or of the items of sets. The default is `text`.
    * @example
-   * const carts = client.bucket('carts', set);
+   * const carts = client.bucket('carts');
    */
-  bucket<T>(name: string, codec: Codec<T> | Merged<T>): Bucket<T> {
+  bucket(name: string): Bucket<string>;
+  bucket<T>(name: string, codec: Codec<T> | Merged<T>): Bucket<T>;
+  bucket<T>(name: string, codec?: Codec<T> | Merged<T>): Bucket<T> | Bucket<string> {
     if (typeof name !== 'string') {
       throw new TypeError(`the name of a bucket must be a string, such as "default", not ${String(name)}`);
     }
-    return new Bucket(this.session, name || 'default', codec);
+    name ||= 'default';
+    return codec ? new Bucket(this.session, name, codec) : new Bucket(this.session, name, text);
   }
 
   /**

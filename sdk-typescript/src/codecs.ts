@@ -72,15 +72,14 @@ export function json<T>(resolve?: (oldestFirst: T[]) => T): Codec<T> {
 
 /**
  * A resolver that keeps the last write by the nodes' clocks. With it, `update` loses concurrent updates by other
- * clients, so count with {@link counter} and collect with {@link set} or {@link map}.
+ * clients. In a linearizable bucket it loses none, and needs no resolver.
  */
 export const latest = <T>(oldestFirst: T[]): T => oldestFirst.at(-1)!;
 
 /**
  * Stores a sorted set of strings, whose concurrent additions and removals merge.
  *
- * @example
- * await carts.update('alice', (cart = []) => [...cart, 'book']);
+ * @deprecated Use `add`, `remove` and `members` in a bucket of the type set.
  */
 export const set: Merged<string[]> = {
   kind: Kind.SET,
@@ -103,8 +102,7 @@ export const map: Merged<Record<string, string>> = {
 /**
  * Stores an integer, whose concurrent changes add up.
  *
- * @example
- * await visits.update('home', (count = 0) => count + 1);
+ * @deprecated Use `increment` in a bucket of the type counter.
  */
 export const counter: Merged<number> = {
   kind: Kind.COUNTER,

@@ -1,9 +1,12 @@
 // Applies a codec to the values of a key. Whatever the codec throws becomes CODEC_FAILED.
 import { type AnyCodec, type Codec, isMerged } from './codecs.js';
-import { QuorateError } from './errors.js';
-import type { Sibling } from './generated/quorate/kv/v1/types.js';
+import { invalidRequest, QuorateError } from './errors.js';
+import type { Sibling as WireSibling } from './generated/quorate/kv/v1/types.js';
 import { encodeEntries, liveEntries, mergeSiblings } from './merged.js';
 import { EMPTY } from './protocol.js';
+import { kindOf } from './values.js';
+
+type Sibling = Omit<WireSibling, 'version'>;
 
 /** Returns the stored values by their update times. Version ids break ties, so all clients agree on the order. */
 export function oldestFirst(siblings: readonly Sibling[]): Uint8Array[] {
@@ -44,6 +47,24 @@ export function resolveValue<T>(codec: AnyCodec<T>, key: string, stored: readonl
 /** Returns a copy of the codec's bytes, since the program may change them while the write waits. */
 export function encodeValue<T>(codec: Codec<T>, key: string, value: T): Uint8Array {
   return guarded(key, () => Buffer.concat([codec.encode(value)]));
+}
+
+/** Encodes the items of a set. A string is iterable too, but would be stored as its letters. */
+export function encodeItems<T>(codec: AnyCodec<T>, key: string, items: readonly T[] | ReadonlySet<T>): Uint8Array[] {
+  if (!['Array', 'Set'].includes(kindOf(items))) {
+    throw new TypeError(`the items must be an array or a Set, not of type ${kindOf(items)}; nothing was written`);
+  }
+  if (isMerged(codec)) {
+    throw invalidRequest('add and remove need the codec of one item, such as text; nothing was written', key);
+  }
+  return [...items].map((item) => encodeValue(codec, key, item));
+}
+
+/** Returns each item of a set once, in the order of the stored bytes. */
+export function decodeItems<T>(codec: AnyCodec<T>, key: string, siblings: readonly Sibling[]): T[] {
+  const sorted = siblings.map(({ value }) => value ?? EMPTY).sort((a, b) => Buffer.compare(a, b));
+  const distinct = sorted.filter((item, index) => index === 0 || Buffer.compare(item, sorted[index - 1]!) !== 0);
+  return distinct.map((item) => decodeValue(codec, key, item));
 }
 
 /** Encodes the result of an update. A set, map or counter records how it differs from the stored values. */

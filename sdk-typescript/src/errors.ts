@@ -52,6 +52,10 @@ export function refused(error: unknown, ...reasons: string[]): boolean {
   return error instanceof QuorateError && !error.outcomeUnknown && reasons.includes(error.reason);
 }
 
+export function outcomeUnknown(error: unknown): boolean {
+  return error instanceof QuorateError && error.outcomeUnknown;
+}
+
 export function interrupted(signal?: AbortSignal, key?: string): QuorateError {
   return new QuorateError('INTERRUPTED', 'the call was aborted', key, signal?.reason);
 }

@@ -10,7 +10,7 @@ import { warnOnce } from './warnings.js';
 const MAX_LIFE_SECONDS = 3650 * 86_400;
 
 /** Returns when the last of the values expires, or undefined if there is no value or one that never expires. */
-export function latestExpiry(siblings: readonly Sibling[]): Sibling['expireTime'] {
+export function latestExpiry(siblings: readonly Pick<Sibling, 'expireTime'>[]): Sibling['expireTime'] {
   let latest: Sibling['expireTime'];
   for (const { expireTime } of siblings) {
     if (!expireTime) return undefined;

@@ -5,6 +5,7 @@ export type { Counters } from './counters.js';
 export { DELETE } from './deletion.js';
 export { ManyKeysError, QuorateError } from './errors.js';
 export type { Key } from './key.js';
+export type { Lease, LeaseOptions } from './lease.js';
 export type { CallEvent, CallListener } from './listener.js';
 export type { Options, ScanOptions } from './options.js';
 export type { Report, WriteResult } from './results.js';

@@ -2,9 +2,9 @@ import { inspect } from 'node:util';
 import type { QuorateError } from './errors.js';
 import { isThenable } from './values.js';
 
-/** A get, put or delete that has ended. An update appears as its get and its put. Scans are not reported. */
+/** A read or write that has ended. An update appears as its get and its put. Scans are not reported. */
 export interface CallEvent {
-  readonly operation: 'get' | 'put' | 'delete';
+  readonly operation: 'get' | 'put' | 'delete' | 'increment' | 'update_set';
   readonly bucket: string;
   /** The key as text, in which bytes that are not UTF-8 appear as U+FFFD. */
   readonly key: string;

@@ -1,5 +1,6 @@
 import { types } from 'node:util';
 import { checkNames, count, flag, MAX_TIMEOUT_MILLIS, millis, oneOf, resembles, type Vocabulary } from './arguments.js';
+import type { LeaseOptions } from './lease.js';
 import { warnOnce } from './warnings.js';
 
 /** The options of a call. A misspelt name is a TypeError, and any other unknown name causes a warning. */
@@ -26,7 +27,10 @@ export interface Options {
   context?: Uint8Array;
   /** Makes a write fail with PRECONDITION_FAILED if the key has a value. Of concurrent puts, at most one succeeds. */
   ifAbsent?: boolean;
-  /** Makes a write fail with PRECONDITION_FAILED if the key has a value that `context` has not seen. It is no lock. */
+  /**
+   * Makes a write fail with PRECONDITION_FAILED if the key has a value that `context` has not seen. Only a linearizable
+   * bucket checks that atomically.
+   */
   ifCurrent?: boolean;
 }
 
@@ -55,6 +59,7 @@ const OPTIONS: Vocabulary = {
   isMistake: (name) => OF_OTHER_STORES.test(name) || SPELL_CHECKED.some((known) => resembles(name, known)),
 };
 const SCAN_OPTIONS: Vocabulary = { ...OPTIONS, names: [...OPTIONS.names, 'keysOnly', 'pageSize', 'resumeAfter'] };
+const LEASE_OPTIONS: Vocabulary = { noun: 'option', names: ['wait', 'timeout', 'signal'], isMistake: () => true };
 
 /** Returns a checked copy, since the program may change its object while the call waits. */
 export function checkedOptions(given: Options, vocabulary = OPTIONS): Options {
@@ -85,6 +90,15 @@ export function checkedScanOptions(given: ScanOptions): ScanOptions {
     keysOnly: flag('keysOnly', given.keysOnly),
     pageSize: count('pageSize', given.pageSize),
     resumeAfter: given.resumeAfter ?? undefined,
+  };
+}
+
+export function checkedLeaseOptions(given: LeaseOptions): LeaseOptions {
+  checkNames(given, LEASE_OPTIONS);
+  return {
+    wait: millis('wait', given.wait, MAX_TTL_MILLIS),
+    timeout: millis('timeout', given.timeout, MAX_TIMEOUT_MILLIS),
+    signal: given.signal,
   };
 }
 

@@ -4,13 +4,19 @@ import type * as kv from './generated/quorate/kv/v1/kv_service.js';
 import type { GetTopologyRequest, GetTopologyResponse } from './generated/quorate/kv/v1/topology_service.js';
 
 export const EMPTY: Buffer = Buffer.alloc(0);
+const ITEM_HEADER_BYTES = 4;
 
 export type WriteRequest =
   | { readonly kind: 'put'; readonly message: Required<kv.PutRequest> }
   | { readonly kind: 'delete'; readonly message: Required<kv.DeleteRequest> };
 
+/** These writes are computed by the node, and neither take nor give a context. */
+export type MutationRequest =
+  | { readonly kind: 'increment'; readonly message: Required<kv.IncrementRequest> }
+  | { readonly kind: 'update_set'; readonly message: Required<kv.UpdateSetRequest> };
+
 /** These requests travel in batches on a node's Pipeline stream. */
-export type KeyRequest = { readonly kind: 'get'; readonly message: kv.GetRequest } | WriteRequest;
+export type KeyRequest = { readonly kind: 'get'; readonly message: kv.GetRequest } | WriteRequest | MutationRequest;
 
 export type Request =
   | KeyRequest
@@ -21,14 +27,20 @@ export type ResponseTo<R extends Request> = {
   get: kv.GetResponse;
   put: kv.PutResponse;
   delete: kv.DeleteResponse;
+  increment: kv.IncrementResponse;
+  update_set: kv.UpdateSetResponse;
   scan: kv.ScanResponse;
   topology: GetTopologyResponse;
 }[R['kind']];
 
 export type Response = ResponseTo<Request>;
 
-export function isWrite(request: Request): request is WriteRequest {
-  return request.kind === 'put' || request.kind === 'delete';
+export function isWrite(request: Request): request is WriteRequest | MutationRequest {
+  return request.kind === 'put' || request.kind === 'delete' || isMutation(request);
+}
+
+export function isMutation(request: Request): request is MutationRequest {
+  return request.kind === 'increment' || request.kind === 'update_set';
 }
 
 /** Returns a copy of a write that has this attempt number. Other requests have no such number. */
@@ -41,11 +53,19 @@ export function numbered<R extends Request>(request: R, attempt: number): R {
 export function payloadBytes({ kind, message }: Request): number {
   switch (kind) {
     case 'get':
+    case 'increment':
       return message.bucket.length + message.key.length;
     case 'put':
       return message.bucket.length + message.key.length + message.context.length + message.value.length;
     case 'delete':
       return message.bucket.length + message.key.length + message.context.length;
+    case 'update_set': {
+      const itemBytes = [...message.add, ...message.remove].reduce(
+        (sum, item) => sum + ITEM_HEADER_BYTES + item.length,
+        0,
+      );
+      return message.bucket.length + message.key.length + itemBytes;
+    }
     case 'scan':
       return message.bucket.length + message.prefix.length + message.pageToken.length;
     case 'topology':

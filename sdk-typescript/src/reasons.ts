@@ -37,4 +37,5 @@ export const NOTHING_WRITTEN: ReadonlySet<string> = new Set([
   'TOKEN_UNKNOWN',
   'TOO_MANY_SIBLINGS',
   'VALUE_TOO_LARGE',
+  'WRONG_BUCKET_TYPE',
 ]);

@@ -31,4 +31,6 @@ export interface WriteResult {
   /** Covers this write and what it replaced. A later write with this context replaces exactly those. */
   readonly context: Uint8Array;
   readonly report: Report;
+  /** The version of the new value, after a put in a linearizable bucket. */
+  readonly version?: bigint;
 }

@@ -1,6 +1,16 @@
 import type { Topology, Topology_Bucket } from './generated/quorate/kv/v1/topology_service.js';
+import { BucketType as WireType } from './generated/quorate/kv/v1/types.js';
 import { slot } from './hash.js';
 import type { Node } from './transport/node.js';
+
+export type BucketType = 'siblings' | 'latest' | 'linearizable' | 'counter' | 'set';
+
+const TYPES: Partial<Record<WireType, BucketType>> = {
+  [WireType.LATEST]: 'latest',
+  [WireType.LINEARIZABLE]: 'linearizable',
+  [WireType.COUNTER]: 'counter',
+  [WireType.SET]: 'set',
+};
 
 /** One version of the cluster's topology. Until a node has answered, the ring has epoch 0 and only the seeds. */
 export class Ring {
@@ -42,6 +52,11 @@ export class Ring {
 
   bucketId(name: string): number | undefined {
     return this.buckets.get(name)?.id;
+  }
+
+  typeOf(name: string): BucketType | undefined {
+    const bucket = this.buckets.get(name);
+    return bucket && (TYPES[bucket.type] ?? 'siblings');
   }
 
   /** Returns the key's preference list, which is empty if this ring does not know the bucket. */

@@ -46,6 +46,8 @@ export class Route {
   private penalty(node: Node, ring: Ring): number {
     const penalty = (this.penalties.get(node) ?? 0) + (node.troubled ? TROUBLED_PENALTY : 0);
     if (ring.isLocal(node)) return penalty;
+    // Two coordinators of a linearizable key would compete, so the clients of all datacenters choose the same one.
+    if (ring.typeOf(this.scope.bucket) === 'linearizable') return penalty;
     // A local quorum is counted in the coordinator's datacenter, so a remote node cannot provide it.
     return this.scope.options.consistency === 'local_quorum' ? Infinity : penalty + REMOTE_PENALTY;
   }

@@ -54,10 +54,11 @@ export class Session implements CallHost, NodeHost {
     for (const node of this.connected) node.disconnect(new Error('the client is closed'));
   }
 
-  /** Fetches the first topology. Calls take turns, so that one fetches it and each keeps its own deadline. */
+  /** Fetches the topology. Calls take turns, so that one fetches it and each keeps its own deadline. */
   discover({ deadline, options: { signal } }: Scope): Promise<void> {
+    const known = this.ring;
     return this.lanes.run(topologyScope(deadline, signal), async () => {
-      if (!this.ring.epoch) await this.fetchRing(deadline, signal);
+      if (this.ring === known) await this.fetchRing(deadline, signal);
     });
   }
 

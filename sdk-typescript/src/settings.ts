@@ -11,13 +11,17 @@ export interface Settings {
   certificate?: string;
   /** The path of the certificate's private key, if that has a file of its own. */
   certificateKey?: string;
-  /** A function that is called after each get, put and delete, for metrics and traces. */
+  /** A function that is called after each read and write, for metrics and traces. */
   listener?: CallListener;
   /** The milliseconds that a call may take, including its retries. The default is 5000. */
   timeout?: number;
   /** The datacenter whose nodes the client prefers. */
   datacenter?: string;
-  /** The client's name in counters, which no other running client may have. The default is random. */
+  /**
+   * The client's name in values of the codec `counter`, which no other running client may have. The default is random.
+   *
+   * @deprecated `increment` needs no name.
+   */
   writer?: string;
 }
 

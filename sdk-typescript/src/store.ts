@@ -1,13 +1,21 @@
 import { randomUUID } from 'node:crypto';
 import { Call, type RetryRules } from './call.js';
+import { type Demand, wrongType } from './demands.js';
 import { invalidRequest, type QuorateError } from './errors.js';
-import { expiryOfPut, lifetime } from './expiry.js';
-import type { GetResponse, ReadOptions, ScanResponse, WriteOptions } from './generated/quorate/kv/v1/kv_service.js';
+import { expiryOfPut, lifetime, refuseTouch } from './expiry.js';
+import type {
+  GetRequest,
+  GetResponse,
+  ReadOptions,
+  ScanResponse,
+  WriteOptions,
+} from './generated/quorate/kv/v1/kv_service.js';
 import { Consistency, Mode, Report, type Sibling } from './generated/quorate/kv/v1/types.js';
 import { notify } from './listener.js';
 import type { ScanOptions } from './options.js';
 import { EMPTY, type KeyRequest, type ResponseTo, type WriteRequest } from './protocol.js';
 import type { WriteResult } from './results.js';
+import type { BucketType } from './ring.js';
 import type { Scope } from './scope.js';
 import type { Session } from './session.js';
 
@@ -38,13 +46,38 @@ export class Store {
   ) {}
 
   read(scope: Scope, rules?: RetryRules): Promise<GetResponse> {
-    const message = {
-      bucket: scope.bucket,
-      key: scope.keyBytes,
-      options: this.quorum(scope),
-      touch: lifetime('touch', scope.options.touch, scope.key),
-    };
-    return this.send(scope, { kind: 'get', message }, rules);
+    return this.send(scope, this.getRequest(scope), rules);
+  }
+
+  /** Reads a key, and rejects with WRONG_BUCKET_TYPE unless the bucket meets the demand. */
+  async readFor(demand: Demand, scope: Scope, rules?: RetryRules): Promise<{ seen: GetResponse; type: BucketType }> {
+    const { session } = this;
+    const call = new Call(session, scope, this.getRequest(scope), rules);
+    const seen = await this.run(scope, 'get', call);
+    const known = session.ring.typeOf(scope.bucket);
+    if (!known || !demand.types.includes(known)) {
+      // The bucket may be newer than the client's ring. The node that has answered knows it.
+      await session.fetchRing(scope.deadline, scope.options.signal, call.answeredBy);
+    }
+    const type = session.ring.typeOf(scope.bucket) ?? 'siblings';
+    if (!demand.types.includes(type)) throw wrongType(scope, type, demand);
+    return { seen, type };
+  }
+
+  /** Increments commute and carry no context, so they need no lane. */
+  async increment(scope: Scope, amount: bigint): Promise<bigint> {
+    const message = { bucket: scope.bucket, key: scope.keyBytes, amount, options: this.mutationOptions(scope) };
+    const { value = 0n } = await this.send(scope, { kind: 'increment', message });
+    return value;
+  }
+
+  async updateSet(
+    scope: Scope,
+    { add = [], remove = [] }: { add?: Uint8Array[]; remove?: Uint8Array[] },
+  ): Promise<void> {
+    const message = { bucket: scope.bucket, key: scope.keyBytes, add, remove, options: this.mutationOptions(scope) };
+    if (add.length + remove.length === 0) return;
+    await this.inLane(scope, 'update_set', () => this.send(scope, { kind: 'update_set', message }));
   }
 
   async write(scope: Scope, write: Write, rules?: RetryRules): Promise<WriteResult> {
@@ -89,23 +122,42 @@ export class Store {
     }
   }
 
+  private getRequest(scope: Scope): { kind: 'get'; message: GetRequest } {
+    const touch = lifetime('touch', scope.options.touch, scope.key);
+    return { kind: 'get', message: { bucket: scope.bucket, key: scope.keyBytes, options: this.quorum(scope), touch } };
+  }
+
   private writeRequest(scope: Scope, { value, context, carried = false, replaced = [] }: Write): WriteRequest {
     const { bucket, keyBytes: key } = scope;
+    const options = this.writeOptions(scope);
+    options.carried = carried;
+    if (!value) return { kind: 'delete', message: { bucket, key, context, options } };
+    Object.assign(options, expiryOfPut(scope, replaced));
+    return { kind: 'put', message: { bucket, key, value, context, options } };
+  }
+
+  private mutationOptions(scope: Scope): WriteOptions {
+    refuseTouch(scope);
+    if (scope.options.context || scope.options.keepTtl) {
+      const message = 'increment, add and remove take neither context nor keepTtl; nothing was written; omit them';
+      throw invalidRequest(message, scope.key);
+    }
+    return { ...this.writeOptions(scope), expireAfter: lifetime('ttl', scope.options.ttl, scope.key) };
+  }
+
+  private writeOptions(scope: Scope): WriteOptions {
     const { consistency, mode } = this.quorum(scope);
-    const options: WriteOptions = {
+    return {
       consistency,
       mode,
       w: scope.options.w,
       ifAbsent: scope.options.ifAbsent ?? false,
       ifCurrent: scope.options.ifCurrent ?? false,
-      carried,
+      carried: false,
       requestId: Buffer.from(randomUUID()),
       attempt: 1,
       returnSiblings: false,
     };
-    if (!value) return { kind: 'delete', message: { bucket, key, context, options } };
-    Object.assign(options, expiryOfPut(scope, replaced));
-    return { kind: 'put', message: { bucket, key, value, context, options } };
   }
 
   private quorum({ key, options: { consistency, r, w, mode } }: Scope): ReadOptions {
@@ -124,17 +176,20 @@ export class Store {
   }
 
   private send<R extends KeyRequest>(scope: Scope, request: R, rules?: RetryRules): Promise<ResponseTo<R>> {
-    const call = new Call(this.session, scope, request, rules);
+    return this.run(scope, request.kind, new Call(this.session, scope, request, rules));
+  }
+
+  private run<R extends KeyRequest>(scope: Scope, operation: R['kind'], call: Call<R>): Promise<ResponseTo<R>> {
     if (!this.session.settings.listener) return call.run();
 
     const began = performance.now();
     return call.run().then(
       (response) => {
-        this.report(scope, request.kind, { began, attempts: call.attempts });
+        this.report(scope, operation, { began, attempts: call.attempts });
         return response;
       },
       (error: QuorateError) => {
-        this.report(scope, request.kind, { began, attempts: call.attempts, error });
+        this.report(scope, operation, { began, attempts: call.attempts, error });
         throw error;
       },
     );
@@ -153,6 +208,7 @@ export class Store {
   }
 }
 
-export function resultOf({ context, report }: Pick<GetResponse, 'context' | 'report'>): WriteResult {
-  return { context, report: report ?? Report.decode(EMPTY) };
+export function resultOf(response: Pick<GetResponse, 'context' | 'report'> & { version?: bigint }): WriteResult {
+  const { context, report = Report.decode(EMPTY), version } = response;
+  return version ? { context, report, version } : { context, report };
 }

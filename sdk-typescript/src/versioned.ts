@@ -9,6 +9,7 @@ import type { Report } from './results.js';
 interface Sibling {
   readonly value?: Uint8Array;
   readonly versionId: string;
+  readonly version?: bigint;
   readonly updateTime?: { seconds: bigint; nanos: number };
   readonly expireTime?: { seconds: bigint; nanos: number };
 }
@@ -28,6 +29,8 @@ export class Versioned<T> {
   readonly keyBytes: Uint8Array;
   /** What the read achieved. The entries of a scan have no report. */
   readonly report: Report | undefined;
+  /** Grows with every write of a key in a linearizable bucket. It is undefined elsewhere, and for an absent key. */
+  readonly version: bigint | undefined;
 
   /**
    * @param context A write with this context replaces exactly these siblings.
@@ -47,6 +50,7 @@ export class Versioned<T> {
     this.keysOnly = origin.keysOnly ?? false;
     this.keyBytes = origin.keyBytes ?? Buffer.from(key);
     this.report = origin.report;
+    this.version = siblings[0]?.version || undefined;
   }
 
   /** The concurrent values, oldest first. */

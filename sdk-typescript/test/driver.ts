@@ -11,6 +11,7 @@ import {
   json,
   type Key,
   latest,
+  type Lease,
   map,
   type Merged,
   type Options,
@@ -47,6 +48,9 @@ interface Step extends Omit<Settings, 'listener'>, Omit<ScanOptions, 'context'> 
   plus?: number;
   append?: string;
   to?: unknown;
+  by?: string;
+  items: unknown[];
+  wait?: number;
 }
 
 const toHex = (data: Uint8Array) => Buffer.from(data).toString('hex');
@@ -55,14 +59,14 @@ const hex: Codec<string> = {
   decode: (stored) => toHex(bytes.decode(stored)),
 };
 const codecs: Record<string, unknown> = { json: json(), latest: json(latest), text, hex, set, map, counter };
-const clients = new Map<string, { client: Client; heard: CallEvent[] }>();
+const clients = new Map<string, { client: Client; heard: CallEvent[]; leases: Map<string, Lease> }>();
 
 function connect(step: Step): void {
   const { ca, token, certificate, writer, datacenter, timeout } = step;
   const heard: CallEvent[] = [];
   const listener = step.listener ? (event: CallEvent) => heard.push(event) : undefined;
   const client = new Client(step.seeds, { ca, token, certificate, writer, datacenter, timeout, listener });
-  clients.set(step.client, { client, heard });
+  clients.set(step.client, { client, heard, leases: new Map() });
 }
 
 function bucketOf(step: Step, name = step.client): Bucket<unknown, Key> {
@@ -114,11 +118,15 @@ async function scan(step: Step): Promise<object> {
   return { keys, values, count: keys.length, position: cursor.position };
 }
 
-const written = ({ context, report }: WriteResult) => ({ written: toHex(context), ...report });
+const written = ({ context, report, version = 0n }: WriteResult) => ({
+  written: toHex(context),
+  version: String(version),
+  ...report,
+});
 
 async function perform(step: Step): Promise<object | void> {
   if (step.op === 'connect') return connect(step);
-  const { client, heard } = clients.get(step.client)!;
+  const { client, heard, leases } = clients.get(step.client)!;
   const options = optionsOf(step);
   switch (step.op) {
     case 'close':
@@ -132,14 +140,34 @@ async function perform(step: Step): Promise<object | void> {
     case 'get':
       return { value: (await bucketOf(step).get(keyOf(step), options)) ?? null };
     case 'read': {
-      const { siblings, context, expiresAt, report } = await bucketOf(step).read(keyOf(step), options);
+      const { siblings, context, expiresAt, report, version = 0n } = await bucketOf(step).read(keyOf(step), options);
       const expiresIn = expiresAt ? expiresAt.getTime() - Date.now() : null;
-      return { siblings, context: toHex(context), expiresIn, ...report };
+      return { siblings, context: toHex(context), expiresIn, version: String(version), ...report };
     }
     case 'put':
       return written(await bucketOf(step).putWithResult(keyOf(step), step.value, options));
     case 'delete':
       return written(await bucketOf(step).deleteWithResult(keyOf(step), options));
+    case 'increment': {
+      const once = () => bucketOf(step).increment(keyOf(step), BigInt(step.by ?? 1), options);
+      const [value] = await Promise.all(Array.from({ length: step.times ?? 1 }, once));
+      return { value: String(value) };
+    }
+    case 'add':
+    case 'remove':
+      return bucketOf(step)[step.op](keyOf(step), step.items, options);
+    case 'members':
+      return { members: await bucketOf(step).members(keyOf(step), options) };
+    case 'lease': {
+      const lease = await bucketOf(step).lease(keyOf(step), step.ttl!, { wait: step.wait, timeout: step.timeout });
+      leases.set(step.key, lease);
+      return { fence: String(lease.fence) };
+    }
+    case 'held':
+      return { held: leases.get(step.key)!.held };
+    case 'renew':
+    case 'release':
+      return leases.get(step.key)![step.op]();
     case 'race': {
       const puts = await Promise.allSettled(
         step.clients.map((name) => bucketOf(step, name).put(step.key, name, options)),

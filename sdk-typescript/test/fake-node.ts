@@ -19,6 +19,7 @@ interface Time {
 
 export interface Sibling {
   value: Buffer;
+  version?: number;
   expireTime?: Time;
 }
 
@@ -29,11 +30,12 @@ interface Write {
   options: { expireAfter?: Time; keptExpiry?: { expireTime?: Time } };
 }
 
-interface Operation {
+export interface Operation {
   id: number;
   timeout: Time;
   put?: Write;
   delete?: Write;
+  increment?: { amount: number };
 }
 
 type Stream = grpc.ServerDuplexStream<{ operations: Operation[] }, object>;
@@ -52,24 +54,24 @@ export class FakeNode extends EventEmitter {
   streams = 0;
   /** The answers to a batch wait for the promise that is here when it arrives. */
   gate: Promise<unknown> = Promise.resolve();
+  readonly topology = {
+    clusterId: 'fake',
+    epoch: 1,
+    level: 3,
+    hashSeed: Buffer.alloc(16),
+    buckets: [
+      { name: 'default', id: 0 },
+      { name: 'other', id: 1 },
+    ] as { name: string; id: number; type?: string }[],
+  };
   readonly writes: (Write & { timeout: Time; authorization: string })[] = [];
 
   /** Serves on a free port until the test ends, and returns the address. */
   async listen(context: TestContext): Promise<string> {
     const server = new grpc.Server();
     context.after(() => server.forceShutdown());
-    const topology = {
-      clusterId: 'fake',
-      epoch: 1,
-      level: 3,
-      hashSeed: Buffer.alloc(16),
-      buckets: [
-        { name: 'default', id: 0 },
-        { name: 'other', id: 1 },
-      ],
-    };
     server.addService(stubs['quorate.kv.v1.TopologyService'] as grpc.ServiceDefinition, {
-      getTopology: (_: unknown, answer: grpc.sendUnaryData<object>) => answer(null, { topology }),
+      getTopology: (_: unknown, answer: grpc.sendUnaryData<object>) => answer(null, { topology: this.topology }),
     });
     server.addService(stubs['quorate.kv.v1.KvService'] as grpc.ServiceDefinition, {
       pipeline: (stream: Stream) => this.serve(stream),
@@ -97,7 +99,7 @@ export class FakeNode extends EventEmitter {
     });
   }
 
-  private perform(operation: Operation, authorization: string): object {
+  protected perform(operation: Operation, authorization: string): object {
     const { id, timeout } = operation;
     const write = operation.put ?? operation.delete;
     if (!write) return { id, get: { siblings: this.siblings, context: Buffer.from('read'), report: {} } };

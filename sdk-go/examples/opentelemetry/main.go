@@ -1,4 +1,4 @@
-// This program counts a visit, and prints the OpenTelemetry spans of its calls. Run it with the
+// This program records a visit, and prints the OpenTelemetry spans of its calls. Run it with the
 // address of a node:
 //
 //	go run . 127.0.0.1:7400
@@ -21,12 +21,12 @@ import (
 )
 
 func main() {
-	if err := countVisit(context.Background(), os.Args[1:], "visits/home", os.Stdout); err != nil {
+	if err := recordVisit(context.Background(), os.Args[1:], "last-visits/ada", os.Stdout); err != nil {
 		log.Fatal(err)
 	}
 }
 
-func countVisit(ctx context.Context, seeds []string, key string, spans io.Writer) (err error) {
+func recordVisit(ctx context.Context, seeds []string, key string, spans io.Writer) (err error) {
 	exporter, err := stdouttrace.New(stdouttrace.WithWriter(spans), stdouttrace.WithPrettyPrint())
 	if err != nil {
 		return err
@@ -37,10 +37,13 @@ func countVisit(ctx context.Context, seeds []string, key string, spans io.Writer
 
 	client := quorate.New(quorate.Config{Seeds: seeds, Listener: tracing(tracer)})
 	defer client.Close()
-	visits := quorate.NewBucket(client, "default", quorate.Counter()).With(quorate.Options{TTL: time.Hour})
+	visits := quorate.NewBucket(client, "default", quorate.Map()).With(quorate.Options{TTL: time.Hour})
 
 	ctx, span := tracer.Start(ctx, "visit")
 	defer span.End()
-	_, err = visits.Update(ctx, key, func(count int64) (int64, error) { return count + 1, nil })
+	_, err = visits.Update(ctx, key, func(pages map[string]string) (map[string]string, error) {
+		pages["home"] = time.Now().Format(time.RFC3339)
+		return pages, nil
+	})
 	return err
 }

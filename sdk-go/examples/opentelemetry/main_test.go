@@ -22,7 +22,7 @@ func visit(t *testing.T, seeds ...string) (map[string]printedSpan, error) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	var printed bytes.Buffer
-	err := countVisit(ctx, seeds, rand.Text(), &printed)
+	err := recordVisit(ctx, seeds, rand.Text(), &printed)
 	spans := map[string]printedSpan{}
 	for decoder := json.NewDecoder(&printed); decoder.More(); {
 		var span printedSpan

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"strconv"
 	"sync"
 	"time"
 
@@ -29,6 +30,23 @@ func onBucket[T any](s step, codec quorate.Codec[T], change func(T) (T, error)) 
 		return written(bucket.PutWithResult(ctx, s.parseKey(s.Key), decode[T](s.Value)))
 	case "delete":
 		return written(bucket.DeleteWithResult(ctx, s.parseKey(s.Key)))
+	case "increment":
+		return increment(ctx, s, bucket)
+	case "add":
+		return result{}, bucket.Add(ctx, s.parseKey(s.Key), decode[[]T](s.Items)...)
+	case "remove":
+		return result{}, bucket.Remove(ctx, s.parseKey(s.Key), decode[[]T](s.Items)...)
+	case "members":
+		members, err := bucket.Members(ctx, s.parseKey(s.Key))
+		return result{"members": members}, err
+	case "lease":
+		return lease(ctx, s, bucket)
+	case "held":
+		return result{"held": clients[s.Client].leases[s.Key].Held()}, nil
+	case "renew":
+		return result{}, clients[s.Client].leases[s.Key].Renew(ctx)
+	case "release":
+		return result{}, clients[s.Client].leases[s.Key].Release(ctx)
 	case "race":
 		return race(ctx, s, codec), nil
 	case "update":
@@ -53,6 +71,7 @@ func reported(r quorate.Report) result {
 func written(write quorate.WriteResult, err error) (result, error) {
 	answer := reported(write.Report)
 	answer["written"] = hex.EncodeToString(write.Context)
+	answer["version"] = fmt.Sprint(write.Version)
 	return answer, err
 }
 
@@ -63,6 +82,7 @@ func read[T any](ctx context.Context, s step, bucket quorate.Bucket[T]) (result,
 	}
 	answer := reported(seen.Report())
 	answer["context"] = hex.EncodeToString(seen.Context)
+	answer["version"] = fmt.Sprint(seen.Version())
 	answer["expiresIn"] = nil
 	if at, expires := seen.ExpiresAt(); expires {
 		answer["expiresIn"] = time.Until(at).Milliseconds()
@@ -100,6 +120,32 @@ func update[T any](ctx context.Context, s step, bucket quorate.Bucket[T], change
 	}
 	updates.Wait()
 	return result{"value": values[0]}, cmp.Or(failures...)
+}
+
+func increment[T any](ctx context.Context, s step, bucket quorate.Bucket[T]) (result, error) {
+	amount, times := must(strconv.ParseInt(cmp.Or(s.By, "1"), 10, 64)), max(s.Times, 1)
+	values, failures := make([]int64, times), make([]error, times)
+	var increments sync.WaitGroup
+	for i := range times {
+		increments.Go(func() { values[i], failures[i] = bucket.Increment(ctx, s.parseKey(s.Key), amount) })
+	}
+	increments.Wait()
+	return result{"value": fmt.Sprint(values[0])}, cmp.Or(failures...)
+}
+
+func lease[T any](ctx context.Context, s step, bucket quorate.Bucket[T]) (result, error) {
+	take := bucket.Lease
+	if s.Wait > 0 {
+		waiting, cancel := context.WithTimeout(context.Background(), millis(s.Wait))
+		defer cancel()
+		ctx, take = waiting, bucket.AwaitLease
+	}
+	taken, err := take(ctx, s.parseKey(s.Key), millis(s.TTL))
+	if err != nil {
+		return nil, err
+	}
+	clients[s.Client].leases[s.Key] = taken
+	return result{"fence": fmt.Sprint(taken.Fence())}, nil
 }
 
 func scan[T any](ctx context.Context, s step, bucket quorate.Bucket[T]) (result, error) {

@@ -19,6 +19,7 @@ type result = map[string]any
 // client is a client of the SDK, with the calls that its listener has heard.
 type client struct {
 	*quorate.Client
+	leases map[string]*quorate.Lease
 
 	mu           sync.Mutex
 	heard        []string
@@ -64,18 +65,22 @@ func perform(s step) (result, error) {
 	case "hex":
 		return onBucket(s, hexCodec, s.changeText)
 	case "set":
+		//lint:ignore SA1019 The suite checks that the deprecated codec keeps working.
 		return onBucket(s, quorate.Set(), s.changeSet)
 	case "map":
 		return onBucket(s, quorate.Map(), s.changeMap)
 	case "counter":
+		//lint:ignore SA1019 The suite checks that the deprecated codec keeps working.
 		return onBucket(s, quorate.Counter(), s.changeCounter)
 	}
 	return nil, fmt.Errorf("unknown codec %q", s.Codec)
 }
 
 func connect(s step) *client {
-	c := &client{heard: []string{}}
-	config := quorate.Config{Seeds: s.Seeds, Token: s.Token, Writer: s.Writer, Datacenter: s.Datacenter}
+	c := &client{heard: []string{}, leases: map[string]*quorate.Lease{}}
+	config := quorate.Config{Seeds: s.Seeds, Token: s.Token, Datacenter: s.Datacenter}
+	//lint:ignore SA1019 The deprecated counter needs it.
+	config.Writer = s.Writer
 	if s.CA != "" {
 		config.TLS = must(quorate.LoadTLS(quorate.TLSFiles{CA: s.CA, Certificate: s.Certificate}))
 	}

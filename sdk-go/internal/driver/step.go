@@ -22,7 +22,8 @@ type step struct {
 	Keys, Clients []string
 	Value, Values json.RawMessage
 
-	Consistency, Mode, Context   string
+	Consistency, Mode            string
+	Context                      *string
 	R, W, TTL, Touch             int
 	IfAbsent, IfCurrent, KeepTTL bool
 
@@ -32,6 +33,10 @@ type step struct {
 	Append, RotateTo string
 	To               json.RawMessage
 	Times            int
+
+	By    string
+	Items json.RawMessage
+	Wait  int
 
 	Prefix, Resume  string
 	KeysOnly        bool
@@ -60,8 +65,8 @@ func bucketOf[T any](s step, clientName string, codec quorate.Codec[T]) quorate.
 		Touch:       millis(s.Touch),
 		KeepTTL:     s.KeepTTL,
 	}
-	if s.Context != "" {
-		options.Context = must(hex.DecodeString(s.Context))
+	if s.Context != nil {
+		options.Context = must(hex.DecodeString(*s.Context))
 	}
 	// With is called twice, so every situation with an option also checks that the second call keeps it.
 	conditions := quorate.Options{IfAbsent: s.IfAbsent, IfCurrent: s.IfCurrent}

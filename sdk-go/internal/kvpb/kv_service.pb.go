@@ -493,6 +493,7 @@ type PutResponse struct {
 	Context       []byte                 `protobuf:"bytes,1,opt,name=context,proto3" json:"context,omitempty"`
 	Siblings      []*Sibling             `protobuf:"bytes,2,rep,name=siblings,proto3" json:"siblings,omitempty"`
 	Report        *Report                `protobuf:"bytes,3,opt,name=report,proto3" json:"report,omitempty"`
+	Version       uint64                 `protobuf:"varint,4,opt,name=version,proto3" json:"version,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -546,6 +547,13 @@ func (x *PutResponse) GetReport() *Report {
 		return x.Report
 	}
 	return nil
+}
+
+func (x *PutResponse) GetVersion() uint64 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
 }
 
 type DeleteRequest struct {
@@ -676,6 +684,254 @@ func (x *DeleteResponse) GetReport() *Report {
 	return nil
 }
 
+type IncrementRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Bucket        string                 `protobuf:"bytes,1,opt,name=bucket,proto3" json:"bucket,omitempty"`
+	Key           []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
+	Amount        int64                  `protobuf:"zigzag64,3,opt,name=amount,proto3" json:"amount,omitempty"`
+	Options       *WriteOptions          `protobuf:"bytes,4,opt,name=options,proto3" json:"options,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *IncrementRequest) Reset() {
+	*x = IncrementRequest{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *IncrementRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*IncrementRequest) ProtoMessage() {}
+
+func (x *IncrementRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use IncrementRequest.ProtoReflect.Descriptor instead.
+func (*IncrementRequest) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *IncrementRequest) GetBucket() string {
+	if x != nil {
+		return x.Bucket
+	}
+	return ""
+}
+
+func (x *IncrementRequest) GetKey() []byte {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *IncrementRequest) GetAmount() int64 {
+	if x != nil {
+		return x.Amount
+	}
+	return 0
+}
+
+func (x *IncrementRequest) GetOptions() *WriteOptions {
+	if x != nil {
+		return x.Options
+	}
+	return nil
+}
+
+type IncrementResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Value         *int64                 `protobuf:"zigzag64,1,opt,name=value,proto3,oneof" json:"value,omitempty"`
+	Version       uint64                 `protobuf:"varint,2,opt,name=version,proto3" json:"version,omitempty"`
+	Report        *Report                `protobuf:"bytes,3,opt,name=report,proto3" json:"report,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *IncrementResponse) Reset() {
+	*x = IncrementResponse{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *IncrementResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*IncrementResponse) ProtoMessage() {}
+
+func (x *IncrementResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use IncrementResponse.ProtoReflect.Descriptor instead.
+func (*IncrementResponse) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *IncrementResponse) GetValue() int64 {
+	if x != nil && x.Value != nil {
+		return *x.Value
+	}
+	return 0
+}
+
+func (x *IncrementResponse) GetVersion() uint64 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *IncrementResponse) GetReport() *Report {
+	if x != nil {
+		return x.Report
+	}
+	return nil
+}
+
+type UpdateSetRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Bucket        string                 `protobuf:"bytes,1,opt,name=bucket,proto3" json:"bucket,omitempty"`
+	Key           []byte                 `protobuf:"bytes,2,opt,name=key,proto3" json:"key,omitempty"`
+	Add           [][]byte               `protobuf:"bytes,3,rep,name=add,proto3" json:"add,omitempty"`
+	Remove        [][]byte               `protobuf:"bytes,4,rep,name=remove,proto3" json:"remove,omitempty"`
+	Options       *WriteOptions          `protobuf:"bytes,5,opt,name=options,proto3" json:"options,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UpdateSetRequest) Reset() {
+	*x = UpdateSetRequest{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UpdateSetRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UpdateSetRequest) ProtoMessage() {}
+
+func (x *UpdateSetRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UpdateSetRequest.ProtoReflect.Descriptor instead.
+func (*UpdateSetRequest) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *UpdateSetRequest) GetBucket() string {
+	if x != nil {
+		return x.Bucket
+	}
+	return ""
+}
+
+func (x *UpdateSetRequest) GetKey() []byte {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *UpdateSetRequest) GetAdd() [][]byte {
+	if x != nil {
+		return x.Add
+	}
+	return nil
+}
+
+func (x *UpdateSetRequest) GetRemove() [][]byte {
+	if x != nil {
+		return x.Remove
+	}
+	return nil
+}
+
+func (x *UpdateSetRequest) GetOptions() *WriteOptions {
+	if x != nil {
+		return x.Options
+	}
+	return nil
+}
+
+type UpdateSetResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Report        *Report                `protobuf:"bytes,1,opt,name=report,proto3" json:"report,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UpdateSetResponse) Reset() {
+	*x = UpdateSetResponse{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UpdateSetResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UpdateSetResponse) ProtoMessage() {}
+
+func (x *UpdateSetResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UpdateSetResponse.ProtoReflect.Descriptor instead.
+func (*UpdateSetResponse) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *UpdateSetResponse) GetReport() *Report {
+	if x != nil {
+		return x.Report
+	}
+	return nil
+}
+
 type MultiGetRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Bucket        string                 `protobuf:"bytes,1,opt,name=bucket,proto3" json:"bucket,omitempty"`
@@ -687,7 +943,7 @@ type MultiGetRequest struct {
 
 func (x *MultiGetRequest) Reset() {
 	*x = MultiGetRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[9]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -699,7 +955,7 @@ func (x *MultiGetRequest) String() string {
 func (*MultiGetRequest) ProtoMessage() {}
 
 func (x *MultiGetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[9]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -712,7 +968,7 @@ func (x *MultiGetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiGetRequest.ProtoReflect.Descriptor instead.
 func (*MultiGetRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{9}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *MultiGetRequest) GetBucket() string {
@@ -750,7 +1006,7 @@ type MultiGetResponse struct {
 
 func (x *MultiGetResponse) Reset() {
 	*x = MultiGetResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[10]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -762,7 +1018,7 @@ func (x *MultiGetResponse) String() string {
 func (*MultiGetResponse) ProtoMessage() {}
 
 func (x *MultiGetResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[10]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -775,7 +1031,7 @@ func (x *MultiGetResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiGetResponse.ProtoReflect.Descriptor instead.
 func (*MultiGetResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{10}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *MultiGetResponse) GetIndex() uint32 {
@@ -835,7 +1091,7 @@ type MultiWriteRequest struct {
 
 func (x *MultiWriteRequest) Reset() {
 	*x = MultiWriteRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[11]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -847,7 +1103,7 @@ func (x *MultiWriteRequest) String() string {
 func (*MultiWriteRequest) ProtoMessage() {}
 
 func (x *MultiWriteRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[11]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -860,7 +1116,7 @@ func (x *MultiWriteRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiWriteRequest.ProtoReflect.Descriptor instead.
 func (*MultiWriteRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{11}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *MultiWriteRequest) GetWrites() []*MultiWriteRequest_Write {
@@ -878,6 +1134,8 @@ type MultiWriteResponse struct {
 	//	*MultiWriteResponse_Put
 	//	*MultiWriteResponse_Delete
 	//	*MultiWriteResponse_Error
+	//	*MultiWriteResponse_Increment
+	//	*MultiWriteResponse_UpdateSet
 	Outcome       isMultiWriteResponse_Outcome `protobuf_oneof:"outcome"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -885,7 +1143,7 @@ type MultiWriteResponse struct {
 
 func (x *MultiWriteResponse) Reset() {
 	*x = MultiWriteResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[12]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -897,7 +1155,7 @@ func (x *MultiWriteResponse) String() string {
 func (*MultiWriteResponse) ProtoMessage() {}
 
 func (x *MultiWriteResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[12]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -910,7 +1168,7 @@ func (x *MultiWriteResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiWriteResponse.ProtoReflect.Descriptor instead.
 func (*MultiWriteResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{12}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *MultiWriteResponse) GetIndex() uint32 {
@@ -954,6 +1212,24 @@ func (x *MultiWriteResponse) GetError() *status.Status {
 	return nil
 }
 
+func (x *MultiWriteResponse) GetIncrement() *IncrementResponse {
+	if x != nil {
+		if x, ok := x.Outcome.(*MultiWriteResponse_Increment); ok {
+			return x.Increment
+		}
+	}
+	return nil
+}
+
+func (x *MultiWriteResponse) GetUpdateSet() *UpdateSetResponse {
+	if x != nil {
+		if x, ok := x.Outcome.(*MultiWriteResponse_UpdateSet); ok {
+			return x.UpdateSet
+		}
+	}
+	return nil
+}
+
 type isMultiWriteResponse_Outcome interface {
 	isMultiWriteResponse_Outcome()
 }
@@ -970,11 +1246,23 @@ type MultiWriteResponse_Error struct {
 	Error *status.Status `protobuf:"bytes,4,opt,name=error,proto3,oneof"`
 }
 
+type MultiWriteResponse_Increment struct {
+	Increment *IncrementResponse `protobuf:"bytes,5,opt,name=increment,proto3,oneof"`
+}
+
+type MultiWriteResponse_UpdateSet struct {
+	UpdateSet *UpdateSetResponse `protobuf:"bytes,6,opt,name=update_set,json=updateSet,proto3,oneof"`
+}
+
 func (*MultiWriteResponse_Put) isMultiWriteResponse_Outcome() {}
 
 func (*MultiWriteResponse_Delete) isMultiWriteResponse_Outcome() {}
 
 func (*MultiWriteResponse_Error) isMultiWriteResponse_Outcome() {}
+
+func (*MultiWriteResponse_Increment) isMultiWriteResponse_Outcome() {}
+
+func (*MultiWriteResponse_UpdateSet) isMultiWriteResponse_Outcome() {}
 
 type ScanRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -994,7 +1282,7 @@ type ScanRequest struct {
 
 func (x *ScanRequest) Reset() {
 	*x = ScanRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[13]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1006,7 +1294,7 @@ func (x *ScanRequest) String() string {
 func (*ScanRequest) ProtoMessage() {}
 
 func (x *ScanRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[13]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1019,7 +1307,7 @@ func (x *ScanRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScanRequest.ProtoReflect.Descriptor instead.
 func (*ScanRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{13}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ScanRequest) GetBucket() string {
@@ -1102,7 +1390,7 @@ type ScanResponse struct {
 
 func (x *ScanResponse) Reset() {
 	*x = ScanResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[14]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1114,7 +1402,7 @@ func (x *ScanResponse) String() string {
 func (*ScanResponse) ProtoMessage() {}
 
 func (x *ScanResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[14]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1127,7 +1415,7 @@ func (x *ScanResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScanResponse.ProtoReflect.Descriptor instead.
 func (*ScanResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{14}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ScanResponse) GetEntries() []*ScanResponse_Entry {
@@ -1153,7 +1441,7 @@ type PipelineRequest struct {
 
 func (x *PipelineRequest) Reset() {
 	*x = PipelineRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[15]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1165,7 +1453,7 @@ func (x *PipelineRequest) String() string {
 func (*PipelineRequest) ProtoMessage() {}
 
 func (x *PipelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[15]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1178,7 +1466,7 @@ func (x *PipelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineRequest.ProtoReflect.Descriptor instead.
 func (*PipelineRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{15}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *PipelineRequest) GetOperations() []*PipelineRequest_Operation {
@@ -1200,7 +1488,7 @@ type PipelineResponse struct {
 
 func (x *PipelineResponse) Reset() {
 	*x = PipelineResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[16]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1212,7 +1500,7 @@ func (x *PipelineResponse) String() string {
 func (*PipelineResponse) ProtoMessage() {}
 
 func (x *PipelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[16]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1225,7 +1513,7 @@ func (x *PipelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineResponse.ProtoReflect.Descriptor instead.
 func (*PipelineResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{16}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *PipelineResponse) GetGreeting() *PipelineResponse_Greeting {
@@ -1262,6 +1550,8 @@ type MultiWriteRequest_Write struct {
 	//
 	//	*MultiWriteRequest_Write_Put
 	//	*MultiWriteRequest_Write_Delete
+	//	*MultiWriteRequest_Write_Increment
+	//	*MultiWriteRequest_Write_UpdateSet
 	Op            isMultiWriteRequest_Write_Op `protobuf_oneof:"op"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1269,7 +1559,7 @@ type MultiWriteRequest_Write struct {
 
 func (x *MultiWriteRequest_Write) Reset() {
 	*x = MultiWriteRequest_Write{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[17]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1281,7 +1571,7 @@ func (x *MultiWriteRequest_Write) String() string {
 func (*MultiWriteRequest_Write) ProtoMessage() {}
 
 func (x *MultiWriteRequest_Write) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[17]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1294,7 +1584,7 @@ func (x *MultiWriteRequest_Write) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MultiWriteRequest_Write.ProtoReflect.Descriptor instead.
 func (*MultiWriteRequest_Write) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{11, 0}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{15, 0}
 }
 
 func (x *MultiWriteRequest_Write) GetOp() isMultiWriteRequest_Write_Op {
@@ -1322,6 +1612,24 @@ func (x *MultiWriteRequest_Write) GetDelete() *DeleteRequest {
 	return nil
 }
 
+func (x *MultiWriteRequest_Write) GetIncrement() *IncrementRequest {
+	if x != nil {
+		if x, ok := x.Op.(*MultiWriteRequest_Write_Increment); ok {
+			return x.Increment
+		}
+	}
+	return nil
+}
+
+func (x *MultiWriteRequest_Write) GetUpdateSet() *UpdateSetRequest {
+	if x != nil {
+		if x, ok := x.Op.(*MultiWriteRequest_Write_UpdateSet); ok {
+			return x.UpdateSet
+		}
+	}
+	return nil
+}
+
 type isMultiWriteRequest_Write_Op interface {
 	isMultiWriteRequest_Write_Op()
 }
@@ -1334,9 +1642,21 @@ type MultiWriteRequest_Write_Delete struct {
 	Delete *DeleteRequest `protobuf:"bytes,2,opt,name=delete,proto3,oneof"`
 }
 
+type MultiWriteRequest_Write_Increment struct {
+	Increment *IncrementRequest `protobuf:"bytes,3,opt,name=increment,proto3,oneof"`
+}
+
+type MultiWriteRequest_Write_UpdateSet struct {
+	UpdateSet *UpdateSetRequest `protobuf:"bytes,4,opt,name=update_set,json=updateSet,proto3,oneof"`
+}
+
 func (*MultiWriteRequest_Write_Put) isMultiWriteRequest_Write_Op() {}
 
 func (*MultiWriteRequest_Write_Delete) isMultiWriteRequest_Write_Op() {}
+
+func (*MultiWriteRequest_Write_Increment) isMultiWriteRequest_Write_Op() {}
+
+func (*MultiWriteRequest_Write_UpdateSet) isMultiWriteRequest_Write_Op() {}
 
 type ScanResponse_Entry struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1351,7 +1671,7 @@ type ScanResponse_Entry struct {
 
 func (x *ScanResponse_Entry) Reset() {
 	*x = ScanResponse_Entry{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[18]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1363,7 +1683,7 @@ func (x *ScanResponse_Entry) String() string {
 func (*ScanResponse_Entry) ProtoMessage() {}
 
 func (x *ScanResponse_Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[18]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1376,7 +1696,7 @@ func (x *ScanResponse_Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ScanResponse_Entry.ProtoReflect.Descriptor instead.
 func (*ScanResponse_Entry) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{14, 0}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{18, 0}
 }
 
 func (x *ScanResponse_Entry) GetBucket() string {
@@ -1423,6 +1743,8 @@ type PipelineRequest_Operation struct {
 	//	*PipelineRequest_Operation_Get
 	//	*PipelineRequest_Operation_Put
 	//	*PipelineRequest_Operation_Delete
+	//	*PipelineRequest_Operation_Increment
+	//	*PipelineRequest_Operation_UpdateSet
 	Op            isPipelineRequest_Operation_Op `protobuf_oneof:"op"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1430,7 +1752,7 @@ type PipelineRequest_Operation struct {
 
 func (x *PipelineRequest_Operation) Reset() {
 	*x = PipelineRequest_Operation{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[19]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1442,7 +1764,7 @@ func (x *PipelineRequest_Operation) String() string {
 func (*PipelineRequest_Operation) ProtoMessage() {}
 
 func (x *PipelineRequest_Operation) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[19]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1455,7 +1777,7 @@ func (x *PipelineRequest_Operation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineRequest_Operation.ProtoReflect.Descriptor instead.
 func (*PipelineRequest_Operation) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{15, 0}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{19, 0}
 }
 
 func (x *PipelineRequest_Operation) GetId() uint64 {
@@ -1506,6 +1828,24 @@ func (x *PipelineRequest_Operation) GetDelete() *DeleteRequest {
 	return nil
 }
 
+func (x *PipelineRequest_Operation) GetIncrement() *IncrementRequest {
+	if x != nil {
+		if x, ok := x.Op.(*PipelineRequest_Operation_Increment); ok {
+			return x.Increment
+		}
+	}
+	return nil
+}
+
+func (x *PipelineRequest_Operation) GetUpdateSet() *UpdateSetRequest {
+	if x != nil {
+		if x, ok := x.Op.(*PipelineRequest_Operation_UpdateSet); ok {
+			return x.UpdateSet
+		}
+	}
+	return nil
+}
+
 type isPipelineRequest_Operation_Op interface {
 	isPipelineRequest_Operation_Op()
 }
@@ -1522,11 +1862,23 @@ type PipelineRequest_Operation_Delete struct {
 	Delete *DeleteRequest `protobuf:"bytes,5,opt,name=delete,proto3,oneof"`
 }
 
+type PipelineRequest_Operation_Increment struct {
+	Increment *IncrementRequest `protobuf:"bytes,6,opt,name=increment,proto3,oneof"`
+}
+
+type PipelineRequest_Operation_UpdateSet struct {
+	UpdateSet *UpdateSetRequest `protobuf:"bytes,7,opt,name=update_set,json=updateSet,proto3,oneof"`
+}
+
 func (*PipelineRequest_Operation_Get) isPipelineRequest_Operation_Op() {}
 
 func (*PipelineRequest_Operation_Put) isPipelineRequest_Operation_Op() {}
 
 func (*PipelineRequest_Operation_Delete) isPipelineRequest_Operation_Op() {}
+
+func (*PipelineRequest_Operation_Increment) isPipelineRequest_Operation_Op() {}
+
+func (*PipelineRequest_Operation_UpdateSet) isPipelineRequest_Operation_Op() {}
 
 type PipelineResponse_Greeting struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1542,7 +1894,7 @@ type PipelineResponse_Greeting struct {
 
 func (x *PipelineResponse_Greeting) Reset() {
 	*x = PipelineResponse_Greeting{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[20]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1554,7 +1906,7 @@ func (x *PipelineResponse_Greeting) String() string {
 func (*PipelineResponse_Greeting) ProtoMessage() {}
 
 func (x *PipelineResponse_Greeting) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[20]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1567,7 +1919,7 @@ func (x *PipelineResponse_Greeting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineResponse_Greeting.ProtoReflect.Descriptor instead.
 func (*PipelineResponse_Greeting) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{16, 0}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{20, 0}
 }
 
 func (x *PipelineResponse_Greeting) GetNode() string {
@@ -1621,6 +1973,8 @@ type PipelineResponse_Outcome struct {
 	//	*PipelineResponse_Outcome_Put
 	//	*PipelineResponse_Outcome_Delete
 	//	*PipelineResponse_Outcome_Error
+	//	*PipelineResponse_Outcome_Increment
+	//	*PipelineResponse_Outcome_UpdateSet
 	Outcome       isPipelineResponse_Outcome_Outcome `protobuf_oneof:"outcome"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1628,7 +1982,7 @@ type PipelineResponse_Outcome struct {
 
 func (x *PipelineResponse_Outcome) Reset() {
 	*x = PipelineResponse_Outcome{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[21]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1640,7 +1994,7 @@ func (x *PipelineResponse_Outcome) String() string {
 func (*PipelineResponse_Outcome) ProtoMessage() {}
 
 func (x *PipelineResponse_Outcome) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[21]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1653,7 +2007,7 @@ func (x *PipelineResponse_Outcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineResponse_Outcome.ProtoReflect.Descriptor instead.
 func (*PipelineResponse_Outcome) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{16, 1}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{20, 1}
 }
 
 func (x *PipelineResponse_Outcome) GetId() uint64 {
@@ -1706,6 +2060,24 @@ func (x *PipelineResponse_Outcome) GetError() *status.Status {
 	return nil
 }
 
+func (x *PipelineResponse_Outcome) GetIncrement() *IncrementResponse {
+	if x != nil {
+		if x, ok := x.Outcome.(*PipelineResponse_Outcome_Increment); ok {
+			return x.Increment
+		}
+	}
+	return nil
+}
+
+func (x *PipelineResponse_Outcome) GetUpdateSet() *UpdateSetResponse {
+	if x != nil {
+		if x, ok := x.Outcome.(*PipelineResponse_Outcome_UpdateSet); ok {
+			return x.UpdateSet
+		}
+	}
+	return nil
+}
+
 type isPipelineResponse_Outcome_Outcome interface {
 	isPipelineResponse_Outcome_Outcome()
 }
@@ -1726,6 +2098,14 @@ type PipelineResponse_Outcome_Error struct {
 	Error *status.Status `protobuf:"bytes,5,opt,name=error,proto3,oneof"`
 }
 
+type PipelineResponse_Outcome_Increment struct {
+	Increment *IncrementResponse `protobuf:"bytes,6,opt,name=increment,proto3,oneof"`
+}
+
+type PipelineResponse_Outcome_UpdateSet struct {
+	UpdateSet *UpdateSetResponse `protobuf:"bytes,7,opt,name=update_set,json=updateSet,proto3,oneof"`
+}
+
 func (*PipelineResponse_Outcome_Get) isPipelineResponse_Outcome_Outcome() {}
 
 func (*PipelineResponse_Outcome_Put) isPipelineResponse_Outcome_Outcome() {}
@@ -1733,6 +2113,10 @@ func (*PipelineResponse_Outcome_Put) isPipelineResponse_Outcome_Outcome() {}
 func (*PipelineResponse_Outcome_Delete) isPipelineResponse_Outcome_Outcome() {}
 
 func (*PipelineResponse_Outcome_Error) isPipelineResponse_Outcome_Outcome() {}
+
+func (*PipelineResponse_Outcome_Increment) isPipelineResponse_Outcome_Outcome() {}
+
+func (*PipelineResponse_Outcome_UpdateSet) isPipelineResponse_Outcome_Outcome() {}
 
 var File_quorate_sdkgo_v1_kv_service_proto protoreflect.FileDescriptor
 
@@ -1787,11 +2171,12 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12\x14\n" +
 	"\x05value\x18\x03 \x01(\fR\x05value\x12\x18\n" +
 	"\acontext\x18\x04 \x01(\fR\acontext\x128\n" +
-	"\aoptions\x18\x05 \x01(\v2\x1e.quorate.sdkgo.v1.WriteOptionsR\aoptions\"\x90\x01\n" +
+	"\aoptions\x18\x05 \x01(\v2\x1e.quorate.sdkgo.v1.WriteOptionsR\aoptions\"\xaa\x01\n" +
 	"\vPutResponse\x12\x18\n" +
 	"\acontext\x18\x01 \x01(\fR\acontext\x125\n" +
 	"\bsiblings\x18\x02 \x03(\v2\x19.quorate.sdkgo.v1.SiblingR\bsiblings\x120\n" +
-	"\x06report\x18\x03 \x01(\v2\x18.quorate.sdkgo.v1.ReportR\x06report\"\x8d\x01\n" +
+	"\x06report\x18\x03 \x01(\v2\x18.quorate.sdkgo.v1.ReportR\x06report\x12\x18\n" +
+	"\aversion\x18\x04 \x01(\x04R\aversion\"\x8d\x01\n" +
 	"\rDeleteRequest\x12\x16\n" +
 	"\x06bucket\x18\x01 \x01(\tR\x06bucket\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x12\x18\n" +
@@ -1800,7 +2185,25 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x0eDeleteResponse\x12\x18\n" +
 	"\acontext\x18\x01 \x01(\fR\acontext\x125\n" +
 	"\bsiblings\x18\x02 \x03(\v2\x19.quorate.sdkgo.v1.SiblingR\bsiblings\x120\n" +
-	"\x06report\x18\x03 \x01(\v2\x18.quorate.sdkgo.v1.ReportR\x06report\"v\n" +
+	"\x06report\x18\x03 \x01(\v2\x18.quorate.sdkgo.v1.ReportR\x06report\"\x8e\x01\n" +
+	"\x10IncrementRequest\x12\x16\n" +
+	"\x06bucket\x18\x01 \x01(\tR\x06bucket\x12\x10\n" +
+	"\x03key\x18\x02 \x01(\fR\x03key\x12\x16\n" +
+	"\x06amount\x18\x03 \x01(\x12R\x06amount\x128\n" +
+	"\aoptions\x18\x04 \x01(\v2\x1e.quorate.sdkgo.v1.WriteOptionsR\aoptions\"\x84\x01\n" +
+	"\x11IncrementResponse\x12\x19\n" +
+	"\x05value\x18\x01 \x01(\x12H\x00R\x05value\x88\x01\x01\x12\x18\n" +
+	"\aversion\x18\x02 \x01(\x04R\aversion\x120\n" +
+	"\x06report\x18\x03 \x01(\v2\x18.quorate.sdkgo.v1.ReportR\x06reportB\b\n" +
+	"\x06_value\"\xa0\x01\n" +
+	"\x10UpdateSetRequest\x12\x16\n" +
+	"\x06bucket\x18\x01 \x01(\tR\x06bucket\x12\x10\n" +
+	"\x03key\x18\x02 \x01(\fR\x03key\x12\x10\n" +
+	"\x03add\x18\x03 \x03(\fR\x03add\x12\x16\n" +
+	"\x06remove\x18\x04 \x03(\fR\x06remove\x128\n" +
+	"\aoptions\x18\x05 \x01(\v2\x1e.quorate.sdkgo.v1.WriteOptionsR\aoptions\"E\n" +
+	"\x11UpdateSetResponse\x120\n" +
+	"\x06report\x18\x01 \x01(\v2\x18.quorate.sdkgo.v1.ReportR\x06report\"v\n" +
 	"\x0fMultiGetRequest\x12\x16\n" +
 	"\x06bucket\x18\x01 \x01(\tR\x06bucket\x12\x12\n" +
 	"\x04keys\x18\x02 \x03(\fR\x04keys\x127\n" +
@@ -1809,18 +2212,24 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x05index\x18\x01 \x01(\rR\x05index\x12;\n" +
 	"\bresponse\x18\x02 \x01(\v2\x1d.quorate.sdkgo.v1.GetResponseH\x00R\bresponse\x12*\n" +
 	"\x05error\x18\x03 \x01(\v2\x12.google.rpc.StatusH\x00R\x05errorB\t\n" +
-	"\aoutcome\"\xd2\x01\n" +
+	"\aoutcome\"\xdc\x02\n" +
 	"\x11MultiWriteRequest\x12A\n" +
-	"\x06writes\x18\x01 \x03(\v2).quorate.sdkgo.v1.MultiWriteRequest.WriteR\x06writes\x1az\n" +
+	"\x06writes\x18\x01 \x03(\v2).quorate.sdkgo.v1.MultiWriteRequest.WriteR\x06writes\x1a\x83\x02\n" +
 	"\x05Write\x120\n" +
 	"\x03put\x18\x01 \x01(\v2\x1c.quorate.sdkgo.v1.PutRequestH\x00R\x03put\x129\n" +
-	"\x06delete\x18\x02 \x01(\v2\x1f.quorate.sdkgo.v1.DeleteRequestH\x00R\x06deleteB\x04\n" +
-	"\x02op\"\xd0\x01\n" +
+	"\x06delete\x18\x02 \x01(\v2\x1f.quorate.sdkgo.v1.DeleteRequestH\x00R\x06delete\x12B\n" +
+	"\tincrement\x18\x03 \x01(\v2\".quorate.sdkgo.v1.IncrementRequestH\x00R\tincrement\x12C\n" +
+	"\n" +
+	"update_set\x18\x04 \x01(\v2\".quorate.sdkgo.v1.UpdateSetRequestH\x00R\tupdateSetB\x04\n" +
+	"\x02op\"\xdb\x02\n" +
 	"\x12MultiWriteResponse\x12\x14\n" +
 	"\x05index\x18\x01 \x01(\rR\x05index\x121\n" +
 	"\x03put\x18\x02 \x01(\v2\x1d.quorate.sdkgo.v1.PutResponseH\x00R\x03put\x12:\n" +
 	"\x06delete\x18\x03 \x01(\v2 .quorate.sdkgo.v1.DeleteResponseH\x00R\x06delete\x12*\n" +
-	"\x05error\x18\x04 \x01(\v2\x12.google.rpc.StatusH\x00R\x05errorB\t\n" +
+	"\x05error\x18\x04 \x01(\v2\x12.google.rpc.StatusH\x00R\x05error\x12C\n" +
+	"\tincrement\x18\x05 \x01(\v2#.quorate.sdkgo.v1.IncrementResponseH\x00R\tincrement\x12D\n" +
+	"\n" +
+	"update_set\x18\x06 \x01(\v2#.quorate.sdkgo.v1.UpdateSetResponseH\x00R\tupdateSetB\t\n" +
 	"\aoutcome\"\xcd\x02\n" +
 	"\vScanRequest\x12\x16\n" +
 	"\x06bucket\x18\x01 \x01(\tR\x06bucket\x12\x1f\n" +
@@ -1846,18 +2255,21 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x125\n" +
 	"\bsiblings\x18\x03 \x03(\v2\x19.quorate.sdkgo.v1.SiblingR\bsiblings\x12\x18\n" +
 	"\acontext\x18\x04 \x01(\fR\acontext\x12\x18\n" +
-	"\apartial\x18\x05 \x01(\bR\apartial\"\xd6\x02\n" +
+	"\apartial\x18\x05 \x01(\bR\apartial\"\xdf\x03\n" +
 	"\x0fPipelineRequest\x12K\n" +
 	"\n" +
 	"operations\x18\x01 \x03(\v2+.quorate.sdkgo.v1.PipelineRequest.OperationR\n" +
-	"operations\x1a\xf5\x01\n" +
+	"operations\x1a\xfe\x02\n" +
 	"\tOperation\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x123\n" +
 	"\atimeout\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\atimeout\x120\n" +
 	"\x03get\x18\x03 \x01(\v2\x1c.quorate.sdkgo.v1.GetRequestH\x00R\x03get\x120\n" +
 	"\x03put\x18\x04 \x01(\v2\x1c.quorate.sdkgo.v1.PutRequestH\x00R\x03put\x129\n" +
-	"\x06delete\x18\x05 \x01(\v2\x1f.quorate.sdkgo.v1.DeleteRequestH\x00R\x06deleteB\x04\n" +
-	"\x02op\"\xd6\x04\n" +
+	"\x06delete\x18\x05 \x01(\v2\x1f.quorate.sdkgo.v1.DeleteRequestH\x00R\x06delete\x12B\n" +
+	"\tincrement\x18\x06 \x01(\v2\".quorate.sdkgo.v1.IncrementRequestH\x00R\tincrement\x12C\n" +
+	"\n" +
+	"update_set\x18\a \x01(\v2\".quorate.sdkgo.v1.UpdateSetRequestH\x00R\tupdateSetB\x04\n" +
+	"\x02op\"\xe1\x05\n" +
 	"\x10PipelineResponse\x12G\n" +
 	"\bgreeting\x18\x01 \x01(\v2+.quorate.sdkgo.v1.PipelineResponse.GreetingR\bgreeting\x12F\n" +
 	"\boutcomes\x18\x02 \x03(\v2*.quorate.sdkgo.v1.PipelineResponse.OutcomeR\boutcomes\x12\x12\n" +
@@ -1870,18 +2282,23 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"cluster_id\x18\x03 \x01(\tR\tclusterId\x12\x14\n" +
 	"\x05epoch\x18\x04 \x01(\x04R\x05epoch\x12\x14\n" +
 	"\x05loops\x18\x05 \x01(\rR\x05loops\x12\x12\n" +
-	"\x04loop\x18\x06 \x01(\rR\x04loop\x1a\xf2\x01\n" +
+	"\x04loop\x18\x06 \x01(\rR\x04loop\x1a\xfd\x02\n" +
 	"\aOutcome\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x121\n" +
 	"\x03get\x18\x02 \x01(\v2\x1d.quorate.sdkgo.v1.GetResponseH\x00R\x03get\x121\n" +
 	"\x03put\x18\x03 \x01(\v2\x1d.quorate.sdkgo.v1.PutResponseH\x00R\x03put\x12:\n" +
 	"\x06delete\x18\x04 \x01(\v2 .quorate.sdkgo.v1.DeleteResponseH\x00R\x06delete\x12*\n" +
-	"\x05error\x18\x05 \x01(\v2\x12.google.rpc.StatusH\x00R\x05errorB\t\n" +
-	"\aoutcome2\xae\x04\n" +
+	"\x05error\x18\x05 \x01(\v2\x12.google.rpc.StatusH\x00R\x05error\x12C\n" +
+	"\tincrement\x18\x06 \x01(\v2#.quorate.sdkgo.v1.IncrementResponseH\x00R\tincrement\x12D\n" +
+	"\n" +
+	"update_set\x18\a \x01(\v2#.quorate.sdkgo.v1.UpdateSetResponseH\x00R\tupdateSetB\t\n" +
+	"\aoutcome2\xda\x05\n" +
 	"\tKvService\x12B\n" +
 	"\x03Get\x12\x1c.quorate.sdkgo.v1.GetRequest\x1a\x1d.quorate.sdkgo.v1.GetResponse\x12B\n" +
 	"\x03Put\x12\x1c.quorate.sdkgo.v1.PutRequest\x1a\x1d.quorate.sdkgo.v1.PutResponse\x12K\n" +
-	"\x06Delete\x12\x1f.quorate.sdkgo.v1.DeleteRequest\x1a .quorate.sdkgo.v1.DeleteResponse\x12S\n" +
+	"\x06Delete\x12\x1f.quorate.sdkgo.v1.DeleteRequest\x1a .quorate.sdkgo.v1.DeleteResponse\x12T\n" +
+	"\tIncrement\x12\".quorate.sdkgo.v1.IncrementRequest\x1a#.quorate.sdkgo.v1.IncrementResponse\x12T\n" +
+	"\tUpdateSet\x12\".quorate.sdkgo.v1.UpdateSetRequest\x1a#.quorate.sdkgo.v1.UpdateSetResponse\x12S\n" +
 	"\bMultiGet\x12!.quorate.sdkgo.v1.MultiGetRequest\x1a\".quorate.sdkgo.v1.MultiGetResponse0\x01\x12Y\n" +
 	"\n" +
 	"MultiWrite\x12#.quorate.sdkgo.v1.MultiWriteRequest\x1a$.quorate.sdkgo.v1.MultiWriteResponse0\x01\x12U\n" +
@@ -1901,7 +2318,7 @@ func file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP() []byte {
 	return file_quorate_sdkgo_v1_kv_service_proto_rawDescData
 }
 
-var file_quorate_sdkgo_v1_kv_service_proto_msgTypes = make([]protoimpl.MessageInfo, 22)
+var file_quorate_sdkgo_v1_kv_service_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
 var file_quorate_sdkgo_v1_kv_service_proto_goTypes = []any{
 	(*ReadOptions)(nil),               // 0: quorate.sdkgo.v1.ReadOptions
 	(*WriteOptions)(nil),              // 1: quorate.sdkgo.v1.WriteOptions
@@ -1912,87 +2329,107 @@ var file_quorate_sdkgo_v1_kv_service_proto_goTypes = []any{
 	(*PutResponse)(nil),               // 6: quorate.sdkgo.v1.PutResponse
 	(*DeleteRequest)(nil),             // 7: quorate.sdkgo.v1.DeleteRequest
 	(*DeleteResponse)(nil),            // 8: quorate.sdkgo.v1.DeleteResponse
-	(*MultiGetRequest)(nil),           // 9: quorate.sdkgo.v1.MultiGetRequest
-	(*MultiGetResponse)(nil),          // 10: quorate.sdkgo.v1.MultiGetResponse
-	(*MultiWriteRequest)(nil),         // 11: quorate.sdkgo.v1.MultiWriteRequest
-	(*MultiWriteResponse)(nil),        // 12: quorate.sdkgo.v1.MultiWriteResponse
-	(*ScanRequest)(nil),               // 13: quorate.sdkgo.v1.ScanRequest
-	(*ScanResponse)(nil),              // 14: quorate.sdkgo.v1.ScanResponse
-	(*PipelineRequest)(nil),           // 15: quorate.sdkgo.v1.PipelineRequest
-	(*PipelineResponse)(nil),          // 16: quorate.sdkgo.v1.PipelineResponse
-	(*MultiWriteRequest_Write)(nil),   // 17: quorate.sdkgo.v1.MultiWriteRequest.Write
-	(*ScanResponse_Entry)(nil),        // 18: quorate.sdkgo.v1.ScanResponse.Entry
-	(*PipelineRequest_Operation)(nil), // 19: quorate.sdkgo.v1.PipelineRequest.Operation
-	(*PipelineResponse_Greeting)(nil), // 20: quorate.sdkgo.v1.PipelineResponse.Greeting
-	(*PipelineResponse_Outcome)(nil),  // 21: quorate.sdkgo.v1.PipelineResponse.Outcome
-	(Consistency)(0),                  // 22: quorate.sdkgo.v1.Consistency
-	(Mode)(0),                         // 23: quorate.sdkgo.v1.Mode
-	(*durationpb.Duration)(nil),       // 24: google.protobuf.Duration
-	(*timestamppb.Timestamp)(nil),     // 25: google.protobuf.Timestamp
-	(*Sibling)(nil),                   // 26: quorate.sdkgo.v1.Sibling
-	(*Report)(nil),                    // 27: quorate.sdkgo.v1.Report
-	(*status.Status)(nil),             // 28: google.rpc.Status
+	(*IncrementRequest)(nil),          // 9: quorate.sdkgo.v1.IncrementRequest
+	(*IncrementResponse)(nil),         // 10: quorate.sdkgo.v1.IncrementResponse
+	(*UpdateSetRequest)(nil),          // 11: quorate.sdkgo.v1.UpdateSetRequest
+	(*UpdateSetResponse)(nil),         // 12: quorate.sdkgo.v1.UpdateSetResponse
+	(*MultiGetRequest)(nil),           // 13: quorate.sdkgo.v1.MultiGetRequest
+	(*MultiGetResponse)(nil),          // 14: quorate.sdkgo.v1.MultiGetResponse
+	(*MultiWriteRequest)(nil),         // 15: quorate.sdkgo.v1.MultiWriteRequest
+	(*MultiWriteResponse)(nil),        // 16: quorate.sdkgo.v1.MultiWriteResponse
+	(*ScanRequest)(nil),               // 17: quorate.sdkgo.v1.ScanRequest
+	(*ScanResponse)(nil),              // 18: quorate.sdkgo.v1.ScanResponse
+	(*PipelineRequest)(nil),           // 19: quorate.sdkgo.v1.PipelineRequest
+	(*PipelineResponse)(nil),          // 20: quorate.sdkgo.v1.PipelineResponse
+	(*MultiWriteRequest_Write)(nil),   // 21: quorate.sdkgo.v1.MultiWriteRequest.Write
+	(*ScanResponse_Entry)(nil),        // 22: quorate.sdkgo.v1.ScanResponse.Entry
+	(*PipelineRequest_Operation)(nil), // 23: quorate.sdkgo.v1.PipelineRequest.Operation
+	(*PipelineResponse_Greeting)(nil), // 24: quorate.sdkgo.v1.PipelineResponse.Greeting
+	(*PipelineResponse_Outcome)(nil),  // 25: quorate.sdkgo.v1.PipelineResponse.Outcome
+	(Consistency)(0),                  // 26: quorate.sdkgo.v1.Consistency
+	(Mode)(0),                         // 27: quorate.sdkgo.v1.Mode
+	(*durationpb.Duration)(nil),       // 28: google.protobuf.Duration
+	(*timestamppb.Timestamp)(nil),     // 29: google.protobuf.Timestamp
+	(*Sibling)(nil),                   // 30: quorate.sdkgo.v1.Sibling
+	(*Report)(nil),                    // 31: quorate.sdkgo.v1.Report
+	(*status.Status)(nil),             // 32: google.rpc.Status
 }
 var file_quorate_sdkgo_v1_kv_service_proto_depIdxs = []int32{
-	22, // 0: quorate.sdkgo.v1.ReadOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
-	23, // 1: quorate.sdkgo.v1.ReadOptions.mode:type_name -> quorate.sdkgo.v1.Mode
-	22, // 2: quorate.sdkgo.v1.WriteOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
-	23, // 3: quorate.sdkgo.v1.WriteOptions.mode:type_name -> quorate.sdkgo.v1.Mode
-	24, // 4: quorate.sdkgo.v1.WriteOptions.expire_after:type_name -> google.protobuf.Duration
+	26, // 0: quorate.sdkgo.v1.ReadOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
+	27, // 1: quorate.sdkgo.v1.ReadOptions.mode:type_name -> quorate.sdkgo.v1.Mode
+	26, // 2: quorate.sdkgo.v1.WriteOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
+	27, // 3: quorate.sdkgo.v1.WriteOptions.mode:type_name -> quorate.sdkgo.v1.Mode
+	28, // 4: quorate.sdkgo.v1.WriteOptions.expire_after:type_name -> google.protobuf.Duration
 	2,  // 5: quorate.sdkgo.v1.WriteOptions.kept_expiry:type_name -> quorate.sdkgo.v1.KeptExpiry
-	25, // 6: quorate.sdkgo.v1.KeptExpiry.expire_time:type_name -> google.protobuf.Timestamp
+	29, // 6: quorate.sdkgo.v1.KeptExpiry.expire_time:type_name -> google.protobuf.Timestamp
 	0,  // 7: quorate.sdkgo.v1.GetRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	24, // 8: quorate.sdkgo.v1.GetRequest.touch:type_name -> google.protobuf.Duration
-	26, // 9: quorate.sdkgo.v1.GetResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	27, // 10: quorate.sdkgo.v1.GetResponse.report:type_name -> quorate.sdkgo.v1.Report
+	28, // 8: quorate.sdkgo.v1.GetRequest.touch:type_name -> google.protobuf.Duration
+	30, // 9: quorate.sdkgo.v1.GetResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	31, // 10: quorate.sdkgo.v1.GetResponse.report:type_name -> quorate.sdkgo.v1.Report
 	1,  // 11: quorate.sdkgo.v1.PutRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	26, // 12: quorate.sdkgo.v1.PutResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	27, // 13: quorate.sdkgo.v1.PutResponse.report:type_name -> quorate.sdkgo.v1.Report
+	30, // 12: quorate.sdkgo.v1.PutResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	31, // 13: quorate.sdkgo.v1.PutResponse.report:type_name -> quorate.sdkgo.v1.Report
 	1,  // 14: quorate.sdkgo.v1.DeleteRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	26, // 15: quorate.sdkgo.v1.DeleteResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	27, // 16: quorate.sdkgo.v1.DeleteResponse.report:type_name -> quorate.sdkgo.v1.Report
-	0,  // 17: quorate.sdkgo.v1.MultiGetRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	4,  // 18: quorate.sdkgo.v1.MultiGetResponse.response:type_name -> quorate.sdkgo.v1.GetResponse
-	28, // 19: quorate.sdkgo.v1.MultiGetResponse.error:type_name -> google.rpc.Status
-	17, // 20: quorate.sdkgo.v1.MultiWriteRequest.writes:type_name -> quorate.sdkgo.v1.MultiWriteRequest.Write
-	6,  // 21: quorate.sdkgo.v1.MultiWriteResponse.put:type_name -> quorate.sdkgo.v1.PutResponse
-	8,  // 22: quorate.sdkgo.v1.MultiWriteResponse.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
-	28, // 23: quorate.sdkgo.v1.MultiWriteResponse.error:type_name -> google.rpc.Status
-	0,  // 24: quorate.sdkgo.v1.ScanRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	18, // 25: quorate.sdkgo.v1.ScanResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
-	19, // 26: quorate.sdkgo.v1.PipelineRequest.operations:type_name -> quorate.sdkgo.v1.PipelineRequest.Operation
-	20, // 27: quorate.sdkgo.v1.PipelineResponse.greeting:type_name -> quorate.sdkgo.v1.PipelineResponse.Greeting
-	21, // 28: quorate.sdkgo.v1.PipelineResponse.outcomes:type_name -> quorate.sdkgo.v1.PipelineResponse.Outcome
-	5,  // 29: quorate.sdkgo.v1.MultiWriteRequest.Write.put:type_name -> quorate.sdkgo.v1.PutRequest
-	7,  // 30: quorate.sdkgo.v1.MultiWriteRequest.Write.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
-	26, // 31: quorate.sdkgo.v1.ScanResponse.Entry.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	24, // 32: quorate.sdkgo.v1.PipelineRequest.Operation.timeout:type_name -> google.protobuf.Duration
-	3,  // 33: quorate.sdkgo.v1.PipelineRequest.Operation.get:type_name -> quorate.sdkgo.v1.GetRequest
-	5,  // 34: quorate.sdkgo.v1.PipelineRequest.Operation.put:type_name -> quorate.sdkgo.v1.PutRequest
-	7,  // 35: quorate.sdkgo.v1.PipelineRequest.Operation.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
-	4,  // 36: quorate.sdkgo.v1.PipelineResponse.Outcome.get:type_name -> quorate.sdkgo.v1.GetResponse
-	6,  // 37: quorate.sdkgo.v1.PipelineResponse.Outcome.put:type_name -> quorate.sdkgo.v1.PutResponse
-	8,  // 38: quorate.sdkgo.v1.PipelineResponse.Outcome.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
-	28, // 39: quorate.sdkgo.v1.PipelineResponse.Outcome.error:type_name -> google.rpc.Status
-	3,  // 40: quorate.sdkgo.v1.KvService.Get:input_type -> quorate.sdkgo.v1.GetRequest
-	5,  // 41: quorate.sdkgo.v1.KvService.Put:input_type -> quorate.sdkgo.v1.PutRequest
-	7,  // 42: quorate.sdkgo.v1.KvService.Delete:input_type -> quorate.sdkgo.v1.DeleteRequest
-	9,  // 43: quorate.sdkgo.v1.KvService.MultiGet:input_type -> quorate.sdkgo.v1.MultiGetRequest
-	11, // 44: quorate.sdkgo.v1.KvService.MultiWrite:input_type -> quorate.sdkgo.v1.MultiWriteRequest
-	15, // 45: quorate.sdkgo.v1.KvService.Pipeline:input_type -> quorate.sdkgo.v1.PipelineRequest
-	13, // 46: quorate.sdkgo.v1.KvService.Scan:input_type -> quorate.sdkgo.v1.ScanRequest
-	4,  // 47: quorate.sdkgo.v1.KvService.Get:output_type -> quorate.sdkgo.v1.GetResponse
-	6,  // 48: quorate.sdkgo.v1.KvService.Put:output_type -> quorate.sdkgo.v1.PutResponse
-	8,  // 49: quorate.sdkgo.v1.KvService.Delete:output_type -> quorate.sdkgo.v1.DeleteResponse
-	10, // 50: quorate.sdkgo.v1.KvService.MultiGet:output_type -> quorate.sdkgo.v1.MultiGetResponse
-	12, // 51: quorate.sdkgo.v1.KvService.MultiWrite:output_type -> quorate.sdkgo.v1.MultiWriteResponse
-	16, // 52: quorate.sdkgo.v1.KvService.Pipeline:output_type -> quorate.sdkgo.v1.PipelineResponse
-	14, // 53: quorate.sdkgo.v1.KvService.Scan:output_type -> quorate.sdkgo.v1.ScanResponse
-	47, // [47:54] is the sub-list for method output_type
-	40, // [40:47] is the sub-list for method input_type
-	40, // [40:40] is the sub-list for extension type_name
-	40, // [40:40] is the sub-list for extension extendee
-	0,  // [0:40] is the sub-list for field type_name
+	30, // 15: quorate.sdkgo.v1.DeleteResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	31, // 16: quorate.sdkgo.v1.DeleteResponse.report:type_name -> quorate.sdkgo.v1.Report
+	1,  // 17: quorate.sdkgo.v1.IncrementRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
+	31, // 18: quorate.sdkgo.v1.IncrementResponse.report:type_name -> quorate.sdkgo.v1.Report
+	1,  // 19: quorate.sdkgo.v1.UpdateSetRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
+	31, // 20: quorate.sdkgo.v1.UpdateSetResponse.report:type_name -> quorate.sdkgo.v1.Report
+	0,  // 21: quorate.sdkgo.v1.MultiGetRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
+	4,  // 22: quorate.sdkgo.v1.MultiGetResponse.response:type_name -> quorate.sdkgo.v1.GetResponse
+	32, // 23: quorate.sdkgo.v1.MultiGetResponse.error:type_name -> google.rpc.Status
+	21, // 24: quorate.sdkgo.v1.MultiWriteRequest.writes:type_name -> quorate.sdkgo.v1.MultiWriteRequest.Write
+	6,  // 25: quorate.sdkgo.v1.MultiWriteResponse.put:type_name -> quorate.sdkgo.v1.PutResponse
+	8,  // 26: quorate.sdkgo.v1.MultiWriteResponse.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
+	32, // 27: quorate.sdkgo.v1.MultiWriteResponse.error:type_name -> google.rpc.Status
+	10, // 28: quorate.sdkgo.v1.MultiWriteResponse.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
+	12, // 29: quorate.sdkgo.v1.MultiWriteResponse.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
+	0,  // 30: quorate.sdkgo.v1.ScanRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
+	22, // 31: quorate.sdkgo.v1.ScanResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	23, // 32: quorate.sdkgo.v1.PipelineRequest.operations:type_name -> quorate.sdkgo.v1.PipelineRequest.Operation
+	24, // 33: quorate.sdkgo.v1.PipelineResponse.greeting:type_name -> quorate.sdkgo.v1.PipelineResponse.Greeting
+	25, // 34: quorate.sdkgo.v1.PipelineResponse.outcomes:type_name -> quorate.sdkgo.v1.PipelineResponse.Outcome
+	5,  // 35: quorate.sdkgo.v1.MultiWriteRequest.Write.put:type_name -> quorate.sdkgo.v1.PutRequest
+	7,  // 36: quorate.sdkgo.v1.MultiWriteRequest.Write.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
+	9,  // 37: quorate.sdkgo.v1.MultiWriteRequest.Write.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
+	11, // 38: quorate.sdkgo.v1.MultiWriteRequest.Write.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
+	30, // 39: quorate.sdkgo.v1.ScanResponse.Entry.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	28, // 40: quorate.sdkgo.v1.PipelineRequest.Operation.timeout:type_name -> google.protobuf.Duration
+	3,  // 41: quorate.sdkgo.v1.PipelineRequest.Operation.get:type_name -> quorate.sdkgo.v1.GetRequest
+	5,  // 42: quorate.sdkgo.v1.PipelineRequest.Operation.put:type_name -> quorate.sdkgo.v1.PutRequest
+	7,  // 43: quorate.sdkgo.v1.PipelineRequest.Operation.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
+	9,  // 44: quorate.sdkgo.v1.PipelineRequest.Operation.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
+	11, // 45: quorate.sdkgo.v1.PipelineRequest.Operation.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
+	4,  // 46: quorate.sdkgo.v1.PipelineResponse.Outcome.get:type_name -> quorate.sdkgo.v1.GetResponse
+	6,  // 47: quorate.sdkgo.v1.PipelineResponse.Outcome.put:type_name -> quorate.sdkgo.v1.PutResponse
+	8,  // 48: quorate.sdkgo.v1.PipelineResponse.Outcome.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
+	32, // 49: quorate.sdkgo.v1.PipelineResponse.Outcome.error:type_name -> google.rpc.Status
+	10, // 50: quorate.sdkgo.v1.PipelineResponse.Outcome.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
+	12, // 51: quorate.sdkgo.v1.PipelineResponse.Outcome.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
+	3,  // 52: quorate.sdkgo.v1.KvService.Get:input_type -> quorate.sdkgo.v1.GetRequest
+	5,  // 53: quorate.sdkgo.v1.KvService.Put:input_type -> quorate.sdkgo.v1.PutRequest
+	7,  // 54: quorate.sdkgo.v1.KvService.Delete:input_type -> quorate.sdkgo.v1.DeleteRequest
+	9,  // 55: quorate.sdkgo.v1.KvService.Increment:input_type -> quorate.sdkgo.v1.IncrementRequest
+	11, // 56: quorate.sdkgo.v1.KvService.UpdateSet:input_type -> quorate.sdkgo.v1.UpdateSetRequest
+	13, // 57: quorate.sdkgo.v1.KvService.MultiGet:input_type -> quorate.sdkgo.v1.MultiGetRequest
+	15, // 58: quorate.sdkgo.v1.KvService.MultiWrite:input_type -> quorate.sdkgo.v1.MultiWriteRequest
+	19, // 59: quorate.sdkgo.v1.KvService.Pipeline:input_type -> quorate.sdkgo.v1.PipelineRequest
+	17, // 60: quorate.sdkgo.v1.KvService.Scan:input_type -> quorate.sdkgo.v1.ScanRequest
+	4,  // 61: quorate.sdkgo.v1.KvService.Get:output_type -> quorate.sdkgo.v1.GetResponse
+	6,  // 62: quorate.sdkgo.v1.KvService.Put:output_type -> quorate.sdkgo.v1.PutResponse
+	8,  // 63: quorate.sdkgo.v1.KvService.Delete:output_type -> quorate.sdkgo.v1.DeleteResponse
+	10, // 64: quorate.sdkgo.v1.KvService.Increment:output_type -> quorate.sdkgo.v1.IncrementResponse
+	12, // 65: quorate.sdkgo.v1.KvService.UpdateSet:output_type -> quorate.sdkgo.v1.UpdateSetResponse
+	14, // 66: quorate.sdkgo.v1.KvService.MultiGet:output_type -> quorate.sdkgo.v1.MultiGetResponse
+	16, // 67: quorate.sdkgo.v1.KvService.MultiWrite:output_type -> quorate.sdkgo.v1.MultiWriteResponse
+	20, // 68: quorate.sdkgo.v1.KvService.Pipeline:output_type -> quorate.sdkgo.v1.PipelineResponse
+	18, // 69: quorate.sdkgo.v1.KvService.Scan:output_type -> quorate.sdkgo.v1.ScanResponse
+	61, // [61:70] is the sub-list for method output_type
+	52, // [52:61] is the sub-list for method input_type
+	52, // [52:52] is the sub-list for extension type_name
+	52, // [52:52] is the sub-list for extension extendee
+	0,  // [0:52] is the sub-list for field type_name
 }
 
 func init() { file_quorate_sdkgo_v1_kv_service_proto_init() }
@@ -2003,29 +2440,38 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 	file_quorate_sdkgo_v1_types_proto_init()
 	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[0].OneofWrappers = []any{}
 	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[1].OneofWrappers = []any{}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[10].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[10].OneofWrappers = []any{}
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[14].OneofWrappers = []any{
 		(*MultiGetResponse_Response)(nil),
 		(*MultiGetResponse_Error)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[12].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[16].OneofWrappers = []any{
 		(*MultiWriteResponse_Put)(nil),
 		(*MultiWriteResponse_Delete)(nil),
 		(*MultiWriteResponse_Error)(nil),
+		(*MultiWriteResponse_Increment)(nil),
+		(*MultiWriteResponse_UpdateSet)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[17].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[21].OneofWrappers = []any{
 		(*MultiWriteRequest_Write_Put)(nil),
 		(*MultiWriteRequest_Write_Delete)(nil),
+		(*MultiWriteRequest_Write_Increment)(nil),
+		(*MultiWriteRequest_Write_UpdateSet)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[19].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23].OneofWrappers = []any{
 		(*PipelineRequest_Operation_Get)(nil),
 		(*PipelineRequest_Operation_Put)(nil),
 		(*PipelineRequest_Operation_Delete)(nil),
+		(*PipelineRequest_Operation_Increment)(nil),
+		(*PipelineRequest_Operation_UpdateSet)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[21].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25].OneofWrappers = []any{
 		(*PipelineResponse_Outcome_Get)(nil),
 		(*PipelineResponse_Outcome_Put)(nil),
 		(*PipelineResponse_Outcome_Delete)(nil),
 		(*PipelineResponse_Outcome_Error)(nil),
+		(*PipelineResponse_Outcome_Increment)(nil),
+		(*PipelineResponse_Outcome_UpdateSet)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -2033,7 +2479,7 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_sdkgo_v1_kv_service_proto_rawDesc), len(file_quorate_sdkgo_v1_kv_service_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   22,
+			NumMessages:   26,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -400,6 +400,8 @@ type Topology_Bucket struct {
 	N             uint32                 `protobuf:"varint,3,opt,name=n,proto3" json:"n,omitempty"`
 	R             uint32                 `protobuf:"varint,4,opt,name=r,proto3" json:"r,omitempty"`
 	W             uint32                 `protobuf:"varint,5,opt,name=w,proto3" json:"w,omitempty"`
+	Type          BucketType             `protobuf:"varint,6,opt,name=type,proto3,enum=quorate.sdkgo.v1.BucketType" json:"type,omitempty"`
+	FirstVersion  uint64                 `protobuf:"varint,7,opt,name=first_version,json=firstVersion,proto3" json:"first_version,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -469,11 +471,25 @@ func (x *Topology_Bucket) GetW() uint32 {
 	return 0
 }
 
+func (x *Topology_Bucket) GetType() BucketType {
+	if x != nil {
+		return x.Type
+	}
+	return BucketType_BUCKET_TYPE_UNSPECIFIED
+}
+
+func (x *Topology_Bucket) GetFirstVersion() uint64 {
+	if x != nil {
+		return x.FirstVersion
+	}
+	return 0
+}
+
 var File_quorate_sdkgo_v1_topology_service_proto protoreflect.FileDescriptor
 
 const file_quorate_sdkgo_v1_topology_service_proto_rawDesc = "" +
 	"\n" +
-	"'quorate/sdkgo/v1/topology_service.proto\x12\x10quorate.sdkgo.v1\"\xf5\x04\n" +
+	"'quorate/sdkgo/v1/topology_service.proto\x12\x10quorate.sdkgo.v1\x1a\x1cquorate/sdkgo/v1/types.proto\"\xcd\x05\n" +
 	"\bTopology\x12\x1d\n" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x12\x14\n" +
@@ -496,13 +512,15 @@ const file_quorate_sdkgo_v1_topology_service_proto_rawDesc = "" +
 	"\x04rack\x18\x05 \x01(\tR\x04rack\x12\x12\n" +
 	"\x04host\x18\x06 \x01(\tR\x04host\x12\x1c\n" +
 	"\treachable\x18\a \x01(\bR\treachable\x12\x16\n" +
-	"\x06weight\x18\b \x01(\x01R\x06weight\x1aV\n" +
+	"\x06weight\x18\b \x01(\x01R\x06weight\x1a\xad\x01\n" +
 	"\x06Bucket\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\rR\x02id\x12\f\n" +
 	"\x01n\x18\x03 \x01(\rR\x01n\x12\f\n" +
 	"\x01r\x18\x04 \x01(\rR\x01r\x12\f\n" +
-	"\x01w\x18\x05 \x01(\rR\x01w\"5\n" +
+	"\x01w\x18\x05 \x01(\rR\x01w\x120\n" +
+	"\x04type\x18\x06 \x01(\x0e2\x1c.quorate.sdkgo.v1.BucketTypeR\x04type\x12#\n" +
+	"\rfirst_version\x18\a \x01(\x04R\ffirstVersion\"5\n" +
 	"\x12GetTopologyRequest\x12\x1f\n" +
 	"\vknown_epoch\x18\x01 \x01(\x04R\n" +
 	"knownEpoch\"\xa9\x01\n" +
@@ -538,19 +556,21 @@ var file_quorate_sdkgo_v1_topology_service_proto_goTypes = []any{
 	(*GetTopologyResponse)(nil), // 3: quorate.sdkgo.v1.GetTopologyResponse
 	(*Topology_Node)(nil),       // 4: quorate.sdkgo.v1.Topology.Node
 	(*Topology_Bucket)(nil),     // 5: quorate.sdkgo.v1.Topology.Bucket
+	(BucketType)(0),             // 6: quorate.sdkgo.v1.BucketType
 }
 var file_quorate_sdkgo_v1_topology_service_proto_depIdxs = []int32{
 	4, // 0: quorate.sdkgo.v1.Topology.nodes:type_name -> quorate.sdkgo.v1.Topology.Node
 	5, // 1: quorate.sdkgo.v1.Topology.buckets:type_name -> quorate.sdkgo.v1.Topology.Bucket
 	0, // 2: quorate.sdkgo.v1.GetTopologyResponse.topology:type_name -> quorate.sdkgo.v1.Topology
 	2, // 3: quorate.sdkgo.v1.GetTopologyResponse.limits:type_name -> quorate.sdkgo.v1.Limits
-	1, // 4: quorate.sdkgo.v1.TopologyService.GetTopology:input_type -> quorate.sdkgo.v1.GetTopologyRequest
-	3, // 5: quorate.sdkgo.v1.TopologyService.GetTopology:output_type -> quorate.sdkgo.v1.GetTopologyResponse
-	5, // [5:6] is the sub-list for method output_type
-	4, // [4:5] is the sub-list for method input_type
-	4, // [4:4] is the sub-list for extension type_name
-	4, // [4:4] is the sub-list for extension extendee
-	0, // [0:4] is the sub-list for field type_name
+	6, // 4: quorate.sdkgo.v1.Topology.Bucket.type:type_name -> quorate.sdkgo.v1.BucketType
+	1, // 5: quorate.sdkgo.v1.TopologyService.GetTopology:input_type -> quorate.sdkgo.v1.GetTopologyRequest
+	3, // 6: quorate.sdkgo.v1.TopologyService.GetTopology:output_type -> quorate.sdkgo.v1.GetTopologyResponse
+	6, // [6:7] is the sub-list for method output_type
+	5, // [5:6] is the sub-list for method input_type
+	5, // [5:5] is the sub-list for extension type_name
+	5, // [5:5] is the sub-list for extension extendee
+	0, // [0:5] is the sub-list for field type_name
 }
 
 func init() { file_quorate_sdkgo_v1_topology_service_proto_init() }
@@ -558,6 +578,7 @@ func file_quorate_sdkgo_v1_topology_service_proto_init() {
 	if File_quorate_sdkgo_v1_topology_service_proto != nil {
 		return
 	}
+	file_quorate_sdkgo_v1_types_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

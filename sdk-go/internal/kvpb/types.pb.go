@@ -22,6 +22,64 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+type BucketType int32
+
+const (
+	BucketType_BUCKET_TYPE_UNSPECIFIED  BucketType = 0
+	BucketType_BUCKET_TYPE_SIBLINGS     BucketType = 1
+	BucketType_BUCKET_TYPE_LATEST       BucketType = 2
+	BucketType_BUCKET_TYPE_LINEARIZABLE BucketType = 3
+	BucketType_BUCKET_TYPE_COUNTER      BucketType = 4
+	BucketType_BUCKET_TYPE_SET          BucketType = 5
+)
+
+// Enum value maps for BucketType.
+var (
+	BucketType_name = map[int32]string{
+		0: "BUCKET_TYPE_UNSPECIFIED",
+		1: "BUCKET_TYPE_SIBLINGS",
+		2: "BUCKET_TYPE_LATEST",
+		3: "BUCKET_TYPE_LINEARIZABLE",
+		4: "BUCKET_TYPE_COUNTER",
+		5: "BUCKET_TYPE_SET",
+	}
+	BucketType_value = map[string]int32{
+		"BUCKET_TYPE_UNSPECIFIED":  0,
+		"BUCKET_TYPE_SIBLINGS":     1,
+		"BUCKET_TYPE_LATEST":       2,
+		"BUCKET_TYPE_LINEARIZABLE": 3,
+		"BUCKET_TYPE_COUNTER":      4,
+		"BUCKET_TYPE_SET":          5,
+	}
+)
+
+func (x BucketType) Enum() *BucketType {
+	p := new(BucketType)
+	*p = x
+	return p
+}
+
+func (x BucketType) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (BucketType) Descriptor() protoreflect.EnumDescriptor {
+	return file_quorate_sdkgo_v1_types_proto_enumTypes[0].Descriptor()
+}
+
+func (BucketType) Type() protoreflect.EnumType {
+	return &file_quorate_sdkgo_v1_types_proto_enumTypes[0]
+}
+
+func (x BucketType) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use BucketType.Descriptor instead.
+func (BucketType) EnumDescriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_types_proto_rawDescGZIP(), []int{0}
+}
+
 type Consistency int32
 
 const (
@@ -61,11 +119,11 @@ func (x Consistency) String() string {
 }
 
 func (Consistency) Descriptor() protoreflect.EnumDescriptor {
-	return file_quorate_sdkgo_v1_types_proto_enumTypes[0].Descriptor()
+	return file_quorate_sdkgo_v1_types_proto_enumTypes[1].Descriptor()
 }
 
 func (Consistency) Type() protoreflect.EnumType {
-	return &file_quorate_sdkgo_v1_types_proto_enumTypes[0]
+	return &file_quorate_sdkgo_v1_types_proto_enumTypes[1]
 }
 
 func (x Consistency) Number() protoreflect.EnumNumber {
@@ -74,7 +132,7 @@ func (x Consistency) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Consistency.Descriptor instead.
 func (Consistency) EnumDescriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_types_proto_rawDescGZIP(), []int{0}
+	return file_quorate_sdkgo_v1_types_proto_rawDescGZIP(), []int{1}
 }
 
 type Mode int32
@@ -110,11 +168,11 @@ func (x Mode) String() string {
 }
 
 func (Mode) Descriptor() protoreflect.EnumDescriptor {
-	return file_quorate_sdkgo_v1_types_proto_enumTypes[1].Descriptor()
+	return file_quorate_sdkgo_v1_types_proto_enumTypes[2].Descriptor()
 }
 
 func (Mode) Type() protoreflect.EnumType {
-	return &file_quorate_sdkgo_v1_types_proto_enumTypes[1]
+	return &file_quorate_sdkgo_v1_types_proto_enumTypes[2]
 }
 
 func (x Mode) Number() protoreflect.EnumNumber {
@@ -123,7 +181,7 @@ func (x Mode) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Mode.Descriptor instead.
 func (Mode) EnumDescriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_types_proto_rawDescGZIP(), []int{1}
+	return file_quorate_sdkgo_v1_types_proto_rawDescGZIP(), []int{2}
 }
 
 type Sibling struct {
@@ -132,6 +190,7 @@ type Sibling struct {
 	VersionId     string                 `protobuf:"bytes,2,opt,name=version_id,json=versionId,proto3" json:"version_id,omitempty"`
 	UpdateTime    *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=update_time,json=updateTime,proto3" json:"update_time,omitempty"`
 	ExpireTime    *timestamppb.Timestamp `protobuf:"bytes,4,opt,name=expire_time,json=expireTime,proto3" json:"expire_time,omitempty"`
+	Version       uint64                 `protobuf:"varint,5,opt,name=version,proto3" json:"version,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -192,6 +251,13 @@ func (x *Sibling) GetExpireTime() *timestamppb.Timestamp {
 		return x.ExpireTime
 	}
 	return nil
+}
+
+func (x *Sibling) GetVersion() uint64 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
 }
 
 type Report struct {
@@ -330,7 +396,7 @@ var File_quorate_sdkgo_v1_types_proto protoreflect.FileDescriptor
 
 const file_quorate_sdkgo_v1_types_proto_rawDesc = "" +
 	"\n" +
-	"\x1cquorate/sdkgo/v1/types.proto\x12\x10quorate.sdkgo.v1\x1a\x1fgoogle/protobuf/timestamp.proto\"\xc7\x01\n" +
+	"\x1cquorate/sdkgo/v1/types.proto\x12\x10quorate.sdkgo.v1\x1a\x1fgoogle/protobuf/timestamp.proto\"\xe1\x01\n" +
 	"\aSibling\x12\x19\n" +
 	"\x05value\x18\x01 \x01(\fH\x00R\x05value\x88\x01\x01\x12\x1d\n" +
 	"\n" +
@@ -338,7 +404,8 @@ const file_quorate_sdkgo_v1_types_proto_rawDesc = "" +
 	"\vupdate_time\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
 	"updateTime\x12;\n" +
 	"\vexpire_time\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\n" +
-	"expireTimeB\b\n" +
+	"expireTime\x12\x18\n" +
+	"\aversion\x18\x05 \x01(\x04R\aversionB\b\n" +
 	"\x06_value\"\xe4\x02\n" +
 	"\x06Report\x12 \n" +
 	"\vcoordinator\x18\x01 \x01(\tR\vcoordinator\x12*\n" +
@@ -353,7 +420,15 @@ const file_quorate_sdkgo_v1_types_proto_rawDesc = "" +
 	"\tcontested\x18\n" +
 	" \x01(\bR\tcontested\x12\x1c\n" +
 	"\toverwrote\x18\v \x01(\bR\toverwrote\x12\x1c\n" +
-	"\trewritten\x18\f \x01(\bR\trewritten*\x8a\x01\n" +
+	"\trewritten\x18\f \x01(\bR\trewritten*\xa7\x01\n" +
+	"\n" +
+	"BucketType\x12\x1b\n" +
+	"\x17BUCKET_TYPE_UNSPECIFIED\x10\x00\x12\x18\n" +
+	"\x14BUCKET_TYPE_SIBLINGS\x10\x01\x12\x16\n" +
+	"\x12BUCKET_TYPE_LATEST\x10\x02\x12\x1c\n" +
+	"\x18BUCKET_TYPE_LINEARIZABLE\x10\x03\x12\x17\n" +
+	"\x13BUCKET_TYPE_COUNTER\x10\x04\x12\x13\n" +
+	"\x0fBUCKET_TYPE_SET\x10\x05*\x8a\x01\n" +
 	"\vConsistency\x12\x1b\n" +
 	"\x17CONSISTENCY_UNSPECIFIED\x10\x00\x12\x13\n" +
 	"\x0fCONSISTENCY_ONE\x10\x01\x12\x16\n" +
@@ -379,18 +454,19 @@ func file_quorate_sdkgo_v1_types_proto_rawDescGZIP() []byte {
 	return file_quorate_sdkgo_v1_types_proto_rawDescData
 }
 
-var file_quorate_sdkgo_v1_types_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
+var file_quorate_sdkgo_v1_types_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
 var file_quorate_sdkgo_v1_types_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
 var file_quorate_sdkgo_v1_types_proto_goTypes = []any{
-	(Consistency)(0),              // 0: quorate.sdkgo.v1.Consistency
-	(Mode)(0),                     // 1: quorate.sdkgo.v1.Mode
-	(*Sibling)(nil),               // 2: quorate.sdkgo.v1.Sibling
-	(*Report)(nil),                // 3: quorate.sdkgo.v1.Report
-	(*timestamppb.Timestamp)(nil), // 4: google.protobuf.Timestamp
+	(BucketType)(0),               // 0: quorate.sdkgo.v1.BucketType
+	(Consistency)(0),              // 1: quorate.sdkgo.v1.Consistency
+	(Mode)(0),                     // 2: quorate.sdkgo.v1.Mode
+	(*Sibling)(nil),               // 3: quorate.sdkgo.v1.Sibling
+	(*Report)(nil),                // 4: quorate.sdkgo.v1.Report
+	(*timestamppb.Timestamp)(nil), // 5: google.protobuf.Timestamp
 }
 var file_quorate_sdkgo_v1_types_proto_depIdxs = []int32{
-	4, // 0: quorate.sdkgo.v1.Sibling.update_time:type_name -> google.protobuf.Timestamp
-	4, // 1: quorate.sdkgo.v1.Sibling.expire_time:type_name -> google.protobuf.Timestamp
+	5, // 0: quorate.sdkgo.v1.Sibling.update_time:type_name -> google.protobuf.Timestamp
+	5, // 1: quorate.sdkgo.v1.Sibling.expire_time:type_name -> google.protobuf.Timestamp
 	2, // [2:2] is the sub-list for method output_type
 	2, // [2:2] is the sub-list for method input_type
 	2, // [2:2] is the sub-list for extension type_name
@@ -409,7 +485,7 @@ func file_quorate_sdkgo_v1_types_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_sdkgo_v1_types_proto_rawDesc), len(file_quorate_sdkgo_v1_types_proto_rawDesc)),
-			NumEnums:      2,
+			NumEnums:      3,
 			NumMessages:   2,
 			NumExtensions: 0,
 			NumServices:   0,

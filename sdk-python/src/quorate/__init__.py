@@ -2,8 +2,8 @@
 
 Example:
     with quorate.Client("127.0.0.1:7400") as client:
-        carts = client.bucket("default", quorate.SET)
-        cart = carts.update("alice", lambda cart: (cart or set()) | {"book"})
+        carts = client.bucket("carts")  # kvctl bucket create carts --type set
+        carts.add("alice", "book")
 """
 
 import pkgutil
@@ -12,6 +12,7 @@ from ._aio import AsyncBucket, AsyncClient
 from ._blocking import Bucket, Client
 from ._codecs import BYTES, COUNTER, JSON, MAP, SET, TEXT, Codec, json_codec, latest, text_codec
 from ._errors import ManyKeysError, QuorateError
+from ._lease import AsyncLease, Lease
 from ._listener import CallEvent
 from ._options import Options, Settings
 from ._results import Report, Versioned, WriteResult
@@ -29,11 +30,13 @@ __all__ = [
     "TEXT",
     "AsyncBucket",
     "AsyncClient",
+    "AsyncLease",
     "AsyncScan",
     "Bucket",
     "CallEvent",
     "Client",
     "Codec",
+    "Lease",
     "ManyKeysError",
     "Options",
     "QuorateError",

@@ -1,23 +1,35 @@
 """The API for programs that use asyncio."""
 
 import time
-from collections.abc import Iterable, Mapping
-from typing import Generic, Self, Unpack
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, Generic, Self, Unpack, overload
 
 from . import _messages as pb
 from . import _writes as writes
 from ._call import Target
-from ._codecs import COUNTER, Codec, Merged, T, decode, encode
+from ._codecs import COUNTER, TEXT, Codec, Merged, T, decode, encode
 from ._creation import create
 from ._keys import Key, key_bytes, key_text
+from ._lease import AsyncLease, acquire
 from ._many import K, for_each_key
-from ._options import Options, Settings, check_count, check_flag, checked_options, checked_settings, warn_of_write_options
+from ._options import (
+    Options,
+    Settings,
+    check_amount,
+    check_count,
+    check_flag,
+    check_seconds,
+    checked_options,
+    checked_settings,
+    warn_of_write_options,
+)
 from ._position import Position, parse_position
-from ._requests import get_call, read_options
+from ._requests import get_call, increment_call, read_options, update_set_call
 from ._results import Versioned, WriteResult, oldest_first, to_report
 from ._scan import AsyncScan, Cursor
 from ._sessions import Sessions
 from ._state import ClientState
+from ._types import MEMBERS, read_for, resolve_empty_context
 from ._update import DELETE, Change, Update
 
 
@@ -37,7 +49,13 @@ class AsyncClient:
         self._sessions = Sessions(self._state)
         self.counters = self._state.counters
 
-    def bucket(self, name: str, codec: Codec[T] | Merged[T]) -> "AsyncBucket[T]":
+    @overload
+    def bucket(self, name: str) -> "AsyncBucket[str]": ...
+
+    @overload
+    def bucket(self, name: str, codec: Codec[T] | Merged[T]) -> "AsyncBucket[T]": ...
+
+    def bucket(self, name: str, codec: Codec[Any] | Merged[Any] = TEXT) -> "AsyncBucket[Any]":
         """Returns the bucket "default", or one from "kvctl bucket create", with values in the format of `codec`."""
         if not isinstance(name, str):
             raise TypeError(f'the name of a bucket must be a string, such as "default", not {name!r}')
@@ -83,22 +101,22 @@ class AsyncBucket(Generic[T]):
         target = self._write_target(key, options)
         if isinstance(self._codec, Merged):
             raise target.error("REQUEST_INVALID", "a put would drop concurrent changes of a set, map or counter; use update")
-        _refuse_empty_context(target)
         stored = encode(self._codec, target.key, value)
         session = self._sessions.current()
         async with session.lane("put", target):
+            await resolve_empty_context(session, target)
             if target.options.get("if_absent"):
                 response = await create(session, target, stored)
             else:
                 response = await writes.put(session, target, stored)
-        return WriteResult(response.context, to_report(response.report))
+        return WriteResult(response.context, to_report(response.report), writes.version_of(response))
 
     async def delete(self, key: Key, **options: Unpack[Options]) -> WriteResult:
         """Removes what a put would replace."""
         target = self._write_target(key, options)
-        _refuse_empty_context(target)
         session = self._sessions.current()
         async with session.lane("delete", target):
+            await resolve_empty_context(session, target)
             if isinstance(self._codec, Merged) and "context" not in target.options:
                 _, response = await Update(session, target, self._codec).run(lambda _: DELETE)
             else:
@@ -108,7 +126,7 @@ class AsyncBucket(Generic[T]):
     async def update(self, key: Key, change: Change[T], **options: Unpack[Options]) -> T | None:
         """Reads, changes and writes a value, and returns the new one. `change` must not be async.
 
-        This is not atomic: with the resolver `latest`, concurrent updates by other clients are lost. COUNTER, SET and MAP merge them.
+        This is atomic only in a linearizable bucket.
         """
         target = self._write_target(key, options)
         if target.options.get("context"):
@@ -116,6 +134,35 @@ class AsyncBucket(Generic[T]):
         session = self._sessions.current()
         async with session.lane("put", target):
             return (await Update(session, target, self._codec).run(change)).value
+
+    async def increment(self, key: Key, by: int = 1, **options: Unpack[Options]) -> int:
+        """Adds to the number of a key in a counter or linearizable bucket, and returns the new number."""
+        check_amount(by)
+        # Increments commute and carry no context, so they need no lane.
+        return (await self._sessions.current().run(increment_call(self._write_target(key, options), by))).value
+
+    async def add(self, key: Key, *items: T, **options: Unpack[Options]) -> None:
+        """Adds items to the set of a key, in a bucket of the type set."""
+        await self._update_set(self._write_target(key, options), add=items)
+
+    async def remove(self, key: Key, *items: T, **options: Unpack[Options]) -> None:
+        """Removes items from the set of a key, and ignores those that it lacks."""
+        await self._update_set(self._write_target(key, options), remove=items)
+
+    async def members(self, key: Key, **options: Unpack[Options]) -> list[T]:
+        """Returns each item of a set once, in the order of the stored bytes."""
+        target = self._read_target(key, options)
+        seen, _ = await read_for(MEMBERS, self._sessions.current(), get_call(target))
+        return [decode(self._codec, target.key, [item]) for item in sorted({sibling.value for sibling in seen.siblings})]
+
+    async def lease(self, key: Key, ttl: float, *, wait: float = 0, timeout: float | None = None) -> AsyncLease:  # noqa: ASYNC109
+        """Takes the exclusive right to a key in a linearizable bucket, or raises PRECONDITION_FAILED after `wait` seconds."""
+        check_seconds("ttl", ttl)
+        check_seconds("wait", wait)
+        key, options = key_bytes(key), Options() if timeout is None else Options(timeout=timeout)
+        if ttl < 1:
+            raise self._target(key, options).error("REQUEST_INVALID", f"a lease lasts at least 1 second, not {ttl}; nothing was written")
+        return await acquire(self._sessions, lambda: self._target(key, options), ttl, wait)
 
     async def get_many(self, keys: Iterable[K], **options: Unpack[Options]) -> dict[K, T]:
         """Reads keys concurrently, and leaves out the absent ones. Raises ManyKeysError if any fail."""
@@ -159,6 +206,17 @@ class AsyncBucket(Generic[T]):
         )
         return AsyncScan(Cursor(self._sessions, self._codec, request, lambda: self._target(prefix, options), start))
 
+    async def _update_set(self, target: Target, *, add: Sequence[T] = (), remove: Sequence[T] = ()) -> None:
+        if isinstance(self._codec, Merged):
+            raise target.error("REQUEST_INVALID", "add and remove need the codec of one item, such as TEXT; nothing was written")
+        added = [encode(self._codec, target.key, item) for item in add]
+        removed = [encode(self._codec, target.key, item) for item in remove]
+        call = update_set_call(target, add=added, remove=removed)
+        if add or remove:
+            session = self._sessions.current()
+            async with session.lane("update_set", target):
+                await session.run(call)
+
     def _target(self, key: Key, options: Options) -> Target:
         """Checks the arguments of a call, and starts its timeout."""
         if options:
@@ -181,9 +239,3 @@ class AsyncBucket(Generic[T]):
         if "touch" in target.options:
             raise target.error("REQUEST_INVALID", "touch is an option of reads; nothing was written; give a write a ttl")
         return target
-
-
-def _refuse_empty_context(target: Target) -> None:
-    if target.options.get("context") == b"" and not target.options.get("if_absent"):
-        message = "the context is empty, which that of a read never is; nothing was written; omit it to replace whatever the key holds"
-        raise target.error("REQUEST_INVALID", message)

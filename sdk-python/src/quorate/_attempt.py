@@ -11,8 +11,8 @@ from ._errors import QuorateError
 
 TICK_SECONDS = 0.02
 
-#: The first three are also the names of the fields in the messages of a pipeline.
-Operation = Literal["get", "put", "delete", "scan", "topology"]
+#: All but the last two are also the names of the fields in the messages of a pipeline.
+Operation = Literal["get", "put", "delete", "increment", "update_set", "scan", "topology"]
 
 
 @dataclass(slots=True, eq=False)

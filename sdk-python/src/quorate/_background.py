@@ -113,4 +113,7 @@ def run(work: Coroutine[Any, Any, T]) -> T:
 
 def defer_to_caller(action: Callable[[], None]) -> None:
     """Lets a coroutine that `run` has started leave an action to the waiting thread, which performs it before `run` returns."""
-    _deferred.get().append(action)
+    if (deferred := _deferred.get(None)) is None:
+        action()  # No thread waits for background work, such as the renewal of a lease.
+    else:
+        deferred.append(action)

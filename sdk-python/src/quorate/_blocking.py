@@ -1,12 +1,13 @@
 """The API for programs that do not use asyncio."""
 
 from collections.abc import Iterable, Mapping
-from typing import Generic, Self, Unpack
+from typing import Any, Generic, Self, Unpack, overload
 
 from . import _background as background
 from ._aio import AsyncBucket, AsyncClient
-from ._codecs import Codec, Merged, T
+from ._codecs import TEXT, Codec, Merged, T
 from ._keys import Key
+from ._lease import Lease
 from ._listener import notify
 from ._many import K, distinct_keys
 from ._options import Options, Settings, checked_settings
@@ -35,7 +36,13 @@ class Client:
         self._client = AsyncClient(*seeds, **settings)
         self.counters = self._client.counters
 
-    def bucket(self, name: str, codec: Codec[T] | Merged[T]) -> "Bucket[T]":
+    @overload
+    def bucket(self, name: str) -> "Bucket[str]": ...
+
+    @overload
+    def bucket(self, name: str, codec: Codec[T] | Merged[T]) -> "Bucket[T]": ...
+
+    def bucket(self, name: str, codec: Codec[Any] | Merged[Any] = TEXT) -> "Bucket[Any]":
         """Returns the bucket "default", or one from "kvctl bucket create", with values in the format of `codec`."""
         return Bucket(self._client.bucket(name, codec))
 
@@ -89,9 +96,10 @@ class Bucket(Generic[T]):
         return background.run(self._bucket.delete(key, **options))
 
     def update(self, key: Key, change: Change[T], **options: Unpack[Options]) -> T | None:
-        """Reads, changes and writes a value, and returns the new one. The key's expiry is replaced too, unless `keep_ttl` is set.
+        """Reads, changes and writes a value, and returns the new one.
 
-        This is not atomic: with the resolver `latest`, concurrent updates by other clients are lost. COUNTER, SET and MAP merge them.
+        In a linearizable bucket this is atomic, and keeps the key's expiry unless `ttl` is set. In a bucket of the type siblings it is
+        not: the resolver `latest` loses concurrent updates by other clients, and only `keep_ttl` keeps the expiry. Other types refuse it.
 
         `change` gets None for an absent key, and deletes the key by returning DELETE. It may run several times. It runs on the client's
         thread, so it must neither block nor call a client.
@@ -100,9 +108,45 @@ class Bucket(Generic[T]):
         `change` and the resolver leave the result as it is. Otherwise it fails with `outcome_unknown`.
 
         Example:
-            cart = carts.update("alice", lambda cart: (cart or set()) | {"book"})
+            balance = accounts.update("alice", lambda balance: (balance or 0) * 2)
         """
         return background.run(self._bucket.update(key, change, **options))
+
+    def increment(self, key: Key, by: int = 1, **options: Unpack[Options]) -> int:
+        """Adds to the number of a key in a counter or linearizable bucket, and returns the new number.
+
+        An absent key counts as 0, and a `ttl` applies only then. The result is unique only in a linearizable bucket.
+
+        Example:
+            views = client.bucket("views").increment("home")
+        """
+        return background.run(self._bucket.increment(key, by, **options))
+
+    def add(self, key: Key, *items: T, **options: Unpack[Options]) -> None:
+        """Adds items to the set of a key, in a bucket of the type set. An add wins over a concurrent removal.
+
+        The codec encodes each item, and items with equal bytes are the same. A `ttl` applies to these items.
+        """
+        background.run(self._bucket.add(key, *items, **options))
+
+    def remove(self, key: Key, *items: T, **options: Unpack[Options]) -> None:
+        """Removes items from the set of a key, and ignores those that it lacks."""
+        background.run(self._bucket.remove(key, *items, **options))
+
+    def members(self, key: Key, **options: Unpack[Options]) -> list[T]:
+        """Returns each item of a set once, in the order of the stored bytes. An absent key has none."""
+        return background.run(self._bucket.members(key, **options))
+
+    def lease(self, key: Key, ttl: float, *, wait: float = 0, timeout: float | None = None) -> Lease:
+        """Takes the exclusive right to a key in a linearizable bucket. It expires `ttl` seconds after its last renewal.
+
+        If another holder still has the key after `wait` seconds, this raises PRECONDITION_FAILED. `timeout` applies to each request.
+
+        Example:
+            with locks.lease("nightly", ttl=30) as lease:
+                write_report(fence=lease.fence)
+        """
+        return Lease(background.run(self._bucket.lease(key, ttl, wait=wait, timeout=timeout)))
 
     def get_many(self, keys: Iterable[K], **options: Unpack[Options]) -> dict[K, T]:
         """Reads keys concurrently, and leaves out the absent ones. Raises ManyKeysError if any fail."""

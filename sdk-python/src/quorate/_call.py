@@ -15,9 +15,11 @@ from ._keys import BucketKey, key_text
 from ._node import Node
 from ._options import Options
 from ._retry import Decision, Failure, Next, Situation, decide
+from ._ring import BucketType
 from ._router import Router
 
 PATIENCE_SECONDS = 0.5
+_WRITES = (pb.PutRequest, pb.DeleteRequest, pb.IncrementRequest, pb.UpdateSetRequest)
 
 Response = TypeVar("Response", bound=Message)
 
@@ -81,7 +83,7 @@ class Call(Generic[Response]):
             if not isinstance(result, QuorateError):
                 return cast(Response, result)
             error = result
-            failure = self._record(node, attempt, error)
+            failure = self._record(router, node, attempt, error)
             node = await self._carry_out(router, node, decide(self._situation(router, node), failure))
 
         if router.state.client.closed:
@@ -123,10 +125,15 @@ class Call(Generic[Response]):
         promising = other is not None and not other.troubled and (slow.troubled or other not in self.tried)
         if not promising or self._only_boot is not None or not router.state.budget.available:
             return False
-        may_have_written = attempt.boot is not None and self.operation in ("put", "delete")
-        return not may_have_written or self._retries.idempotent or self._retries.can_start_over()
+        may_have_written = attempt.boot is not None and isinstance(self._request, _WRITES)
+        return not may_have_written or self._may_repeat_anywhere(router) or self._retries.can_start_over()
 
-    def _record(self, node: Node, attempt: Attempt, error: QuorateError) -> Failure:
+    def _may_repeat_anywhere(self, router: Router) -> bool:
+        """A second write does no harm to a latest value or a set, and the owners of a linearizable key never apply one twice."""
+        bucket_type = router.state.ring.types.get(self.target.bucket)
+        return self._retries.idempotent or bucket_type in (BucketType.LATEST, BucketType.SET, BucketType.LINEARIZABLE)
+
+    def _record(self, router: Router, node: Node, attempt: Attempt, error: QuorateError) -> Failure:
         failure = Failure(error.reason, sent=attempt.boot is not None, retry_after_seconds=error.retry_after)
         if failure.unreachable:
             self._unreachable += (node,)
@@ -134,11 +141,18 @@ class Call(Generic[Response]):
             self._failures += 1
         if error.reason in ("NODE_STARTING", "NODE_DRAINING"):
             node.avoid()
-        if failure.may_have_written and isinstance(self._request, (pb.PutRequest, pb.DeleteRequest)):
+        if failure.may_have_written and isinstance(self._request, _WRITES):
             self._request.options.attempt += 1
             self._unsettled = self._unsettled or error
-            self._only_boot = None if self._retries.idempotent else attempt.boot
+            self._only_boot = None if self._may_repeat_anywhere(router) else attempt.boot
+        elif error.reason == "PRECONDITION_FAILED" and self._is_first_linearizable_retry(router):
+            self._unsettled = None
         return failure
+
+    def _is_first_linearizable_retry(self, router: Router) -> bool:
+        """A node refuses such a retry only if the first attempt was refused. With more attempts, another one may have been applied."""
+        linearizable = router.state.ring.types.get(self.target.bucket) is BucketType.LINEARIZABLE
+        return linearizable and isinstance(self._request, _WRITES) and self._request.options.attempt == 2
 
     def _situation(self, router: Router, node: Node) -> Situation:
         pinned = self._only_boot is not None

@@ -45,7 +45,7 @@ class Merged(Generic[T]):
 def latest(oldest_first: list[T]) -> T:
     """A resolver that keeps the last write by the nodes' clocks, and drops the others.
 
-    With it, `update` loses concurrent updates by other clients. Count with COUNTER, and collect with SET or MAP.
+    With it, `update` loses concurrent updates by other clients. In a linearizable bucket it loses none, and needs no resolver.
     """
     return oldest_first[-1]
 
@@ -104,11 +104,11 @@ BYTES: Codec[bytes] = Codec(_to_bytes, bytes)
 TEXT = text_codec()
 #: Stores values as JSON. `json_codec` adds a resolver.
 JSON = json_codec()
-#: Stores a set of strings, whose concurrent additions and removals merge.
+#: Deprecated: use `add`, `remove` and `members` in a bucket of the type set. Stores a set of strings, whose concurrent changes merge.
 SET: Merged[set[str]] = Merged(pb.MergedValue.KIND_SET, set, _set_entries)
 #: Stores a dict of strings, whose concurrent changes merge name by name.
 MAP: Merged[dict[str, str]] = Merged(pb.MergedValue.KIND_MAP, dict, _map_entries)
-#: Stores an integer, whose concurrent changes add up.
+#: Deprecated: use `increment` in a bucket of the type counter. Stores an integer, whose concurrent changes add up.
 COUNTER: Merged[int] = Merged(pb.MergedValue.KIND_COUNTER, _counter_total, _counter_entries)
 
 

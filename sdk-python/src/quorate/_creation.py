@@ -11,7 +11,7 @@ from ._errors import QuorateError
 from ._options import Options
 from ._requests import delete_request, get_call, put_request
 from ._session import Session
-from ._writes import WriteResponse, write, write_call
+from ._writes import WriteResponse, version_of, write, write_call
 
 MAX_TRIES = 5
 FIRST_PAUSE_SECONDS = 0.04  # The pause is random, and this limit doubles with each try.
@@ -28,7 +28,8 @@ async def create(session: Session, target: Target, value: bytes) -> WriteRespons
             if tries > 1 and error.reason == "PRECONDITION_FAILED":
                 break
             raise
-        if await _is_alone(session, target, value, response.report):
+        # Only a linearizable bucket gives a version, and there the nodes have decided.
+        if version_of(response) or await _is_alone(session, target, value, response.report):
             return response
         await _withdraw_despite_cancellation(session, target, response.context)
 

@@ -46,6 +46,11 @@ class ManyKeysError(ExceptionGroup[Exception]):
     values: dict[Any, Any]
 
 
+def refused(error: QuorateError, reason: str) -> bool:
+    """Whether a write has failed for this reason, and was certainly not applied."""
+    return error.reason == reason and not error.outcome_unknown
+
+
 def from_status(address: str, status: pb.Status) -> QuorateError:
     """Translates the refusal of the node at `address`."""
     details = {packed.type_url.rpartition("/")[2]: packed.value for packed in status.details}

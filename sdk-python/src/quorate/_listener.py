@@ -14,7 +14,7 @@ class CallEvent:
     """A read or write that has ended, with all its retries. An update causes one event for its get and one for its put.
 
     Attributes:
-        operation: "get", "put" or "delete".
+        operation: "get", "put", "delete", "increment" or "update_set".
         bucket: The name of the bucket.
         key: The key. Bytes that are not UTF-8 are decoded with `surrogateescape`.
         started_at: When the call began, in the seconds of `time.time()`.

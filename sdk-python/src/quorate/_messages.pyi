@@ -8,6 +8,15 @@ from typing import ClassVar as _ClassVar, Optional as _Optional, Union as _Union
 
 DESCRIPTOR: _descriptor.FileDescriptor
 
+class BucketType(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    BUCKET_TYPE_UNSPECIFIED: _ClassVar[BucketType]
+    BUCKET_TYPE_SIBLINGS: _ClassVar[BucketType]
+    BUCKET_TYPE_LATEST: _ClassVar[BucketType]
+    BUCKET_TYPE_LINEARIZABLE: _ClassVar[BucketType]
+    BUCKET_TYPE_COUNTER: _ClassVar[BucketType]
+    BUCKET_TYPE_SET: _ClassVar[BucketType]
+
 class Consistency(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = ()
     CONSISTENCY_UNSPECIFIED: _ClassVar[Consistency]
@@ -21,6 +30,12 @@ class Mode(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     MODE_UNSPECIFIED: _ClassVar[Mode]
     MODE_STRICT: _ClassVar[Mode]
     MODE_SLOPPY: _ClassVar[Mode]
+BUCKET_TYPE_UNSPECIFIED: BucketType
+BUCKET_TYPE_SIBLINGS: BucketType
+BUCKET_TYPE_LATEST: BucketType
+BUCKET_TYPE_LINEARIZABLE: BucketType
+BUCKET_TYPE_COUNTER: BucketType
+BUCKET_TYPE_SET: BucketType
 CONSISTENCY_UNSPECIFIED: Consistency
 CONSISTENCY_ONE: Consistency
 CONSISTENCY_QUORUM: Consistency
@@ -65,16 +80,18 @@ class Status(_message.Message):
     def __init__(self, code: _Optional[int] = ..., message: _Optional[str] = ..., details: _Optional[_Iterable[_Union[Any, _Mapping]]] = ...) -> None: ...
 
 class Sibling(_message.Message):
-    __slots__ = ("value", "version_id", "update_time", "expire_time")
+    __slots__ = ("value", "version_id", "update_time", "expire_time", "version")
     VALUE_FIELD_NUMBER: _ClassVar[int]
     VERSION_ID_FIELD_NUMBER: _ClassVar[int]
     UPDATE_TIME_FIELD_NUMBER: _ClassVar[int]
     EXPIRE_TIME_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
     value: bytes
     version_id: str
     update_time: Timestamp
     expire_time: Timestamp
-    def __init__(self, value: _Optional[bytes] = ..., version_id: _Optional[str] = ..., update_time: _Optional[_Union[Timestamp, _Mapping]] = ..., expire_time: _Optional[_Union[Timestamp, _Mapping]] = ...) -> None: ...
+    version: int
+    def __init__(self, value: _Optional[bytes] = ..., version_id: _Optional[str] = ..., update_time: _Optional[_Union[Timestamp, _Mapping]] = ..., expire_time: _Optional[_Union[Timestamp, _Mapping]] = ..., version: _Optional[int] = ...) -> None: ...
 
 class Report(_message.Message):
     __slots__ = ("coordinator", "acknowledgements", "primaries", "required", "nodes", "fallbacks", "hinted", "strict", "alone", "contested", "overwrote", "rewritten")
@@ -191,14 +208,16 @@ class PutRequest(_message.Message):
     def __init__(self, bucket: _Optional[str] = ..., key: _Optional[bytes] = ..., value: _Optional[bytes] = ..., context: _Optional[bytes] = ..., options: _Optional[_Union[WriteOptions, _Mapping]] = ...) -> None: ...
 
 class PutResponse(_message.Message):
-    __slots__ = ("context", "siblings", "report")
+    __slots__ = ("context", "siblings", "report", "version")
     CONTEXT_FIELD_NUMBER: _ClassVar[int]
     SIBLINGS_FIELD_NUMBER: _ClassVar[int]
     REPORT_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
     context: bytes
     siblings: _containers.RepeatedCompositeFieldContainer[Sibling]
     report: Report
-    def __init__(self, context: _Optional[bytes] = ..., siblings: _Optional[_Iterable[_Union[Sibling, _Mapping]]] = ..., report: _Optional[_Union[Report, _Mapping]] = ...) -> None: ...
+    version: int
+    def __init__(self, context: _Optional[bytes] = ..., siblings: _Optional[_Iterable[_Union[Sibling, _Mapping]]] = ..., report: _Optional[_Union[Report, _Mapping]] = ..., version: _Optional[int] = ...) -> None: ...
 
 class DeleteRequest(_message.Message):
     __slots__ = ("bucket", "key", "context", "options")
@@ -221,6 +240,48 @@ class DeleteResponse(_message.Message):
     siblings: _containers.RepeatedCompositeFieldContainer[Sibling]
     report: Report
     def __init__(self, context: _Optional[bytes] = ..., siblings: _Optional[_Iterable[_Union[Sibling, _Mapping]]] = ..., report: _Optional[_Union[Report, _Mapping]] = ...) -> None: ...
+
+class IncrementRequest(_message.Message):
+    __slots__ = ("bucket", "key", "amount", "options")
+    BUCKET_FIELD_NUMBER: _ClassVar[int]
+    KEY_FIELD_NUMBER: _ClassVar[int]
+    AMOUNT_FIELD_NUMBER: _ClassVar[int]
+    OPTIONS_FIELD_NUMBER: _ClassVar[int]
+    bucket: str
+    key: bytes
+    amount: int
+    options: WriteOptions
+    def __init__(self, bucket: _Optional[str] = ..., key: _Optional[bytes] = ..., amount: _Optional[int] = ..., options: _Optional[_Union[WriteOptions, _Mapping]] = ...) -> None: ...
+
+class IncrementResponse(_message.Message):
+    __slots__ = ("value", "version", "report")
+    VALUE_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    REPORT_FIELD_NUMBER: _ClassVar[int]
+    value: int
+    version: int
+    report: Report
+    def __init__(self, value: _Optional[int] = ..., version: _Optional[int] = ..., report: _Optional[_Union[Report, _Mapping]] = ...) -> None: ...
+
+class UpdateSetRequest(_message.Message):
+    __slots__ = ("bucket", "key", "add", "remove", "options")
+    BUCKET_FIELD_NUMBER: _ClassVar[int]
+    KEY_FIELD_NUMBER: _ClassVar[int]
+    ADD_FIELD_NUMBER: _ClassVar[int]
+    REMOVE_FIELD_NUMBER: _ClassVar[int]
+    OPTIONS_FIELD_NUMBER: _ClassVar[int]
+    bucket: str
+    key: bytes
+    add: _containers.RepeatedScalarFieldContainer[bytes]
+    remove: _containers.RepeatedScalarFieldContainer[bytes]
+    options: WriteOptions
+    def __init__(self, bucket: _Optional[str] = ..., key: _Optional[bytes] = ..., add: _Optional[_Iterable[bytes]] = ..., remove: _Optional[_Iterable[bytes]] = ..., options: _Optional[_Union[WriteOptions, _Mapping]] = ...) -> None: ...
+
+class UpdateSetResponse(_message.Message):
+    __slots__ = ("report",)
+    REPORT_FIELD_NUMBER: _ClassVar[int]
+    report: Report
+    def __init__(self, report: _Optional[_Union[Report, _Mapping]] = ...) -> None: ...
 
 class MultiGetRequest(_message.Message):
     __slots__ = ("bucket", "keys", "options")
@@ -245,27 +306,35 @@ class MultiGetResponse(_message.Message):
 class MultiWriteRequest(_message.Message):
     __slots__ = ("writes",)
     class Write(_message.Message):
-        __slots__ = ("put", "delete")
+        __slots__ = ("put", "delete", "increment", "update_set")
         PUT_FIELD_NUMBER: _ClassVar[int]
         DELETE_FIELD_NUMBER: _ClassVar[int]
+        INCREMENT_FIELD_NUMBER: _ClassVar[int]
+        UPDATE_SET_FIELD_NUMBER: _ClassVar[int]
         put: PutRequest
         delete: DeleteRequest
-        def __init__(self, put: _Optional[_Union[PutRequest, _Mapping]] = ..., delete: _Optional[_Union[DeleteRequest, _Mapping]] = ...) -> None: ...
+        increment: IncrementRequest
+        update_set: UpdateSetRequest
+        def __init__(self, put: _Optional[_Union[PutRequest, _Mapping]] = ..., delete: _Optional[_Union[DeleteRequest, _Mapping]] = ..., increment: _Optional[_Union[IncrementRequest, _Mapping]] = ..., update_set: _Optional[_Union[UpdateSetRequest, _Mapping]] = ...) -> None: ...
     WRITES_FIELD_NUMBER: _ClassVar[int]
     writes: _containers.RepeatedCompositeFieldContainer[MultiWriteRequest.Write]
     def __init__(self, writes: _Optional[_Iterable[_Union[MultiWriteRequest.Write, _Mapping]]] = ...) -> None: ...
 
 class MultiWriteResponse(_message.Message):
-    __slots__ = ("index", "put", "delete", "error")
+    __slots__ = ("index", "put", "delete", "error", "increment", "update_set")
     INDEX_FIELD_NUMBER: _ClassVar[int]
     PUT_FIELD_NUMBER: _ClassVar[int]
     DELETE_FIELD_NUMBER: _ClassVar[int]
     ERROR_FIELD_NUMBER: _ClassVar[int]
+    INCREMENT_FIELD_NUMBER: _ClassVar[int]
+    UPDATE_SET_FIELD_NUMBER: _ClassVar[int]
     index: int
     put: PutResponse
     delete: DeleteResponse
     error: Status
-    def __init__(self, index: _Optional[int] = ..., put: _Optional[_Union[PutResponse, _Mapping]] = ..., delete: _Optional[_Union[DeleteResponse, _Mapping]] = ..., error: _Optional[_Union[Status, _Mapping]] = ...) -> None: ...
+    increment: IncrementResponse
+    update_set: UpdateSetResponse
+    def __init__(self, index: _Optional[int] = ..., put: _Optional[_Union[PutResponse, _Mapping]] = ..., delete: _Optional[_Union[DeleteResponse, _Mapping]] = ..., error: _Optional[_Union[Status, _Mapping]] = ..., increment: _Optional[_Union[IncrementResponse, _Mapping]] = ..., update_set: _Optional[_Union[UpdateSetResponse, _Mapping]] = ...) -> None: ...
 
 class ScanRequest(_message.Message):
     __slots__ = ("bucket", "all_buckets", "prefix", "keys_only", "latest_only", "first_hash", "last_hash", "page_size", "page_token", "options")
@@ -315,18 +384,22 @@ class ScanResponse(_message.Message):
 class PipelineRequest(_message.Message):
     __slots__ = ("operations",)
     class Operation(_message.Message):
-        __slots__ = ("id", "timeout", "get", "put", "delete")
+        __slots__ = ("id", "timeout", "get", "put", "delete", "increment", "update_set")
         ID_FIELD_NUMBER: _ClassVar[int]
         TIMEOUT_FIELD_NUMBER: _ClassVar[int]
         GET_FIELD_NUMBER: _ClassVar[int]
         PUT_FIELD_NUMBER: _ClassVar[int]
         DELETE_FIELD_NUMBER: _ClassVar[int]
+        INCREMENT_FIELD_NUMBER: _ClassVar[int]
+        UPDATE_SET_FIELD_NUMBER: _ClassVar[int]
         id: int
         timeout: Duration
         get: GetRequest
         put: PutRequest
         delete: DeleteRequest
-        def __init__(self, id: _Optional[int] = ..., timeout: _Optional[_Union[Duration, _Mapping]] = ..., get: _Optional[_Union[GetRequest, _Mapping]] = ..., put: _Optional[_Union[PutRequest, _Mapping]] = ..., delete: _Optional[_Union[DeleteRequest, _Mapping]] = ...) -> None: ...
+        increment: IncrementRequest
+        update_set: UpdateSetRequest
+        def __init__(self, id: _Optional[int] = ..., timeout: _Optional[_Union[Duration, _Mapping]] = ..., get: _Optional[_Union[GetRequest, _Mapping]] = ..., put: _Optional[_Union[PutRequest, _Mapping]] = ..., delete: _Optional[_Union[DeleteRequest, _Mapping]] = ..., increment: _Optional[_Union[IncrementRequest, _Mapping]] = ..., update_set: _Optional[_Union[UpdateSetRequest, _Mapping]] = ...) -> None: ...
     OPERATIONS_FIELD_NUMBER: _ClassVar[int]
     operations: _containers.RepeatedCompositeFieldContainer[PipelineRequest.Operation]
     def __init__(self, operations: _Optional[_Iterable[_Union[PipelineRequest.Operation, _Mapping]]] = ...) -> None: ...
@@ -349,18 +422,22 @@ class PipelineResponse(_message.Message):
         loop: int
         def __init__(self, node: _Optional[str] = ..., boot: _Optional[int] = ..., cluster_id: _Optional[str] = ..., epoch: _Optional[int] = ..., loops: _Optional[int] = ..., loop: _Optional[int] = ...) -> None: ...
     class Outcome(_message.Message):
-        __slots__ = ("id", "get", "put", "delete", "error")
+        __slots__ = ("id", "get", "put", "delete", "error", "increment", "update_set")
         ID_FIELD_NUMBER: _ClassVar[int]
         GET_FIELD_NUMBER: _ClassVar[int]
         PUT_FIELD_NUMBER: _ClassVar[int]
         DELETE_FIELD_NUMBER: _ClassVar[int]
         ERROR_FIELD_NUMBER: _ClassVar[int]
+        INCREMENT_FIELD_NUMBER: _ClassVar[int]
+        UPDATE_SET_FIELD_NUMBER: _ClassVar[int]
         id: int
         get: GetResponse
         put: PutResponse
         delete: DeleteResponse
         error: Status
-        def __init__(self, id: _Optional[int] = ..., get: _Optional[_Union[GetResponse, _Mapping]] = ..., put: _Optional[_Union[PutResponse, _Mapping]] = ..., delete: _Optional[_Union[DeleteResponse, _Mapping]] = ..., error: _Optional[_Union[Status, _Mapping]] = ...) -> None: ...
+        increment: IncrementResponse
+        update_set: UpdateSetResponse
+        def __init__(self, id: _Optional[int] = ..., get: _Optional[_Union[GetResponse, _Mapping]] = ..., put: _Optional[_Union[PutResponse, _Mapping]] = ..., delete: _Optional[_Union[DeleteResponse, _Mapping]] = ..., error: _Optional[_Union[Status, _Mapping]] = ..., increment: _Optional[_Union[IncrementResponse, _Mapping]] = ..., update_set: _Optional[_Union[UpdateSetResponse, _Mapping]] = ...) -> None: ...
     GREETING_FIELD_NUMBER: _ClassVar[int]
     OUTCOMES_FIELD_NUMBER: _ClassVar[int]
     LOAD_FIELD_NUMBER: _ClassVar[int]
@@ -420,18 +497,22 @@ class Topology(_message.Message):
         weight: float
         def __init__(self, id: _Optional[str] = ..., client_address: _Optional[str] = ..., admin_address: _Optional[str] = ..., datacenter: _Optional[str] = ..., rack: _Optional[str] = ..., host: _Optional[str] = ..., reachable: _Optional[bool] = ..., weight: _Optional[float] = ...) -> None: ...
     class Bucket(_message.Message):
-        __slots__ = ("name", "id", "n", "r", "w")
+        __slots__ = ("name", "id", "n", "r", "w", "type", "first_version")
         NAME_FIELD_NUMBER: _ClassVar[int]
         ID_FIELD_NUMBER: _ClassVar[int]
         N_FIELD_NUMBER: _ClassVar[int]
         R_FIELD_NUMBER: _ClassVar[int]
         W_FIELD_NUMBER: _ClassVar[int]
+        TYPE_FIELD_NUMBER: _ClassVar[int]
+        FIRST_VERSION_FIELD_NUMBER: _ClassVar[int]
         name: str
         id: int
         n: int
         r: int
         w: int
-        def __init__(self, name: _Optional[str] = ..., id: _Optional[int] = ..., n: _Optional[int] = ..., r: _Optional[int] = ..., w: _Optional[int] = ...) -> None: ...
+        type: BucketType
+        first_version: int
+        def __init__(self, name: _Optional[str] = ..., id: _Optional[int] = ..., n: _Optional[int] = ..., r: _Optional[int] = ..., w: _Optional[int] = ..., type: _Optional[_Union[BucketType, str]] = ..., first_version: _Optional[int] = ...) -> None: ...
     CLUSTER_ID_FIELD_NUMBER: _ClassVar[int]
     EPOCH_FIELD_NUMBER: _ClassVar[int]
     LOG2_SLOTS_FIELD_NUMBER: _ClassVar[int]

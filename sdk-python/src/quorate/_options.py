@@ -30,10 +30,10 @@ class Settings(TypedDict, total=False):
         token: A token from "kvctl user add".
         certificate: A file with the output of "kvctl cert client", in place of a token. Each new connection reads it again.
         private_key: A file with the certificate's key, if that is stored apart.
-        listener: A function that gets a `CallEvent` for each get, put and delete that ends.
+        listener: A function that gets a `CallEvent` for each read and write that ends.
         timeout: The seconds that a call may take with its retries. The default is 5.
         datacenter: Calls prefer the nodes of this datacenter.
-        writer: This client's name in counters, which no other running client may have. The default is a random name.
+        writer: Deprecated with COUNTER. This client's name in such values, which no other running client may have.
     """
 
     ca: str | os.PathLike[str]
@@ -60,7 +60,8 @@ class Options(TypedDict, total=False):
         keep_ttl: The new value expires when the key's present value does. A `ttl` then applies only if the key has no value.
         context: A put or delete replaces exactly what the call that returned this context has seen.
         if_absent: The write fails with PRECONDITION_FAILED if the key has a value. Of concurrent puts, at most one succeeds.
-        if_current: The write fails with PRECONDITION_FAILED if the key has a value that the context has not seen. This is no lock.
+        if_current: The write fails with PRECONDITION_FAILED if the key has a value that the context has not seen. Only a
+            linearizable bucket checks that atomically.
     """
 
     timeout: float
@@ -81,7 +82,7 @@ def checked_settings(given: Settings) -> Settings:
     if unknown := given.keys() - Settings.__optional_keys__:
         raise TypeError(f"unknown settings {sorted(unknown)}; there are {sorted(Settings.__optional_keys__)}")
     settings = _without_none(given)
-    _check_seconds("timeout", settings.get("timeout", 0))
+    check_seconds("timeout", settings.get("timeout", 0))
     if "listener" in settings and (not callable(settings["listener"]) or inspect.iscoroutinefunction(settings["listener"])):
         raise TypeError("the listener must be a function that takes a CallEvent, and must not be async")
     return cast(Settings, settings)
@@ -93,7 +94,7 @@ def checked_options(given: Options) -> Options:
     for name, value in options.items():
         match name:
             case "timeout" | "ttl" | "touch":
-                _check_seconds(name, value)
+                check_seconds(name, value)
             case "keep_ttl" | "if_absent" | "if_current":
                 check_flag(name, value)
             case "consistency":
@@ -127,7 +128,14 @@ def check_count(name: str, value: object) -> None:
         raise ValueError(f"{name} must be from 1 to {MAX_COUNT}, not {value}")
 
 
-def _check_seconds(name: str, value: float) -> None:
+def check_amount(amount: object) -> None:
+    if isinstance(amount, bool) or not isinstance(amount, int):
+        raise TypeError(f"the amount of an increment must be a whole number, not {amount!r}")
+    if not -(2**63) <= amount < 2**63:
+        raise ValueError(f"the amount of an increment must fit into 64 bits with a sign, which {amount} does not")
+
+
+def check_seconds(name: str, value: float) -> None:
     if isinstance(value, bool) or not hasattr(value, "__float__"):
         raise TypeError(f"{name} must be a number of seconds, not {value!r}")
     if not abs(value) < MAX_SECONDS:  # This form also refuses NaN.

@@ -1,4 +1,4 @@
-"""One connection to a node, with the stream that carries gets, puts and deletes in batches."""
+"""One connection to a node, with the stream that carries reads and writes in batches."""
 
 import asyncio
 import functools

@@ -36,6 +36,25 @@ def delete_request(target: Target, context: bytes) -> pb.DeleteRequest:
     return pb.DeleteRequest(bucket=target.bucket, key=target.key, context=context, options=_write_options(target))
 
 
+def increment_call(target: Target, amount: int) -> Call[pb.IncrementResponse]:
+    request = pb.IncrementRequest(bucket=target.bucket, key=target.key, amount=amount, options=_mutation_options(target))
+    return Call("increment", request, target)
+
+
+def update_set_call(target: Target, *, add: Sequence[bytes] = (), remove: Sequence[bytes] = ()) -> Call[pb.UpdateSetResponse]:
+    request = pb.UpdateSetRequest(bucket=target.bucket, key=target.key, add=add, remove=remove, options=_mutation_options(target))
+    return Call("update_set", request, target)
+
+
+def _mutation_options(target: Target) -> pb.WriteOptions:
+    if "context" in target.options or target.options.get("keep_ttl"):
+        raise target.error("REQUEST_INVALID", "increment, add and remove take neither context nor keep_ttl; nothing was written; omit them")
+    options = _write_options(target)
+    if "ttl" in target.options:
+        options.expire_after.CopyFrom(_lifetime(target, "ttl", target.options["ttl"]))
+    return options
+
+
 def read_options(target: Target) -> pb.ReadOptions:
     return pb.ReadOptions(consistency=_consistency(target), mode=_mode(target), r=target.options.get("r"))
 

@@ -47,10 +47,14 @@ class Report:
 
 @dataclass(frozen=True, slots=True)
 class WriteResult:
-    """A put or delete that has reached its quorum. A later write with its `context` replaces it, and keeps what others wrote since."""
+    """A put or delete that has reached its quorum. A later write with its `context` replaces it, and keeps what others wrote since.
+
+    After a put in a linearizable bucket, `version` is that of the new value. Otherwise it is 0.
+    """
 
     context: bytes
     report: Report
+    version: int = 0
 
 
 class Versioned(Generic[T]):
@@ -62,6 +66,7 @@ class Versioned(Generic[T]):
         context: A write with this context replaces exactly these siblings.
         partial: The key has more siblings than one answer can carry. An update merges all of them.
         report: Which replicas have answered. The entries of a scan have None.
+        version: In a linearizable bucket, a number that grows with every write of the key. It is 0 elsewhere, and for an absent key.
     """
 
     def __init__(
@@ -78,6 +83,7 @@ class Versioned(Generic[T]):
         self.context = context
         self.partial = partial
         self.report = report
+        self.version = siblings[0].version if siblings else 0
         self._codec = codec
         self._stored = oldest_first(siblings)
         self._expires_at = _to_datetime(latest_expiry(siblings))

@@ -50,6 +50,7 @@ NOTHING_WRITTEN = frozenset(
         "TOKEN_UNKNOWN",
         "TOO_MANY_SIBLINGS",
         "VALUE_TOO_LARGE",
+        "WRONG_BUCKET_TYPE",
     }
 )
 

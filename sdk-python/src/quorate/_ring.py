@@ -1,10 +1,27 @@
 """What the client knows about the layout of the cluster."""
 
+import enum
 from collections.abc import Sequence
 from typing import NamedTuple
 
 from . import _messages as pb
 from ._hash import slot
+
+
+class BucketType(enum.StrEnum):
+    SIBLINGS = "siblings"
+    LATEST = "latest"
+    LINEARIZABLE = "linearizable"
+    COUNTER = "counter"
+    SET = "set"
+
+
+_TYPES = {
+    pb.BUCKET_TYPE_LATEST: BucketType.LATEST,
+    pb.BUCKET_TYPE_LINEARIZABLE: BucketType.LINEARIZABLE,
+    pb.BUCKET_TYPE_COUNTER: BucketType.COUNTER,
+    pb.BUCKET_TYPE_SET: BucketType.SET,
+}
 
 
 class Placement(NamedTuple):
@@ -21,6 +38,7 @@ class Ring:
         self.level = topology.level
         self.hash_seed = topology.hash_seed
         self.buckets = {bucket.name: Placement(bucket.id, bucket.n) for bucket in topology.buckets}
+        self.types = {bucket.name: _TYPES.get(bucket.type, BucketType.SIBLINGS) for bucket in topology.buckets}
 
         members = [node.client_address for node in topology.nodes]
         #: The seeds stay in this list, because behind a forwarded port they are the only addresses that answer.

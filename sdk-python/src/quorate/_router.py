@@ -5,6 +5,7 @@ from collections.abc import Callable, Collection, Sequence
 
 from ._attempt import Alarms
 from ._node import Node
+from ._ring import BucketType
 from ._state import ProcessState
 from ._tasks import Tasks
 
@@ -24,10 +25,12 @@ class Router:
     def choose(self, bucket: str, key: bytes, tried: Sequence[Node], unreachable: Collection[Node], *, local_only: bool) -> Node | None:
         """Prefers nodes that are well, then those tried least often, then those in the client's datacenter, and then the key's owners."""
         ring = self.state.ring
+        # Two coordinators of a linearizable key would compete, so the clients of all datacenters choose the same one.
+        prefer_local = ring.types.get(bucket) is not BucketType.LINEARIZABLE
         ranks = {}
         for address in itertools.chain(ring.owners(bucket, key), ring.addresses):
             node = self._nodes.get(address) or self._add(address)
-            remote = address not in ring.local
+            remote = prefer_local and address not in ring.local
             rank = (node.troubled, tried.count(node), remote)
             if rank == _BEST_RANK:
                 return node

@@ -19,6 +19,7 @@ from ._tasks import Tasks
 
 MAX_REQUEST_BYTES = 2 << 20
 REFRESH_PAUSE_SECONDS = 0.25
+TYPES_LEVEL = 6
 _LEVEL_3_OPTIONS = ("ttl", "touch", "if_current")
 
 
@@ -45,6 +46,8 @@ class Session:
             # Older nodes would ignore these options without an error.
             if self.state.ring.level < 3 and (ignored := [name for name in _LEVEL_3_OPTIONS if target.options.get(name)]):
                 raise QuorateError("NOT_BUILT", f"{ignored[0]} needs cluster level 3; nothing was sent; run 'kvctl cluster upgrade'")
+            if call.operation in ("increment", "update_set"):
+                await self._require_types(target.deadline)
             response = await call.run(self._router)
         except QuorateError as error:
             error.key = key_text(target.key)
@@ -75,6 +78,12 @@ class Session:
             topology = (await call.run(self._router, first)).topology
             if topology.epoch >= self.state.ring.epoch:
                 self.state.ring = Ring(topology, self.state.client.seeds, self.state.client.datacenter)
+
+    async def _require_types(self, deadline: float) -> None:
+        if self.state.ring.level < TYPES_LEVEL:
+            await self.fetch_ring(deadline)  # A client that sends nothing else would never hear of an upgrade.
+        if self.state.ring.level < TYPES_LEVEL:
+            raise QuorateError("NOT_BUILT", f"bucket types need cluster level {TYPES_LEVEL}; nothing was sent; run 'kvctl cluster upgrade'")
 
     def _refresh_ring(self, announcing: Node | None) -> None:
         if self.state.ring.epoch and not self._refreshing and not self.state.client.closed:

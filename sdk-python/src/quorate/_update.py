@@ -1,21 +1,30 @@
 """Reads a value, changes it with the program's function, and writes it back."""
 
+import asyncio
+import dataclasses
 import enum
 import functools
 import inspect
+import random
+import time
 from collections.abc import Callable
 from typing import Generic, NamedTuple, cast
 
 from . import _messages as pb
 from ._call import IDEMPOTENT, PERSISTENT, Call, Retries, Target
 from ._codecs import COUNTER, Codec, Merged, T, decode, encode
-from ._errors import QuorateError
+from ._errors import QuorateError, refused
+from ._options import Options
 from ._requests import delete_request, get_call, put_request
 from ._results import oldest_first
+from ._ring import BucketType
 from ._session import Session
+from ._types import UPDATE, read_for
 from ._writes import WriteRequest, WriteResponse, write, write_call
 
 MAX_ROUNDS = 5
+FIRST_PAUSE_SECONDS = 0.002  # The pause after a lost compare-and-set is random, and this limit doubles with each loss.
+MAX_PAUSE_SECONDS = 0.1
 _CURED_BY_READING_AGAIN = ("TOO_MANY_SIBLINGS", "CONTEXT_INVALID", "PRECONDITION_FAILED")
 
 
@@ -40,6 +49,7 @@ class Update(Generic[T]):
         self._session = session
         self._target = target
         self._codec = codec
+        self._atomic = False
         self._last_write: Call[WriteResponse] | None = None
 
     async def run(self, change: Change[T]) -> Updated[T]:
@@ -48,7 +58,9 @@ class Update(Generic[T]):
         while True:
             self._last_write = None
             try:
-                seen = await self._session.run(get_call(self._target, PERSISTENT))
+                seen, bucket_type = await read_for(UPDATE, self._session, get_call(self._target, PERSISTENT))
+                if bucket_type is BucketType.LINEARIZABLE:
+                    break
                 if not seen.partial or rounds == MAX_ROUNDS:
                     return await self._replace(seen, change)
                 # The function should see all siblings, so this round only merges those that fit into one answer.
@@ -65,6 +77,28 @@ class Update(Generic[T]):
                     raise unsettled from error
                 raise
             rounds += 1
+        return await self._compare_and_set(seen, change)
+
+    async def _compare_and_set(self, seen: pb.GetResponse, change: Change[T]) -> Updated[T]:
+        """Tries until the deadline. Only a certain refusal leads to another try, so the change is applied at most once."""
+        self._atomic = True
+        if "ttl" not in self._target.options:
+            self._target = dataclasses.replace(self._target, options=Options(keep_ttl=True) | self._target.options)
+        longest_pause = FIRST_PAUSE_SECONDS
+        while True:
+            began = time.monotonic()
+            try:
+                return await self._replace(seen, change)
+            except QuorateError as error:
+                if not refused(error, "PRECONDITION_FAILED") or self._target.options.get("if_absent"):
+                    raise
+                # A try that runs into the deadline would turn a clear refusal into an unknown outcome.
+                now = time.monotonic()
+                if now + longest_pause + 3 * (now - began) >= self._target.deadline:
+                    raise
+            await asyncio.sleep(random.uniform(0, longest_pause))
+            longest_pause = min(2 * longest_pause, MAX_PAUSE_SECONDS)
+            seen = await self._session.run(get_call(self._target, PERSISTENT))
 
     def _must_start_over(self) -> bool:
         return self._last_write is not None and self._last_write.start_over
@@ -94,7 +128,7 @@ class Update(Generic[T]):
         return Retries(persistent=True, can_start_over=functools.cache(lambda: _is_harmless_twice(codec, change, stored)))
 
     async def _write(self, request: WriteRequest, retries: Retries) -> WriteResponse:
-        self._last_write = write_call(self._target, request, retries)
+        self._last_write = write_call(self._target, request, PERSISTENT if self._atomic else retries)
         return await write(self._session, self._last_write)
 
     async def _write_watching_the_writer(self, request: pb.PutRequest, read: list[bytes]) -> WriteResponse:

@@ -16,6 +16,11 @@ def write_call(target: Target, request: WriteRequest, retries: Retries = DEFAULT
     return Call("put" if isinstance(request, pb.PutRequest) else "delete", request, target, retries)
 
 
+def version_of(response: WriteResponse) -> int:
+    """Returns 0 unless this answers a put in a linearizable bucket."""
+    return response.version if isinstance(response, pb.PutResponse) else 0
+
+
 async def write(session: Session, call: Call[WriteResponse]) -> WriteResponse:
     """Runs a write, and remembers its context for the next write of the key."""
     response = await session.run(call)

@@ -21,7 +21,8 @@ export async function create(store: Store, scope: Scope, value: Uint8Array): Pro
     const result = await store.write(scope, { value, context }).catch((error: unknown) => {
       throw tries > 1 && refused(error, 'PRECONDITION_FAILED') ? contested(scope) : error;
     });
-    if (await isAlone(store, scope, value, result.report)) return result;
+    // Only a linearizable bucket gives a version, and there the nodes have decided.
+    if (result.version || (await isAlone(store, scope, value, result.report))) return result;
     await withdraw(store, scope, result.context);
 
     // The rival may have withdrawn too, so another try is worthwhile. It needs enough time, because running into the

@@ -1,7 +1,9 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { type AnyCodec, isMerged } from '../codecs.js';
 import { decodeValue, encodeReplacement, oldestFirst, resolveValue } from '../coding.js';
 import { Deletion } from '../deletion.js';
+import { UPDATE } from '../demands.js';
 import { invalidRequest, QuorateError, refused } from '../errors.js';
 import { refuseTouch } from '../expiry.js';
 import type { GetResponse } from '../generated/quorate/kv/v1/kv_service.js';
@@ -11,6 +13,9 @@ import { resultOf, type Store } from '../store.js';
 import { isThenable } from '../values.js';
 
 const MAX_ROUNDS = 5;
+/** The pause after a lost compare-and-set is random. Its upper limit starts here and doubles. */
+const FIRST_PAUSE_MILLIS = 2;
+const MAX_PAUSE_MILLIS = 100;
 const CURED_BY_READING_AGAIN = ['TOO_MANY_SIBLINGS', 'CONTEXT_INVALID', 'PRECONDITION_FAILED'];
 
 type Change<T> = (value: T | undefined) => T | Deletion;
@@ -25,10 +30,11 @@ interface Updated<T> {
 export class Update<T> {
   /** Whether the last write failed in a way that lets the update begin again at another node. */
   private restarting = false;
+  private atomic = false;
 
   constructor(
     private readonly store: Store,
-    private readonly scope: Scope,
+    private scope: Scope,
     private readonly codec: AnyCodec<T>,
   ) {}
 
@@ -49,14 +55,16 @@ export class Update<T> {
     while (true) {
       this.restarting = false;
       try {
-        const seen = await this.store.read(this.scope, { persistent: true });
+        const { seen, type } = await this.store.readFor(UPDATE, this.scope, { persistent: true });
+        this.atomic = type === 'linearizable';
+        if (this.atomic) return await this.compareAndSet(seen, change);
         if (!seen.partial || round === MAX_ROUNDS) return await this.replace(seen, change);
         // The change should see all siblings, so this round only merges those that fitted into the answer.
         await this.replace(seen, (merged) => merged as T);
       } catch (error) {
         if (this.restarting) {
           uncertainFailure ??= error as QuorateError;
-        } else if (round === MAX_ROUNDS || !refused(error, ...CURED_BY_READING_AGAIN)) {
+        } else if (this.atomic || round === MAX_ROUNDS || !refused(error, ...CURED_BY_READING_AGAIN)) {
           if (!uncertainFailure) throw error;
           uncertainFailure.cause ??= error;
           throw uncertainFailure;
@@ -64,6 +72,27 @@ export class Update<T> {
       }
       // The deadline and the retry budget bound the restarts.
       if (!this.restarting) round++;
+    }
+  }
+
+  /** Tries until the deadline. Only a certain refusal leads to another try, so the change is applied at most once. */
+  private async compareAndSet(seen: GetResponse, change: Change<T>): Promise<Updated<T>> {
+    const { deadline, options } = this.scope;
+    if (options.ttl === undefined) this.scope = { ...this.scope, options: { ...options, keepTtl: true } };
+    for (let longestPause = FIRST_PAUSE_MILLIS; ; longestPause = Math.min(2 * longestPause, MAX_PAUSE_MILLIS)) {
+      const began = performance.now();
+      try {
+        return await this.replace(seen, change);
+      } catch (error) {
+        if (!refused(error, 'PRECONDITION_FAILED') || options.ifAbsent) throw error;
+        // A try that runs into the deadline would turn a clear refusal into an unknown outcome.
+        const now = performance.now();
+        if (now + longestPause + 3 * (now - began) >= deadline) throw error;
+      }
+      await sleep(Math.random() * longestPause, undefined, { signal: options.signal }).catch(() => {
+        // The read reports the abort.
+      });
+      seen = await this.store.read(this.scope, { persistent: true });
     }
   }
 
@@ -112,7 +141,7 @@ export class Update<T> {
   /** Returns whether the new value stays the same if the change is made again, or if the key holds it twice. */
   private isStable(change: Change<T>, encoded: Uint8Array): boolean {
     const { codec } = this;
-    if (isMerged(codec) || !codec.resolve) return false;
+    if (this.atomic || isMerged(codec) || !codec.resolve) return false;
     // Each use gets its own copy, because the program's functions may modify their arguments.
     const value = () => codec.decode(encoded);
     try {

@@ -10,12 +10,21 @@ import { create } from './create.js';
 export function write(store: Store, scope: Scope, value?: Uint8Array): Promise<WriteResult> {
   const { context, ifAbsent } = scope.options;
   refuseTouch(scope);
-  if (context?.length === 0 && !ifAbsent) {
+  return store.inLane(scope, value ? 'put' : 'delete', () => {
+    if (context?.length === 0 && !ifAbsent) return writeWithEmptyContext(store, scope, value);
+    return value && ifAbsent ? create(store, scope, value) : replace(store, scope, value);
+  });
+}
+
+/** An empty context means `ifAbsent` in a linearizable bucket. Elsewhere, nodes would take it for no context. */
+async function writeWithEmptyContext(store: Store, scope: Scope, value?: Uint8Array): Promise<WriteResult> {
+  const isLinearizable = () => store.session.ring.typeOf(scope.bucket) === 'linearizable';
+  if (!isLinearizable()) await store.session.discover(scope);
+  if (!isLinearizable()) {
     const problem = 'the context is empty, which that of a read never is';
     throw invalidRequest(`${problem}; nothing was written; omit it to replace whatever the key holds`, scope.key);
   }
-  const work = () => (value && ifAbsent ? create(store, scope, value) : replace(store, scope, value));
-  return store.inLane(scope, value ? 'put' : 'delete', work);
+  return store.write({ ...scope, options: { ...scope.options, ifAbsent: true } }, { value, context: EMPTY });
 }
 
 async function replace(store: Store, scope: Scope, value?: Uint8Array): Promise<WriteResult> {

@@ -161,10 +161,13 @@ function operation(id: number, { kind, message }: KeyRequest, millisLeft: number
     get: kind === 'get' ? message : undefined,
     put: kind === 'put' ? message : undefined,
     delete: kind === 'delete' ? message : undefined,
+    increment: kind === 'increment' ? message : undefined,
+    updateSet: kind === 'update_set' ? message : undefined,
   };
 }
 
 function resultOf(outcome: PipelineResponse_Outcome, address: string): Response | QuorateError {
   if (outcome.error) return statusError(address, outcome.error);
-  return outcome.get ?? outcome.put ?? outcome.delete ?? new QuorateError('UNKNOWN', `${address} sent an empty answer`);
+  const response = outcome.get ?? outcome.put ?? outcome.delete ?? outcome.increment ?? outcome.updateSet;
+  return response ?? new QuorateError('UNKNOWN', `${address} sent an empty answer`);
 }

@@ -61,6 +61,7 @@ export interface PutResponse {
   context: Uint8Array;
   siblings: Sibling[];
   report?: Report | undefined;
+  version: bigint;
 }
 
 export interface DeleteRequest {
@@ -73,6 +74,31 @@ export interface DeleteRequest {
 export interface DeleteResponse {
   context: Uint8Array;
   siblings: Sibling[];
+  report?: Report | undefined;
+}
+
+export interface IncrementRequest {
+  bucket: string;
+  key: Uint8Array;
+  amount: bigint;
+  options?: WriteOptions | undefined;
+}
+
+export interface IncrementResponse {
+  value?: bigint | undefined;
+  version: bigint;
+  report?: Report | undefined;
+}
+
+export interface UpdateSetRequest {
+  bucket: string;
+  key: Uint8Array;
+  add: Uint8Array[];
+  remove: Uint8Array[];
+  options?: WriteOptions | undefined;
+}
+
+export interface UpdateSetResponse {
   report?: Report | undefined;
 }
 
@@ -112,6 +138,8 @@ export interface PipelineRequest_Operation {
   get?: GetRequest | undefined;
   put?: PutRequest | undefined;
   delete?: DeleteRequest | undefined;
+  increment?: IncrementRequest | undefined;
+  updateSet?: UpdateSetRequest | undefined;
 }
 
 export interface PipelineResponse {
@@ -136,6 +164,8 @@ export interface PipelineResponse_Outcome {
   put?: PutResponse | undefined;
   delete?: DeleteResponse | undefined;
   error?: Status | undefined;
+  increment?: IncrementResponse | undefined;
+  updateSet?: UpdateSetResponse | undefined;
 }
 
 function createBaseReadOptions(): ReadOptions {
@@ -709,7 +739,7 @@ export const PutRequest: MessageFns<PutRequest> = {
 };
 
 function createBasePutResponse(): PutResponse {
-  return { context: new Uint8Array(0), siblings: [], report: undefined };
+  return { context: new Uint8Array(0), siblings: [], report: undefined, version: 0n };
 }
 
 export const PutResponse: MessageFns<PutResponse> = {
@@ -722,6 +752,12 @@ export const PutResponse: MessageFns<PutResponse> = {
     }
     if (message.report !== undefined) {
       Report.encode(message.report, writer.uint32(26).fork()).join();
+    }
+    if (message.version !== 0n) {
+      if (BigInt.asUintN(64, message.version) !== message.version) {
+        throw new globalThis.Error("value provided for field message.version of type uint64 too large");
+      }
+      writer.uint32(32).uint64(message.version);
     }
     return writer;
   },
@@ -761,6 +797,14 @@ export const PutResponse: MessageFns<PutResponse> = {
             }
 
             message.report = Report.decode(reader, reader.uint32());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.version = reader.uint64() as bigint;
             continue;
           }
         }
@@ -904,6 +948,298 @@ export const DeleteResponse: MessageFns<DeleteResponse> = {
           }
           case 3: {
             if (tag !== 26) {
+              break;
+            }
+
+            message.report = Report.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseIncrementRequest(): IncrementRequest {
+  return { bucket: "", key: new Uint8Array(0), amount: 0n, options: undefined };
+}
+
+export const IncrementRequest: MessageFns<IncrementRequest> = {
+  encode(message: IncrementRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.bucket !== "") {
+      writer.uint32(10).string(message.bucket);
+    }
+    if (message.key.length !== 0) {
+      writer.uint32(18).bytes(message.key);
+    }
+    if (message.amount !== 0n) {
+      if (BigInt.asIntN(64, message.amount) !== message.amount) {
+        throw new globalThis.Error("value provided for field message.amount of type sint64 too large");
+      }
+      writer.uint32(24).sint64(message.amount);
+    }
+    if (message.options !== undefined) {
+      WriteOptions.encode(message.options, writer.uint32(34).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): IncrementRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseIncrementRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.bucket = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.key = reader.bytes();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.amount = reader.sint64() as bigint;
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.options = WriteOptions.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseIncrementResponse(): IncrementResponse {
+  return { value: undefined, version: 0n, report: undefined };
+}
+
+export const IncrementResponse: MessageFns<IncrementResponse> = {
+  encode(message: IncrementResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.value !== undefined) {
+      if (BigInt.asIntN(64, message.value) !== message.value) {
+        throw new globalThis.Error("value provided for field message.value of type sint64 too large");
+      }
+      writer.uint32(8).sint64(message.value);
+    }
+    if (message.version !== 0n) {
+      if (BigInt.asUintN(64, message.version) !== message.version) {
+        throw new globalThis.Error("value provided for field message.version of type uint64 too large");
+      }
+      writer.uint32(16).uint64(message.version);
+    }
+    if (message.report !== undefined) {
+      Report.encode(message.report, writer.uint32(26).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): IncrementResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseIncrementResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.value = reader.sint64() as bigint;
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.version = reader.uint64() as bigint;
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.report = Report.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseUpdateSetRequest(): UpdateSetRequest {
+  return { bucket: "", key: new Uint8Array(0), add: [], remove: [], options: undefined };
+}
+
+export const UpdateSetRequest: MessageFns<UpdateSetRequest> = {
+  encode(message: UpdateSetRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.bucket !== "") {
+      writer.uint32(10).string(message.bucket);
+    }
+    if (message.key.length !== 0) {
+      writer.uint32(18).bytes(message.key);
+    }
+    for (const v of message.add) {
+      writer.uint32(26).bytes(v!);
+    }
+    for (const v of message.remove) {
+      writer.uint32(34).bytes(v!);
+    }
+    if (message.options !== undefined) {
+      WriteOptions.encode(message.options, writer.uint32(42).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): UpdateSetRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseUpdateSetRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.bucket = reader.string();
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.key = reader.bytes();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.add.push(reader.bytes());
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.remove.push(reader.bytes());
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.options = WriteOptions.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseUpdateSetResponse(): UpdateSetResponse {
+  return { report: undefined };
+}
+
+export const UpdateSetResponse: MessageFns<UpdateSetResponse> = {
+  encode(message: UpdateSetResponse, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.report !== undefined) {
+      Report.encode(message.report, writer.uint32(10).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): UpdateSetResponse {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseUpdateSetResponse();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
               break;
             }
 
@@ -1273,7 +1609,15 @@ export const PipelineRequest: MessageFns<PipelineRequest> = {
 };
 
 function createBasePipelineRequest_Operation(): PipelineRequest_Operation {
-  return { id: 0n, timeout: undefined, get: undefined, put: undefined, delete: undefined };
+  return {
+    id: 0n,
+    timeout: undefined,
+    get: undefined,
+    put: undefined,
+    delete: undefined,
+    increment: undefined,
+    updateSet: undefined,
+  };
 }
 
 export const PipelineRequest_Operation: MessageFns<PipelineRequest_Operation> = {
@@ -1295,6 +1639,12 @@ export const PipelineRequest_Operation: MessageFns<PipelineRequest_Operation> = 
     }
     if (message.delete !== undefined) {
       DeleteRequest.encode(message.delete, writer.uint32(42).fork()).join();
+    }
+    if (message.increment !== undefined) {
+      IncrementRequest.encode(message.increment, writer.uint32(50).fork()).join();
+    }
+    if (message.updateSet !== undefined) {
+      UpdateSetRequest.encode(message.updateSet, writer.uint32(58).fork()).join();
     }
     return writer;
   },
@@ -1350,6 +1700,22 @@ export const PipelineRequest_Operation: MessageFns<PipelineRequest_Operation> = 
             }
 
             message.delete = DeleteRequest.decode(reader, reader.uint32());
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.increment = IncrementRequest.decode(reader, reader.uint32());
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.updateSet = UpdateSetRequest.decode(reader, reader.uint32());
             continue;
           }
         }
@@ -1555,7 +1921,15 @@ export const PipelineResponse_Greeting: MessageFns<PipelineResponse_Greeting> = 
 };
 
 function createBasePipelineResponse_Outcome(): PipelineResponse_Outcome {
-  return { id: 0n, get: undefined, put: undefined, delete: undefined, error: undefined };
+  return {
+    id: 0n,
+    get: undefined,
+    put: undefined,
+    delete: undefined,
+    error: undefined,
+    increment: undefined,
+    updateSet: undefined,
+  };
 }
 
 export const PipelineResponse_Outcome: MessageFns<PipelineResponse_Outcome> = {
@@ -1577,6 +1951,12 @@ export const PipelineResponse_Outcome: MessageFns<PipelineResponse_Outcome> = {
     }
     if (message.error !== undefined) {
       Status.encode(message.error, writer.uint32(42).fork()).join();
+    }
+    if (message.increment !== undefined) {
+      IncrementResponse.encode(message.increment, writer.uint32(50).fork()).join();
+    }
+    if (message.updateSet !== undefined) {
+      UpdateSetResponse.encode(message.updateSet, writer.uint32(58).fork()).join();
     }
     return writer;
   },
@@ -1632,6 +2012,22 @@ export const PipelineResponse_Outcome: MessageFns<PipelineResponse_Outcome> = {
             }
 
             message.error = Status.decode(reader, reader.uint32());
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.increment = IncrementResponse.decode(reader, reader.uint32());
+            continue;
+          }
+          case 7: {
+            if (tag !== 58) {
+              break;
+            }
+
+            message.updateSet = UpdateSetResponse.decode(reader, reader.uint32());
             continue;
           }
         }

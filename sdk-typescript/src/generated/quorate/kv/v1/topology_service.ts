@@ -3,6 +3,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
+import { BucketType } from "./types.js";
 
 export interface Topology {
   clusterId: string;
@@ -33,6 +34,8 @@ export interface Topology_Bucket {
   n: number;
   r: number;
   w: number;
+  type: BucketType;
+  firstVersion: bigint;
 }
 
 export interface GetTopologyRequest {
@@ -345,7 +348,7 @@ export const Topology_Node: MessageFns<Topology_Node> = {
 };
 
 function createBaseTopology_Bucket(): Topology_Bucket {
-  return { name: "", id: 0, n: 0, r: 0, w: 0 };
+  return { name: "", id: 0, n: 0, r: 0, w: 0, type: 0, firstVersion: 0n };
 }
 
 export const Topology_Bucket: MessageFns<Topology_Bucket> = {
@@ -364,6 +367,15 @@ export const Topology_Bucket: MessageFns<Topology_Bucket> = {
     }
     if (message.w !== 0) {
       writer.uint32(40).uint32(message.w);
+    }
+    if (message.type !== 0) {
+      writer.uint32(48).int32(message.type);
+    }
+    if (message.firstVersion !== 0n) {
+      if (BigInt.asUintN(64, message.firstVersion) !== message.firstVersion) {
+        throw new globalThis.Error("value provided for field message.firstVersion of type uint64 too large");
+      }
+      writer.uint32(56).uint64(message.firstVersion);
     }
     return writer;
   },
@@ -419,6 +431,22 @@ export const Topology_Bucket: MessageFns<Topology_Bucket> = {
             }
 
             message.w = reader.uint32();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.type = reader.int32() as any;
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.firstVersion = reader.uint64() as bigint;
             continue;
           }
         }

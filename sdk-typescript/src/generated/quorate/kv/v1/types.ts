@@ -5,6 +5,16 @@
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { Timestamp } from "../../../google/protobuf/timestamp.js";
 
+export enum BucketType {
+  UNSPECIFIED = 0,
+  SIBLINGS = 1,
+  LATEST = 2,
+  LINEARIZABLE = 3,
+  COUNTER = 4,
+  SET = 5,
+  UNRECOGNIZED = -1,
+}
+
 export enum Consistency {
   UNSPECIFIED = 0,
   ONE = 1,
@@ -26,6 +36,7 @@ export interface Sibling {
   versionId: string;
   updateTime?: Timestamp | undefined;
   expireTime?: Timestamp | undefined;
+  version: bigint;
 }
 
 export interface Report {
@@ -44,7 +55,7 @@ export interface Report {
 }
 
 function createBaseSibling(): Sibling {
-  return { value: undefined, versionId: "", updateTime: undefined, expireTime: undefined };
+  return { value: undefined, versionId: "", updateTime: undefined, expireTime: undefined, version: 0n };
 }
 
 export const Sibling: MessageFns<Sibling> = {
@@ -60,6 +71,12 @@ export const Sibling: MessageFns<Sibling> = {
     }
     if (message.expireTime !== undefined) {
       Timestamp.encode(message.expireTime, writer.uint32(34).fork()).join();
+    }
+    if (message.version !== 0n) {
+      if (BigInt.asUintN(64, message.version) !== message.version) {
+        throw new globalThis.Error("value provided for field message.version of type uint64 too large");
+      }
+      writer.uint32(40).uint64(message.version);
     }
     return writer;
   },
@@ -107,6 +124,14 @@ export const Sibling: MessageFns<Sibling> = {
             }
 
             message.expireTime = Timestamp.decode(reader, reader.uint32());
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.version = reader.uint64() as bigint;
             continue;
           }
         }

@@ -1,0 +1,53 @@
+"""Checks the type of a bucket for the calls that the client composes of gets and puts, which nodes cannot refuse as a whole."""
+
+from typing import NamedTuple
+
+from . import _messages as pb
+from ._call import Call, Target
+from ._errors import QuorateError
+from ._ring import BucketType
+from ._session import Session
+
+
+class Demand(NamedTuple):
+    """A call, as an error names it, and the types that can serve it."""
+
+    call: str
+    types: tuple[BucketType, ...]
+
+    def refusal(self, target: Target, actual: BucketType) -> QuorateError:
+        fitting = " or ".join(self.types)
+        problem = f"bucket {target.bucket} has the type {actual}, which cannot serve {self.call}"
+        error = target.error("WRONG_BUCKET_TYPE", f"{problem}; nothing was written; use a bucket of the type {fitting}")
+        error.details = {"bucket": target.bucket, "type": str(actual), "call": self.call, "fitting_type": fitting}
+        return error
+
+
+UPDATE = Demand("an update", (BucketType.LINEARIZABLE, BucketType.SIBLINGS))
+MEMBERS = Demand("listing members", (BucketType.SET,))
+LEASE = Demand("a lease", (BucketType.LINEARIZABLE,))
+
+
+async def read_for(demand: Demand, session: Session, get: Call[pb.GetResponse]) -> tuple[pb.GetResponse, BucketType]:
+    """Returns the answer and the bucket's type, or raises WRONG_BUCKET_TYPE."""
+    target = get.target
+    seen = await session.run(get)
+    if session.state.ring.types.get(target.bucket) not in demand.types:
+        # The bucket may be newer than the client's ring. The node that has answered knows it.
+        await session.fetch_ring(target.deadline, get.tried[-1])
+    actual = session.state.ring.types.get(target.bucket, BucketType.SIBLINGS)
+    if actual not in demand.types:
+        raise demand.refusal(target, actual)
+    return seen, actual
+
+
+async def resolve_empty_context(session: Session, target: Target) -> None:
+    """An empty context means `if_absent` in a linearizable bucket. Elsewhere it is refused, since nodes would take it for none."""
+    if target.options.get("context") != b"" or target.options.get("if_absent"):
+        return
+    if session.state.ring.types.get(target.bucket) is not BucketType.LINEARIZABLE:
+        await session.fetch_ring(target.deadline)
+    if session.state.ring.types.get(target.bucket) is not BucketType.LINEARIZABLE:
+        message = "the context is empty, which that of a read never is; nothing was written; omit it to replace whatever the key holds"
+        raise target.error("REQUEST_INVALID", message)
+    target.options = target.options | {"if_absent": True}
