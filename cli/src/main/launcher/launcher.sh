@@ -378,7 +378,7 @@ kvnode_flags() {
 # than its heap has room for. Beside an operator's own options for heap or collector, only the limit of direct memory grows.
 loop_flags() {
     case " ${KVNODE_OPTS-} " in
-    *' -Xm'[xsn]* | *' -XX:+Use'*'GC '*) own_options=yes ;;
+    *' -Xm'[xsn]* | *'HeapSize='* | *' -XX:MaxRAM'* | *' -XX:+Use'*'GC '*) own_options=yes ;;
     *) own_options= ;;
     esac
     loops=${QUORATE_LOOPS-}
@@ -454,17 +454,86 @@ heap_flags() {
     '' | 0* | *[!0-9]* | ?????????????*)
         die "KVNODE_HEAP is '$KVNODE_HEAP', which is no size" "write for example 512m or 2g, or unset KVNODE_HEAP" 2 ;;
     esac
-    case ${size#"$number"} in
-    [Tt]) mebibytes=$((number * 1048576)) ;;
-    [Gg]) mebibytes=$((number * 1024)) ;;
-    [Mm]) mebibytes=$number ;;
-    [Kk]) mebibytes=$((number / 1024)) ;;
-    *) mebibytes=$((number / 1048576)) ;;
-    esac
+    to_mebibytes "$size"
     # The options start with a heap of 256 MiB, 64 of them young, which must not exceed the largest.
     flags="$flags -Xmx${mebibytes}m"
     [ "$mebibytes" -ge 256 ] || flags="$flags -Xms${mebibytes}m"
     [ "$mebibytes" -ge 120 ] || flags="$flags -Xmn$((mebibytes / 2))m"
+}
+
+# Sets mebibytes to the size $1, which is written as for the JVM; to 0 if it is no size.
+to_mebibytes() {
+    number=${1%[KkMmGgTt]}
+    case $number in
+    '' | 0* | *[!0-9]*) number=0 ;;
+    esac
+    case $1 in
+    *[Tt]) mebibytes=$((number * 1048576)) ;;
+    *[Gg]) mebibytes=$((number * 1024)) ;;
+    *[Mm]) mebibytes=$number ;;
+    *[Kk]) mebibytes=$((number / 1024)) ;;
+    *) mebibytes=$((number / 1048576)) ;;
+    esac
+}
+
+# Removes the flags that match the pattern $1.
+drop_flags() {
+    kept=
+    for flag in $flags; do
+        case $flag in
+        $1) ;;
+        *) kept="$kept $flag" ;;
+        esac
+    done
+    flags=$kept
+}
+
+# Sets mebibytes to the size in the last flag that begins with $1; to 0 without one.
+size_of_flag() {
+    mebibytes=0
+    for flag in $flags; do
+        case $flag in
+        "$1"*) to_mebibytes "${flag#"$1"}" ;;
+        esac
+    done
+}
+
+# Appends the operator's options $1 to flags. Of two values for one option, the JVM takes the later. This removes the other defaults that would contradict
+# the operator's, or leave them without effect.
+add_own_flags() {
+    # The JVM reads these variables itself, and does not start with two collectors.
+    for option in $1 ${JAVA_TOOL_OPTIONS-} ${JDK_JAVA_OPTIONS-} ${_JAVA_OPTIONS-}; do
+        case $option in
+        -XX:+UseSerialGC | -XX:+UseParallelGC) drop_flags '-XX:?Use*GC' ;;
+        -XX:+UseG1GC | -XX:+UseZGC | -XX:+UseShenandoahGC | -XX:+UseEpsilonGC)
+            drop_flags '-XX:?Use*GC'
+            # These size the young generation by themselves.
+            drop_flags '-Xmn*'
+            ;;
+        esac
+    done
+    own=
+    for option in $1; do
+        own="$own $option"
+        size=${option#-Xm?}
+        to_mebibytes "${size#*=}"
+        wanted=$mebibytes
+        case $option in
+        -Xmx* | -XX:MaxHeapSize=*)
+            size_of_flag -Xms
+            [ "$wanted" -ge "$mebibytes" ] || drop_flags '-Xm[sn]*'
+            ;;
+        -Xms* | -XX:InitialHeapSize=* | -XX:MinHeapSize=*)
+            drop_flags '-Xms*'
+            size_of_flag -Xmx
+            [ "$mebibytes" = 0 ] || [ "$wanted" -le "$mebibytes" ] || flags="$flags -Xmx${size#*=}"
+            ;;
+        -XX:MaxRAM*) drop_flags '-Xm[xs]*' ;;
+        -XX:InitialRAM*) drop_flags '-Xms*' ;;
+        -XX:NewRatio=* | -XX:NewSize=* | -XX:MaxNewSize=*) drop_flags '-Xmn*' ;;
+        esac
+    done
+    flags=$flags$own
 }
 
 kvnode_main=dev.quorate.server.app.Kvnode

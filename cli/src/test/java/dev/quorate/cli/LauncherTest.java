@@ -31,6 +31,7 @@ class LauncherTest {
     private static Result sh(Map<String, String> environment, String... arguments)
             throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(arguments).redirectErrorStream(true);
+        builder.environment().keySet().removeIf(name -> name.matches("KV(CTL|NODE)_.*"));
         builder.environment().putAll(environment);
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -146,6 +147,32 @@ class LauncherTest {
 
         String piped = "echo 'loops: 2' | { flags=; loop_flags run --config /dev/stdin; cat; }";
         assertThat(launcher(ROOT, Map.of("QUORATE_LOOPS", ""), piped)).isEqualTo(new Result(0, "loops: 2\n"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "KVNODE_OPTS, -XX:+UseG1GC, -XX:+UseG1GC",
+        "JAVA_TOOL_OPTIONS, -XX:+UseG1GC, -XX:+UseG1GC",
+        "KVNODE_OPTS, -XX:-UseSerialGC -XX:+UseParallelGC, -XX:+UseParallelGC",
+        "KVNODE_OPTS, -Xmx128m, MaxHeapSize=134217728",
+        "KVNODE_OPTS, -Xms1g, MaxHeapSize=1073741824",
+        "KVNODE_OPTS, -XX:MaxRAM=1g -XX:MaxRAMPercentage=50, MaxHeapSize=536870912"
+    })
+    void ownOptionsReplaceTheDefaults(String variable, String options, String inEffect) throws Exception {
+        Result result = launcher(
+                ROOT,
+                Map.of(variable, options, "QUORATE_LOOPS", "2"),
+                "find_java; kvnode_flags run; add_own_flags \"${KVNODE_OPTS-}\"; \"$java\" $flags -XX:+PrintCommandLineFlags -version");
+
+        assertThat(result.exitCode()).as(result.output()).isZero();
+        assertThat(result.output()).contains(inEffect, "ExitOnOutOfMemoryError");
+    }
+
+    @Test
+    void theServiceHasAFolderForItsLogs() {
+        assertThat(ROOT.resolve("distribution/src/main/systemd/quorate.service"))
+                .content()
+                .contains("\nLogsDirectory=quorate\n");
     }
 
     @Test
