@@ -29,13 +29,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The adapters of one event loop, from which core gets its ports. Each has an equal share of the node's limits, and enough memory for one busy connection. */
+/** The adapters of one event loop, from which core gets its ports. Each has an equal share of the node's limits. */
 final class LoopAdapters {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
     private static final long HEAP_SHARE_HELD = 8;
-
-    /** All answers of a connection are held on its loop. Each further loop comes with eight times this heap. */
-    private static final long LEAST_HELD_BYTES = 32L << 20;
 
     final ServerContext context;
     final LoopMetrics metrics;
@@ -84,9 +81,9 @@ final class LoopAdapters {
             FatalErrors fatal) {
         SocketBuffers buffers =
                 new SocketBuffers(none -> fatal.stopProcess("the sockets have no direct memory left", none));
-        long ofNode = heldBytes(settings.limits());
-        long least = Math.min(Math.min(ofNode, LEAST_HELD_BYTES), share(mostHeldBytes(), first));
-        long heldBytes = Math.max(share(ofNode, first), least);
+        long heldBytes =
+                heldBytes(settings.limits().operationBytesWith(first.siblings().size()))
+                        / first.siblings().size();
         List<LoopAdapters> all = new ArrayList<>();
         for (NettyEventLoop loop : first.siblings()) {
             LoopMetrics own = metrics.ofLoop(loop.index());
@@ -113,19 +110,15 @@ final class LoopAdapters {
     }
 
     /** The configured limit, or less if the heap is too small for it and the rest of the node. */
-    private static long heldBytes(NodeSettings.RequestLimits limits) {
-        long most = mostHeldBytes();
-        if (limits.operationBytes() > most) {
+    private static long heldBytes(long wanted) {
+        long most = Runtime.getRuntime().maxMemory() / HEAP_SHARE_HELD;
+        if (wanted > most) {
             LOG.info(
                     "memory for requests and answers of clients is limited to {} bytes, an eighth of the heap, not the {} of limits.operationBytes",
                     most,
-                    limits.operationBytes());
+                    wanted);
         }
-        return Math.min(limits.operationBytes(), most);
-    }
-
-    private static long mostHeldBytes() {
-        return Runtime.getRuntime().maxMemory() / HEAP_SHARE_HELD;
+        return Math.min(wanted, most);
     }
 
     NodeEnvironment environment() {

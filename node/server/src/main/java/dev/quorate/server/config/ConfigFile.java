@@ -108,11 +108,27 @@ public final class ConfigFile {
                                 + " overrides no setting; did you mean " + close + "?"));
             }
         }
+        List<String> hidden = TextFile.hiddenCharacters(reading.file, text);
         if (!reading.problems.isEmpty()) {
+            // With seeds from an option or a variable, a node needs no setting in its file.
+            if (!reading.file.isEmpty() && settings.origin() instanceof NodeSettings.Founding && isEmpty(text)) {
+                throw new ConfigException(
+                        List.of(
+                                reading.file
+                                        + ": the file is empty, or has only comments: write the node's settings into it; 'kvnode config template' prints an example"));
+            }
+            reading.problems.addAll(0, hidden);
             throw new ConfigException(reading.problems);
         }
+        hidden.forEach(warnings);
         AddressWarnings.of(settings).forEach(warnings);
         return settings;
+    }
+
+    private static boolean isEmpty(String yaml) {
+        return yaml.lines()
+                .map(String::strip)
+                .allMatch(line -> line.isEmpty() || line.startsWith("#") || line.equals("---"));
     }
 
     /** With defaults wherever a problem was found. */
@@ -437,7 +453,11 @@ public final class ConfigFile {
                 throw new IllegalArgumentException(
                         "other users can read " + file + ", which holds a secret: run chmod 600 " + file);
             }
-            return parser.apply(TextFile.read(file).strip());
+            String text = TextFile.read(file).replace('\u00a0', ' ').strip();
+            if (text.isEmpty()) {
+                throw new IllegalArgumentException(file + " is empty: copy it again");
+            }
+            return parser.apply(text);
         });
     }
 

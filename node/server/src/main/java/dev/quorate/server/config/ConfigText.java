@@ -116,8 +116,8 @@ public final class ConfigText {
 
             limits:
               operations: 16384
-              # Memory for requests and answers of clients; at most an eighth of the heap.
-              operationBytes: 64MiB
+              # Memory for requests and answers of clients; at most an eighth of the heap. auto: 32MiB for each loop, at least 64MiB.
+              operationBytes: auto
               pipelineOperations: 4096
               connections: 16384
               # Further calls of the connection wait in the client.
@@ -159,7 +159,10 @@ public final class ConfigText {
         NodeSettings.RequestLimits limits = settings.limits();
         line("limits:");
         line("  operations: " + limits.operations());
-        line("  operationBytes: " + Quantities.writeSize(limits.operationBytes()));
+        line("  operationBytes: "
+                + (limits.operationBytes() == NodeSettings.RequestLimits.AUTO
+                        ? "auto"
+                        : Quantities.writeSize(limits.operationBytes())));
         line("  pipelineOperations: " + limits.pipelineOperations());
         line("  connections: " + limits.connections());
         line("  callsPerConnection: " + limits.callsPerConnection());

@@ -161,7 +161,7 @@ public record NodeSettings(
      * Bounds on what clients and peers may make the node hold at one time.
      *
      * @param operations of clients in flight, over all connections
-     * @param operationBytes of these, and as much again of calls of many operations, which hold what waits for its turn
+     * @param operationBytes of these, and as much again of calls of many operations, which hold what waits for its turn; or {@link #AUTO}
      * @param pipelineOperations in flight on one stream
      * @param connections of the client port, and as many of the administration port
      * @param callsPerConnection concurrent calls on one client connection; more wait in the client
@@ -175,7 +175,17 @@ public record NodeSettings(
             int connections,
             int callsPerConnection,
             long peerQueueBytes,
-            boolean unaryShortcut) {}
+            boolean unaryShortcut) {
+        public static final long AUTO = 0;
+
+        /** Enough for one busy connection, whose answers are all held on its loop. Each further loop comes with eight times this heap. */
+        private static final long AUTO_BYTES_PER_LOOP = 32L << 20;
+
+        /** For all loops together. */
+        public long operationBytesWith(int loops) {
+            return operationBytes == AUTO ? Math.max(2, loops) * AUTO_BYTES_PER_LOOP : operationBytes;
+        }
+    }
 
     /** How much is logged. */
     public enum LogLevel {

@@ -10,9 +10,10 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.OptionalInt;
+import java.util.Optional;
 
 /**
  * A file written by hand. Editors save UTF-8 with or without a byte order mark, and some of them UTF-16 with one: both can be recognised. Any other encoding
@@ -51,23 +52,42 @@ public final class TextFile {
     /**
      * Names an invisible character that may be the mistake: text copied from web pages has spaces that YAML does not accept. Empty if there is none.
      *
-     * @param line where reading ended, often the one after the mistake
+     * @param line where reading ended, often after the mistake
      */
     static String hiddenAt(String text, int line) {
         List<String> lines = text.lines().limit(line).toList();
-        for (int i = Math.max(0, line - 2); i < lines.size(); i++) {
-            OptionalInt hidden = lines.get(i)
-                    .codePoints()
-                    .filter(character -> character > 0x7f)
-                    .filter(character ->
-                            Character.isSpaceChar(character) || Character.getType(character) == Character.FORMAT)
-                    .findFirst();
+        for (int i = lines.size() - 1; i >= 0; i--) {
+            Optional<String> hidden = hiddenIn(lines.get(i));
             if (hidden.isPresent()) {
-                return "; line " + (i + 1) + " has a "
-                        + Character.getName(hidden.getAsInt()).toLowerCase(Locale.ROOT) + " instead of a space";
+                return "; line " + (i + 1) + " has a " + hidden.get() + " instead of a space";
             }
         }
         return "";
+    }
+
+    /** Names such characters in a file that is valid YAML, where they have become part of a name or a value. Comments may have them. */
+    static List<String> hiddenCharacters(String file, String text) {
+        List<String> found = new ArrayList<>();
+        List<String> lines = text.lines().toList();
+        for (int i = 0; i < lines.size(); i++) {
+            String place = file + ":" + (i + 1);
+            hiddenIn(lines.get(i))
+                    .ifPresent(
+                            name -> found.add(
+                                    place + ": the line has a " + name
+                                            + ", which YAML takes as part of a name or value: replace it by a plain space, or remove it"));
+        }
+        return found;
+    }
+
+    private static Optional<String> hiddenIn(String line) {
+        return line.replaceFirst("(^|[ \t])#.*", "")
+                .codePoints()
+                .filter(character -> character > 0x7f)
+                .filter(character ->
+                        Character.isSpaceChar(character) || Character.getType(character) == Character.FORMAT)
+                .mapToObj(character -> Character.getName(character).toLowerCase(Locale.ROOT))
+                .findFirst();
     }
 
     private static int line(String textBefore) {

@@ -20,7 +20,7 @@ public final class Tuning {
     private static final long OBJECT_OVERHEAD = 64 * KIB;
 
     private static final NodeSettings.RequestLimits LIMIT_DEFAULTS =
-            new NodeSettings.RequestLimits(16_384, 64 * MIB, 4096, 16_384, 1024, 32 * MIB, true);
+            new NodeSettings.RequestLimits(16_384, NodeSettings.RequestLimits.AUTO, 4096, 16_384, 1024, 32 * MIB, true);
 
     private Tuning() {}
 
@@ -150,7 +150,7 @@ public final class Tuning {
         NodeSettings.RequestLimits defaults = LIMIT_DEFAULTS;
         NodeSettings.RequestLimits limits = new NodeSettings.RequestLimits(
                 section.integer("operations", defaults.operations(), 1, 1_000_000),
-                section.size("operationBytes", defaults.operationBytes(), MIB, 16 * GIB),
+                section.sizeOrAuto("operationBytes", MIB, 16 * GIB),
                 section.integer("pipelineOperations", defaults.pipelineOperations(), 1, 100_000),
                 section.integer("connections", defaults.connections(), 1, 1_000_000),
                 section.integer("callsPerConnection", defaults.callsPerConnection(), 1, 100_000),

@@ -272,6 +272,19 @@ final class YamlSection {
         return value(key, whenAbsent, Quantities.writeSize(whenAbsent), range, parser);
     }
 
+    /** 0 for {@code auto}, which is the default. */
+    long sizeOrAuto(String key, long least, long most) {
+        Function<String, Optional<Long>> parser = text -> text.equalsIgnoreCase("auto")
+                ? Optional.of(0L)
+                : Optional.of(Quantities.size(text)).filter(bytes -> least <= bytes && bytes <= most);
+        return value(
+                key,
+                0L,
+                "auto",
+                "auto or " + Quantities.writeSize(least) + " to " + Quantities.writeSize(most),
+                parser);
+    }
+
     Duration duration(String key, Duration whenAbsent, Duration least, Duration most) {
         String range = Quantities.write(least) + " to " + Quantities.write(most);
         Function<String, Optional<Duration>> parser = text -> Optional.of(Quantities.duration(text))

@@ -48,8 +48,11 @@ class LargeAnswersTest {
 
     @Test
     void someLargeReadsAreRefusedAndSmallOnesAreServed(@TempDir Path folder) throws Exception {
-        try (LocalNodes nodes = LocalNodes.start(folder, 3, "limits: {operationBytes: 8MiB}\n")) {
+        try (LocalNodes nodes = LocalNodes.start(folder, 3, "limits: {operationBytes: 16MiB}\n")) {
             KvServiceGrpc.KvServiceBlockingStub kv = nodes.kv(1);
+            assertThat(nodes.metric(1, "quorate_admission_limit_bytes"))
+                    .as("of all loops together")
+                    .isBetween(15.0 * (1 << 20), 16.0 * (1 << 20));
             put(kv, "small", 10, ByteString.EMPTY);
             ByteString context = put(kv, "large", 0, ByteString.EMPTY);
             for (int i = 0; i < SIBLINGS; i++) {
