@@ -6,14 +6,19 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import javax.security.auth.x500.X500Principal;
 
 /**
  * The content of {@code ca.pem} or {@code ca.crt}. All its certificates are trusted, and the first one with a key issues.
@@ -27,6 +32,7 @@ public final class Authority {
 
     private static final Duration OWN_LIFE = Duration.ofDays(3653);
     private static final int LONGEST_NAME = 64;
+    private static final Comparator<X509Certificate> BY_END = Comparator.comparing(X509Certificate::getNotAfter);
 
     private final List<X509Certificate> trusted;
     private final List<Credential> issuers;
@@ -85,6 +91,85 @@ public final class Authority {
         return new Authority(List.of(issuer()), List.of(issuing()));
     }
 
+    /** Only those whose key is in the file. Others were appended, and also serve people who have no say in this cluster. */
+    public Authority withKeys() {
+        return new Authority(issuers.stream().map(Credential::certificate).toList(), issuers);
+    }
+
+    /** Only those that {@link #create} has made, for a file without keys; empty if it has none. */
+    public Optional<Authority> ofClusters() {
+        List<X509Certificate> made =
+                trusted.stream().filter(CertificateWriter::isNamedAsOwn).toList();
+        return made.isEmpty() ? Optional.empty() : Optional.of(new Authority(made, List.of()));
+    }
+
+    /** Whether it trusts that authority, or a renewal of it with the same key. */
+    public boolean trustsKeyOf(X509Certificate authority) {
+        return trusted.stream().anyMatch(each -> each.getPublicKey().equals(authority.getPublicKey()));
+    }
+
+    /**
+     * The trusted certificate at whose end the trust in a client's chain ends, which may be in the past. Of several authorities that accept the chain, the
+     * one that lasts longest counts. Empty if none accepts it.
+     */
+    public Optional<X509Certificate> anchorOf(List<X509Certificate> chain) {
+        return trusted.stream()
+                .filter(anchor -> accepts(anchor, chain))
+                .map(this::firstToEndFrom)
+                .max(BY_END);
+    }
+
+    /** Whether an authority that has not expired accepts a client's chain. */
+    public boolean vouchesFor(List<X509Certificate> chain, Instant now) {
+        return anchorOf(chain)
+                .filter(anchor -> !Validity.of(anchor).hasEnded(now))
+                .isPresent();
+    }
+
+    private static boolean accepts(X509Certificate anchor, List<X509Certificate> chain) {
+        X500Principal name = anchor.getSubjectX500Principal();
+        if (chain.stream()
+                .noneMatch(each ->
+                        name.equals(each.getIssuerX500Principal()) || name.equals(each.getSubjectX500Principal()))) {
+            return false;
+        }
+        try {
+            trustManager(List.of(anchor)).checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
+            return true;
+        } catch (CertificateException refused) {
+            return false;
+        }
+    }
+
+    /** Of a trusted certificate and those above it in this file: an intermediate ends with its root. */
+    public X509Certificate firstToEndFrom(X509Certificate anchor) {
+        List<X509Certificate> path = new ArrayList<>();
+        Optional<X509Certificate> next = Optional.of(anchor);
+        while (next.isPresent() && !path.contains(next.get())) {
+            path.add(next.get());
+            next = issuerOf(next.get());
+        }
+        return Collections.min(path, BY_END);
+    }
+
+    private Optional<X509Certificate> issuerOf(X509Certificate certificate) {
+        X500Principal name = certificate.getIssuerX500Principal();
+        return name.equals(certificate.getSubjectX500Principal())
+                ? Optional.empty()
+                : trusted.stream()
+                        .filter(each -> name.equals(each.getSubjectX500Principal()) && hasSigned(each, certificate))
+                        .max(BY_END);
+    }
+
+    /** Nodes refuse all that an expired authority issues. */
+    public void requireUnexpired(String source, Instant now) throws PemException {
+        Validity validity = Validity.of(firstToEndFrom(issuer()));
+        if (validity.hasEnded(now)) {
+            throw new PemException("the authority in " + source + " expired at " + validity.end()
+                    + ": add a new one with kvctl cert ca --add-to " + source + ", and copy the file to all nodes");
+        }
+    }
+
     public List<X509Certificate> trusted() {
         return trusted;
     }
@@ -134,19 +219,24 @@ public final class Authority {
 
     /** Whether the certificate that issues now has signed it. */
     public boolean issued(Credential credential) {
-        if (!canIssue()) {
-            return false;
-        }
+        return canIssue() && hasSigned(issuer(), credential.certificate());
+    }
+
+    private static boolean hasSigned(X509Certificate issuer, X509Certificate certificate) {
         try {
-            credential.certificate().verify(issuer().getPublicKey());
+            certificate.verify(issuer.getPublicKey());
             return true;
         } catch (GeneralSecurityException another) {
             return false;
         }
     }
 
-    /** Accepts valid chains that lead to one of the certificates. */
+    /** Accepts valid chains that lead to one of the certificates. The JDK ignores the dates of that one: see {@link #vouchesFor}. */
     public X509ExtendedTrustManager trustManager() {
+        return trustManager(trusted);
+    }
+
+    private static X509ExtendedTrustManager trustManager(List<X509Certificate> trusted) {
         try {
             KeyStore store = KeyStore.getInstance("JKS");
             store.load(null, null);

@@ -59,6 +59,11 @@ final class CertificateWriter {
                 .authority(name, keys.getPublic(), keyId);
     }
 
+    /** Whether it has a name as {@link #selfSigned} gives them. */
+    static boolean isNamedAsOwn(X509Certificate authority) {
+        return authority.getSubjectX500Principal().getName().matches("CN=Quorate [0-9a-f]{8},OU=authority");
+    }
+
     /** The name and key of another authority, vouched for by this one. */
     X509Certificate crossSigned(X509Certificate other) {
         return authority(name(other), other.getPublicKey(), keyId(other));

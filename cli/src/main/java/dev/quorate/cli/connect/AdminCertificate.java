@@ -37,6 +37,7 @@ final class AdminCertificate implements ClientTls.Source<Credential> {
     public synchronized Credential read() throws PemException {
         Authority authority = Authority.read(ca);
         Instant now = clock.instant();
+        authority.requireUnexpired(ca.toString(), now);
         Credential known = held == null ? cached() : held;
         if (known == null
                 || known.end().isBefore(now.plus(LEAST_REMAINING))

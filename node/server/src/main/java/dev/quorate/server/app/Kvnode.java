@@ -1,5 +1,6 @@
 package dev.quorate.server.app;
 
+import dev.quorate.certificates.PemException;
 import dev.quorate.server.config.ConfigException;
 import dev.quorate.server.config.ConfigFile;
 import dev.quorate.server.config.ConfigText;
@@ -109,7 +110,7 @@ public final class Kvnode extends CommandBase {
             LoggerFactory.getLogger(Kvnode.class)
                     .error("kvnode failed because of a defect in its code: please report it with this trace", thrown);
         }
-        return EXIT_FAILURE;
+        return thrown instanceof PemException ? EXIT_USAGE : EXIT_FAILURE;
     }
 
     /** Exceptions of the file system have the problem in their name and the file in their message. */
@@ -213,7 +214,7 @@ public final class Kvnode extends CommandBase {
                 List<String> warnings = new ArrayList<>();
                 NodeSettings settings = ConfigFile.read(file, System.getenv(), warnings::add);
                 try {
-                    TransportSecurity.check(settings);
+                    warnings.addAll(TransportSecurity.check(settings));
                 } catch (IOException unusable) {
                     throw new ConfigException(List.of(file + ": tls: " + unusable.getMessage()));
                 }

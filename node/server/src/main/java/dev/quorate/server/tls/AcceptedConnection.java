@@ -1,5 +1,6 @@
 package dev.quorate.server.tls;
 
+import dev.quorate.certificates.Validity;
 import io.grpc.Attributes;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import java.net.InetAddress;
@@ -17,6 +18,9 @@ final class AcceptedConnection {
     final InetSocketAddress remote;
     volatile Caller caller;
     volatile boolean anonymous;
+
+    /** Null without a certificate. */
+    volatile @Nullable Validity validity;
 
     AcceptedConnection(@Nullable Channel channel, InetSocketAddress remote, Port port, Caller caller) {
         this.channel = channel;

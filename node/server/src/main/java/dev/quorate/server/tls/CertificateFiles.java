@@ -74,17 +74,22 @@ final class CertificateFiles {
         return contents;
     }
 
-    private NodeCertificate issued(Authority authority, Instant now) throws PemException {
+    private NodeCertificate issued(Authority authority, Instant now) throws IOException {
         if (!authority.canIssue()) {
             throw new PemException(tls.ca() + " holds no private key, so the node cannot issue its certificate: use"
                     + " the file that kvctl cert ca wrote, or set tls.certificate, tls.key and tls.nodes");
         }
+        authority.requireUnexpired(tls.ca().toString(), now);
         requireValid(tls.ca(), authority.issuer(), now);
         return issue(authority, now);
     }
 
     private NodeCertificate issue(Authority authority, Instant now) {
-        return new NodeCertificate(authority, authority.issueNode(OwnHosts.of(node), now), List.of());
+        return new NodeCertificate(
+                authority,
+                authority.firstToEndFrom(authority.issuer()),
+                authority.issueNode(OwnHosts.of(node), now),
+                List.of());
     }
 
     private NodeCertificate given(
@@ -122,7 +127,11 @@ final class CertificateFiles {
                             + " and allow both serverAuth and clientAuth",
                     refused);
         }
-        return new NodeCertificate(authority, credential, given.nodes());
+        X509Certificate anchor = authority
+                .anchorOf(credential.chain())
+                .orElseThrow(() -> new PemException(file + " is not accepted by " + tls.ca()));
+        requireValid(tls.ca(), anchor, now);
+        return new NodeCertificate(authority, anchor, credential, given.nodes());
     }
 
     private static Pem parse(Path file, Bytes content) throws PemException {
@@ -136,15 +145,16 @@ final class CertificateFiles {
         }
     }
 
-    private static void requireValid(Path file, X509Certificate certificate, Instant now) throws PemException {
+    /** Throws no {@link PemException}, so that a service manager tries again: after a boot, the clock may yet be set, or the file renewed. */
+    private static void requireValid(Path file, X509Certificate certificate, Instant now) throws IOException {
         Instant start = certificate.getNotBefore().toInstant();
         Instant end = certificate.getNotAfter().toInstant();
         String which = "the certificate " + certificate.getSubjectX500Principal() + " in " + file;
         if (now.isAfter(end)) {
-            throw new PemException(which + " expired at " + end + ": replace it");
+            throw new IOException(which + " expired at " + end + ": replace it");
         }
         if (now.isBefore(start)) {
-            throw new PemException(which + " is valid only from " + start + ": check the clock of this machine");
+            throw new IOException(which + " is valid only from " + start + ": check the clock of this machine");
         }
     }
 }

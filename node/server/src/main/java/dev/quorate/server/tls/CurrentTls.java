@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +30,7 @@ final class CurrentTls {
     }
 
     void start() {
+        logRemarks();
         watcher.start();
     }
 
@@ -52,6 +54,22 @@ final class CurrentTls {
                 certificate.credential().end());
     }
 
+    /** An unrelated authority would cut off all clients and peers, unless the certificate in use has ended anyway. */
+    private void adopt(NodeCertificate changed) {
+        if (!changed.isRelatedTo(contexts.own) && time.instant().isBefore(contexts.own.end())) {
+            throw new IllegalArgumentException("tls.ca now holds an unrelated authority, "
+                    + changed.anchor().getSubjectX500Principal()
+                    + ", which would cut off clients and other nodes. Put the former file back before the next restart,"
+                    + " which would adopt this one. To change the authority, see docs/security.md");
+        }
+        present(changed);
+        logRemarks();
+    }
+
+    private void logRemarks() {
+        contexts.own.remarks(time.instant()).forEach(remark -> LOG.warn("{}", remark));
+    }
+
     private void watch() {
         try {
             while (true) {
@@ -70,10 +88,9 @@ final class CurrentTls {
             if (!renewed.equals(contexts.own)) {
                 present(renewed);
             }
-            files.reloadIfChanged(now, this::present);
+            files.reloadIfChanged(now, this::adopt);
             problem = "";
         } catch (IOException | RuntimeException unusable) {
-
             String words = "the node keeps its former certificates: " + unusable.getMessage();
             if (!words.equals(problem) && !Thread.currentThread().isInterrupted()) {
                 LOG.warn("{}", words);
@@ -88,7 +105,7 @@ final class CurrentTls {
 
     /** What an operator has to do about the certificates. */
     List<String> warnings() {
-        return List.of(contexts.own.warning(time.instant()), problem).stream()
+        return Stream.concat(contexts.own.warnings(time.instant()).stream(), Stream.of(problem))
                 .filter(warning -> !warning.isEmpty())
                 .toList();
     }

@@ -1,8 +1,14 @@
 package dev.quorate.server.tls;
 
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 
 /** Reads from a failed connection whether TLS was the cause. BoringSSL and the JDK say so only in their messages. */
 public final class Handshakes {
@@ -48,6 +54,28 @@ public final class Handshakes {
             }
         }
         return found;
+    }
+
+    /** The certificates that the other end has shown, if any. */
+    static List<X509Certificate> chainOf(SSLSession session) {
+        try {
+            return Arrays.stream(session.getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toList();
+        } catch (SSLPeerUnverifiedException none) {
+            return List.of();
+        }
+    }
+
+    /** Why the handshake of a caller has failed, for the log. */
+    static String whyRefused(Throwable thrown) {
+        String message = innermost(thrown);
+        if (Stream.of("UNSUPPORTED_PROTOCOL", "Client requested protocol", "client supported protocol versions")
+                .anyMatch(message::contains)) {
+            return "the caller offers only older versions of TLS, and this node requires TLS 1.3: enable it in the client or proxy";
+        }
+        return message.replace("NotAfter:", "the caller's certificate expired at")
+                .replace("NotBefore:", "the caller's certificate is valid only from");
     }
 
     /** The message of the innermost cause, in the operator's words where it is the usual one. */

@@ -1,14 +1,20 @@
 package dev.quorate.server.tls;
 
+import dev.quorate.certificates.Validity;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +23,43 @@ public final class OpenConnections {
     /** Of one list. */
     private static final int MOST_HOSTS = 100;
 
+    private static final int MOST_USERS = 500;
+    private static final Duration REMEMBERED = Duration.ofDays(1);
+
     private final Set<AcceptedConnection> open = ConcurrentHashMap.newKeySet();
 
+    /** By user, the last certificate if it ends soon: a nightly job has no open connection when an operator looks. */
+    private final Map<String, Shown> lastShown = new ConcurrentHashMap<>();
+
+    private record Shown(Validity validity, Instant at) {}
+
     OpenConnections() {}
+
+    void identified(AcceptedConnection connection, Caller caller, Validity validity, Instant now) {
+        connection.validity = validity;
+        connection.caller = caller;
+        if (caller.kind() == Caller.Kind.CLIENT) {
+            lastShown.remove(caller.name());
+            if (validity.endsSoon(now) && lastShown.size() < MOST_USERS) {
+                lastShown.put(caller.name(), new Shown(validity, now));
+            }
+        }
+    }
+
+    /** By user, the client certificate that ends first, if it ends soon. It is of an open connection, or of the user's last one within a day. */
+    SortedMap<String, Validity> endingCertificates(Instant now) {
+        lastShown.values().removeIf(shown -> shown.at().plus(REMEMBERED).isBefore(now));
+        SortedMap<String, Validity> ending = new TreeMap<>();
+        lastShown.forEach((user, shown) -> ending.put(user, shown.validity()));
+        for (AcceptedConnection connection : open) {
+            Validity validity = connection.validity;
+            if (connection.caller.kind() == Caller.Kind.CLIENT && validity != null && validity.endsSoon(now)) {
+                ending.merge(
+                        connection.caller.name(), validity, BinaryOperator.minBy(Comparator.comparing(Validity::end)));
+            }
+        }
+        return ending;
+    }
 
     void add(AcceptedConnection connection, Channel channel) {
         open.add(connection);

@@ -1,5 +1,6 @@
 package dev.quorate.server.tls;
 
+import dev.quorate.certificates.Validity;
 import io.grpc.Attributes;
 import io.grpc.ServerCredentials;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcHttp2ConnectionHandler;
@@ -10,15 +11,22 @@ import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.shaded.io.grpc.netty.ProtocolNegotiationEvent;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.socket.DuplexChannel;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.grpc.netty.shaded.io.netty.internal.tcnative.SSL;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -103,21 +111,42 @@ final class PortNegotiator implements InternalProtocolNegotiator.ProtocolNegotia
                             .set(AcceptedConnection.KEY, connection)
                             .build()));
             if (encrypted) {
-                watchHandshake(context.pipeline().get(SslHandler.class), connection, contexts);
+                watchHandshake(context.channel(), connection, contexts);
             }
             context.fireChannelRead(bytes);
             context.pipeline().remove(this);
         }
 
-        private void watchHandshake(SslHandler handler, AcceptedConnection connection, TlsContexts contexts) {
+        private void watchHandshake(Channel channel, AcceptedConnection connection, TlsContexts contexts) {
+            SslHandler handler = channel.pipeline().get(SslHandler.class);
+            if (handler.engine() instanceof ReferenceCountedOpenSslEngine engine) {
+                // A client that resumed its session would keep showing its old certificate after it has got a new one.
+                SSL.setOptions(engine.sslPointer(), SSL.SSL_OP_NO_TICKET);
+            }
             var unused = handler.handshakeFuture().addListener(handshake -> {
                 if (handshake.isSuccess()) {
-                    connection.caller = contexts.callerOf(handler.engine().getSession(), port);
+                    identify(Handshakes.chainOf(handler.engine().getSession()), channel, connection, contexts);
                 } else if (!(handshake.cause() instanceof ClosedChannelException)) {
                     security.refused(
-                            connection, "the TLS handshake failed: " + Handshakes.innermost(handshake.cause()));
+                            connection, "the TLS handshake failed: " + Handshakes.whyRefused(handshake.cause()));
                 }
             });
+        }
+
+        private void identify(
+                List<X509Certificate> chain, Channel channel, AcceptedConnection connection, TlsContexts contexts) {
+            if (chain.isEmpty()) {
+                return;
+            }
+            Instant now = Instant.now();
+            try {
+                Validity validity = contexts.validityOf(chain, port, now);
+                security.connections().identified(connection, contexts.callerOf(chain, port, now), validity, now);
+                ConnectionExpiry.watch(channel, connection, validity.end());
+            } catch (CertificateException invalid) {
+                security.refused(connection, "the certificate " + invalid.getMessage());
+                connection.close();
+            }
         }
 
         /** Closing at once would reset the connection if more has arrived, and the client would not read the alert. */

@@ -5,23 +5,25 @@ import dev.quorate.certificates.Pem;
 import dev.quorate.certificates.PemException;
 import dev.quorate.certificates.Role;
 import dev.quorate.certificates.Subject;
+import dev.quorate.certificates.Validity;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.HostPort;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
+import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +37,7 @@ final class TlsContexts {
 
     private final KeyManagerFactory keys;
     private final Trust members;
+    private final Authority withLinks;
     // By the number of the cluster; only links with an authority of their own.
     private final Map<Integer, Trust> linked = new HashMap<>();
     private final Map<Integer, SslContext> toLinked = new HashMap<>();
@@ -46,7 +49,7 @@ final class TlsContexts {
         this.own = own;
         this.links = links;
         this.keys = own.credential().keyManagers();
-        this.members = new Trust(own.authority(), subject -> own.kindOf(subject) == Caller.Kind.NODE);
+        this.members = new Trust(own.ofMembers(), chain -> own.kindOf(Subject.of(chain.get(0))) == Caller.Kind.NODE);
         this.toMembers = client(members, true);
         this.forClients = server(own.authority());
         Authority all = own.authority();
@@ -63,6 +66,7 @@ final class TlsContexts {
                 LOG.error("{}: add the link again with --link-ca", unreadable.getMessage());
             }
         }
+        this.withLinks = all;
         this.forPeers = linked.isEmpty() ? forClients : server(all);
     }
 
@@ -71,8 +75,17 @@ final class TlsContexts {
         return Authority.of(source, Pem.parse(source, link.authority().unsafeArray()));
     }
 
+    /** Beside a cluster's own authority, an appended one cannot name the role of a node. */
     private static Trust nodesOf(ClusterLink link, Authority theirs) {
-        return new Trust(theirs, subject -> isNodeOf(link, subject));
+        Authority namesRoles = theirs.ofClusters().orElse(theirs);
+        return new Trust(theirs, chain -> {
+            Subject subject = Subject.of(chain.get(0));
+            return isNodeOf(
+                    link,
+                    namesRoles.vouchesFor(chain, Instant.now())
+                            ? subject
+                            : new Subject(Role.CLIENT, subject.name(), subject.hosts()));
+        });
     }
 
     /** Nodes that issue their certificates name their role. Of an operator's authority, the servers at the link's addresses count. */
@@ -101,24 +114,40 @@ final class TlsContexts {
         return client(unknown.authority().isEmpty() ? members : nodesOf(unknown, authorityOf(unknown)), false);
     }
 
-    /** @param session after its handshake with {@link #listening} */
-    Caller callerOf(SSLSession session, Port port) {
-        X509Certificate[] chain;
-        try {
-            chain = Arrays.stream(session.getPeerCertificates())
-                    .map(X509Certificate.class::cast)
-                    .toArray(X509Certificate[]::new);
-        } catch (SSLPeerUnverifiedException none) {
-            return Caller.WITHOUT_CERTIFICATE;
+    /**
+     * The period of the certificate that ends first, of a caller's chain and its authority.
+     *
+     * @throws CertificateException if the chain is not valid now. A handshake checks neither the dates of the authority, nor a session that it resumes
+     */
+    Validity validityOf(List<X509Certificate> chain, Port port, Instant now) throws CertificateException {
+        X509Certificate anchor = (port == Port.PEER ? withLinks : own.authority())
+                .anchorOf(chain)
+                .orElseThrow(
+                        () -> new CertificateException(chain.get(0).getSubjectX500Principal() + " is no longer valid"));
+        for (X509Certificate needed : List.of(chain.get(0), anchor)) {
+            if (Validity.of(needed).hasEnded(now)) {
+                throw new CertificateException(needed.getSubjectX500Principal() + " "
+                        + Validity.of(needed).ending(now));
+            }
         }
+        // An accepted chain may hold expired certificates that it does not need.
+        return Stream.concat(chain.stream(), Stream.of(anchor))
+                .map(Validity::of)
+                .filter(validity -> !validity.hasEnded(now))
+                .min(Comparator.comparing(Validity::end))
+                .orElseThrow();
+    }
+
+    /** @param shown a chain that has passed {@link #validityOf} */
+    Caller callerOf(List<X509Certificate> shown, Port port, Instant now) {
+        X509Certificate[] chain = shown.toArray(X509Certificate[]::new);
         Subject subject = Subject.of(chain[0]);
         if (port != Port.PEER) {
-            Caller.Kind kind = own.kindOf(subject);
+            Caller.Kind claimed = own.kindOf(subject);
             // A node is an admin, and a client may have been given the name of one.
-            return new Caller(
-                    true,
-                    kind == Caller.Kind.NODE && !members.accepts(chain) ? Caller.Kind.CLIENT : kind,
-                    subject.name());
+            boolean proven = claimed == Caller.Kind.NODE && members.accepts(chain)
+                    || claimed == Caller.Kind.ADMIN && own.ofMembers().vouchesFor(shown, now);
+            return new Caller(true, proven ? claimed : Caller.Kind.CLIENT, subject.name());
         }
         // The handshake does not say which of the authorities has accepted it.
         if (members.accepts(chain)) {

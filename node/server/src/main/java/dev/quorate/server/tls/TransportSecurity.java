@@ -18,10 +18,12 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Decides which connections of a node are encrypted. A node without {@code tls} speaks plaintext. One with it speaks TLS, and also plaintext
  *
  * <ul>
- *   <li>before it has a ring: only from loopback, and not on the peer port, for {@code cluster init};
+ *   <li>before it has a ring: only from loopback, and not on the peer port, to tell {@code cluster init} which files it needs;
  *   <li>while its ring allows plaintext: with loopback, and with other machines if it has {@code insecure: true};
  *   <li>once its ring requires TLS: never.
  * </ul>
@@ -40,6 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class TransportSecurity implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TransportSecurity.class);
     private static final Duration REMINDER = Duration.ofHours(1);
+    private static final int MOST_CLIENT_WARNINGS = 20;
 
     /** Plaintext connections end this long after they were ruled out, so that answers under way arrive. */
     private static final Duration GRACE = Duration.ofSeconds(1);
@@ -69,7 +72,11 @@ public final class TransportSecurity implements AutoCloseable {
         metrics.gauge(
                 "tls_certificate_warnings",
                 "Above 0 if a certificate expires soon, or cannot be reloaded",
-                () -> warnings().size());
+                () -> tls == null ? 0 : tls.warnings().size());
+        metrics.gauge(
+                "tls_client_certificates_expiring",
+                "Users whose client certificate expires soon",
+                () -> connections.endingCertificates(Instant.now()).size());
     }
 
     /** @throws IOException if the files of {@code tls} cannot be used */
@@ -84,11 +91,15 @@ public final class TransportSecurity implements AutoCloseable {
         return new TransportSecurity(null, false, loop, metrics);
     }
 
-    /** Checks the files of {@code tls} as a start would. */
-    public static void check(NodeSettings settings) throws IOException {
-        if (settings.tls().isPresent()) {
-            new CertificateFiles(settings).load(Instant.now());
+    /** Checks the files of {@code tls} as a start would, and returns the warnings that it would log. */
+    public static List<String> check(NodeSettings settings) throws IOException {
+        if (settings.tls().isEmpty()) {
+            return List.of();
         }
+        Instant now = Instant.now();
+        NodeCertificate own = new CertificateFiles(settings).load(now);
+        return Stream.concat(own.warnings(now).stream(), own.remarks(now).stream())
+                .toList();
     }
 
     /** Reloads and renews certificates until {@link #close}. */
@@ -202,7 +213,16 @@ public final class TransportSecurity implements AutoCloseable {
 
     /** Certificates near their end, and changed files that are not in use. */
     public List<String> warnings() {
-        return tls == null ? List.of() : tls.warnings();
+        if (tls == null) {
+            return List.of();
+        }
+        Instant now = Instant.now();
+        Stream<String> ofClients = connections.endingCertificates(now).entrySet().stream()
+                .sorted(Comparator.comparing(user -> user.getValue().end()))
+                .limit(MOST_CLIENT_WARNINGS)
+                .map(user -> "the client certificate of " + user.getKey().replaceAll("\\p{Cc}", "?") + " "
+                        + user.getValue().ending(now) + ": give that client a new one");
+        return Stream.concat(tls.warnings().stream(), ofClients).toList();
     }
 
     private void remind() {

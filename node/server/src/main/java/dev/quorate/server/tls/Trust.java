@@ -5,6 +5,8 @@ import dev.quorate.certificates.Subject;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -17,11 +19,13 @@ final class Trust extends X509ExtendedTrustManager {
     /** What the JDK calls the key exchange of TLS 1.3. */
     static final String ANY_KEY_EXCHANGE = "UNKNOWN";
 
-    private final X509ExtendedTrustManager authority;
-    private final Predicate<Subject> isNode;
+    private final Authority authority;
+    private final X509ExtendedTrustManager chains;
+    private final Predicate<List<X509Certificate>> isNode;
 
-    Trust(Authority authority, Predicate<Subject> isNode) {
-        this.authority = authority.trustManager();
+    Trust(Authority authority, Predicate<List<X509Certificate>> isNode) {
+        this.authority = authority;
+        this.chains = authority.trustManager();
         this.isNode = isNode;
     }
 
@@ -36,9 +40,12 @@ final class Trust extends X509ExtendedTrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        authority.checkServerTrusted(chain, ANY_KEY_EXCHANGE);
+        chains.checkServerTrusted(chain, ANY_KEY_EXCHANGE);
+        if (!authority.vouchesFor(List.of(chain), Instant.now())) {
+            throw new CertificateException("its authority has expired, or it does not allow clientAuth");
+        }
         Subject subject = Subject.of(chain[0]);
-        if (!isNode.test(subject)) {
+        if (!isNode.test(List.of(chain))) {
             throw new CertificateException(
                     chain[0].getSubjectX500Principal() + " for " + subject.hosts() + " is no node of that cluster");
         }
@@ -71,6 +78,6 @@ final class Trust extends X509ExtendedTrustManager {
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return authority.getAcceptedIssuers();
+        return chains.getAcceptedIssuers();
     }
 }

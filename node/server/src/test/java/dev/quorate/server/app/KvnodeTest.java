@@ -2,6 +2,7 @@ package dev.quorate.server.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.certificates.Authority;
 import dev.quorate.server.zstd.Carts;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -9,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,6 +68,17 @@ class KvnodeTest {
         assertThat(err.toString())
                 .contains(file + ":2: noed is not a setting; did you mean 'node'?")
                 .doesNotContain("Exception", "\tat ");
+    }
+
+    @Test
+    void anAuthorityThatOthersCanReadIsAUsageError() throws Exception {
+        Path ca = Files.writeString(
+                folder.resolve("ca.pem"), Authority.create(Instant.now()).pem());
+        Files.setPosixFilePermissions(ca, PosixFilePermissions.fromString("rw-r--r--"));
+
+        assertThat(run("run", "--ca=" + ca, "--seeds=127.0.0.1", "--dir=" + folder.resolve("data")))
+                .isEqualTo(Kvnode.EXIT_USAGE);
+        assertThat(err.toString()).contains("chmod 600");
     }
 
     @Test

@@ -8,10 +8,13 @@ import dev.quorate.certificates.Authority;
 import dev.quorate.certificates.Credential;
 import dev.quorate.certificates.Pem;
 import dev.quorate.certificates.Subject;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.server.config.ConfigException;
 import dev.quorate.server.config.ConfigFile;
 import dev.quorate.server.config.ConfigText;
 import dev.quorate.server.config.NodeSettings;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -94,7 +97,7 @@ class CurrentTlsTest {
 
     @Test
     void seesAChangeBehindASymbolicLinkAsKubernetesMakesIt() throws Exception {
-        Authority next = Authority.create(now);
+        Authority next = Authority.create(now).before(authority);
         write(folder.resolve("v1/ca.pem"), authority.pem());
         write(folder.resolve("v2/ca.pem"), next.pem());
         Path data = Files.createSymbolicLink(folder.resolve("..data"), Path.of("v1"));
@@ -190,6 +193,98 @@ class CurrentTlsTest {
                 .forEach((tls, problem) -> assertThatThrownBy(() -> settings(tls))
                         .isInstanceOf(ConfigException.class)
                         .hasMessageContaining(problem));
+    }
+
+    @Test
+    void anUnrelatedAuthorityIsRefusedEvenBesideACommonAppendedOne() throws Exception {
+        String company = Authority.create(now).publicPem();
+        write(folder.resolve("ca.pem"), authority.pem() + company);
+        List<CurrentTls> both = List.of(open(OWN), open(GIVEN));
+        Authority other = Authority.create(now);
+
+        write(folder.resolve("ca.pem"), other.pem() + company);
+        write(folder.resolve("ca.crt"), other.publicPem());
+        give(other.issueNode(List.of("a.db.test", "127.0.0.2"), now));
+
+        for (CurrentTls tls : both) {
+            tls.look();
+            assertThat(authority.issued(presented(tls))).isTrue();
+            assertThat(tls.warnings()).singleElement().asString().contains("unrelated authority");
+        }
+        assertThat(other.issued(presented(open(OWN)))).as("after a restart").isTrue();
+    }
+
+    @Test
+    void eachStepOfAChangeOfTheAuthorityIsAdoptedAndCanBeUndone() throws Exception {
+        List<CurrentTls> both = List.of(open(OWN), open(GIVEN));
+        Authority next = Authority.create(now);
+
+        for (Authority step : List.of(next.before(authority), authority, next.before(authority), next)) {
+            write(folder.resolve("ca.pem"), step.pem());
+            write(folder.resolve("ca.crt"), step.publicPem());
+            give(step.withoutOthers().issueNode(List.of("a.db.test", "127.0.0.2"), now));
+            for (CurrentTls tls : both) {
+                tls.look();
+                assertThat(tls.warnings()).isEmpty();
+                assertThat(step.issued(presented(tls))).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void theEndOfARootCountsAlsoAboveATrustedIntermediate() throws Exception {
+        Authority root = TestCertificates.endingAt(now.plus(Duration.ofDays(2)));
+        Credential below = authority.before(root).issueNode(List.of("a.db.test", "127.0.0.2"), now);
+        give(below);
+        write(folder.resolve("ca.crt"), Pem.text(below.chain().subList(1, 2)) + root.publicPem());
+
+        assertThat(Duration.ofSeconds(open(GIVEN).secondsLeft() + 1).toDays()).isEqualTo(2);
+        assertThat(TransportSecurity.check(settings(GIVEN)))
+                .singleElement()
+                .asString()
+                .contains("authority in tls.ca expires at");
+        now = now.plus(Duration.ofDays(3));
+        assertRefused(GIVEN, "ca.crt expired at");
+    }
+
+    @Test
+    void theCheckNamesAuthoritiesThatAdmitLessWithoutAnAlert() throws Exception {
+        write(
+                folder.resolve("ca.pem"),
+                authority.pem()
+                        + TestCertificates.endingAt(now.minusSeconds(60)).pem()
+                        + Authority.create(now).publicPem());
+
+        assertThat(String.join("; ", TransportSecurity.check(settings(OWN))))
+                .contains("admits nobody", "has no key there");
+        assertThat(open(OWN).warnings()).isEmpty();
+    }
+
+    @Test
+    void aLinkAdmitsNoNodeOfAnExpiredAuthority() throws Exception {
+        Authority west = Authority.create(now);
+        Authority former = TestCertificates.endingAt(now.minusSeconds(60));
+
+        assertThat(atLink(west.before(former).publicPem(), west)).isEqualTo(Caller.Kind.LINKED);
+        assertThat(atLink(west.before(former).publicPem(), former)).isEqualTo(Caller.Kind.NONE);
+    }
+
+    @Test
+    void aLinkTakesTheRoleOfANodeFromACompanyOnlyIfTheClusterHasNoAuthorityOfItsOwn() throws Exception {
+        Authority company = TestCertificates.ofCompany(folder);
+
+        assertThat(atLink(company.publicPem(), company)).isEqualTo(Caller.Kind.LINKED);
+        assertThat(atLink(Authority.create(now).publicPem() + company.publicPem(), company))
+                .isEqualTo(Caller.Kind.NONE);
+    }
+
+    private Caller.Kind atLink(String trusted, Authority issuer) throws Exception {
+        CurrentTls tls = open(OWN);
+        tls.trust(List.of(new ClusterLink(
+                "west", "id", 2, List.of("a.west.test:7401"), Bytes.owning(trusted.getBytes(StandardCharsets.UTF_8)))));
+        return tls.contexts()
+                .callerOf(issuer.issueNode(List.of("b"), now).chain(), Port.PEER, now)
+                .kind();
     }
 
     private Credential node() {

@@ -1,0 +1,74 @@
+package dev.quorate.server.tls;
+
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends a connection when its certificate expires. Some time before, it makes the caller connect again, which shows a renewed certificate. That time is
+ * random, so that a node does not lose all its peers at once. Confined to the connection's loop.
+ */
+final class ConnectionExpiry {
+    private static final Duration LONGEST_NOTICE = Duration.ofHours(1);
+
+    /** Else a caller whose certificate is not renewed would connect ever more often. */
+    private static final Duration SHORTEST_NOTICE = Duration.ofSeconds(1);
+
+    /** Timers do not notice that the clock was set, or that the machine was suspended. */
+    private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
+
+    private final Channel channel;
+    private final AcceptedConnection connection;
+    private final Instant end;
+    private Instant due;
+    private @Nullable Future<?> timer;
+
+    private ConnectionExpiry(Channel channel, AcceptedConnection connection, Instant end) {
+        this.channel = channel;
+        this.connection = connection;
+        this.end = end;
+        long noticeMillis = Math.min(millisUntil(end) / 5, LONGEST_NOTICE.toMillis());
+        this.due = noticeMillis < SHORTEST_NOTICE.toMillis()
+                ? end
+                : end.minusMillis(ThreadLocalRandom.current().nextLong(noticeMillis / 2, noticeMillis));
+    }
+
+    static void watch(Channel channel, AcceptedConnection connection, Instant end) {
+        ConnectionExpiry expiry = new ConnectionExpiry(channel, connection, end);
+        expiry.schedule();
+        var unused = channel.closeFuture().addListener(closed -> expiry.cancel());
+    }
+
+    private void look() {
+        if (millisUntil(due) > 0) {
+            schedule();
+        } else if (due.equals(end) || connection.port == Port.PEER) {
+            // The stream of a peer never ends by itself.
+            connection.close();
+        } else {
+            due = end;
+            schedule();
+            // gRPC sends GOAWAY, and lets the calls under way finish.
+            var unused = channel.close();
+        }
+    }
+
+    private void schedule() {
+        timer = channel.eventLoop()
+                .schedule(this::look, Math.min(millisUntil(due), LONGEST_WAIT.toMillis()), TimeUnit.MILLISECONDS);
+    }
+
+    private void cancel() {
+        if (timer != null) {
+            timer.cancel(false);
+        }
+    }
+
+    private static long millisUntil(Instant time) {
+        return time.toEpochMilli() - Instant.now().toEpochMilli();
+    }
+}
