@@ -74,6 +74,57 @@ class CertCommandsTest {
         assertRefused(cert("ca", "--add-to", "ca.pem", "--remove-old", "ca.pem"), "two steps");
     }
 
+    @Test
+    void outWritesASecretForItsOwnerOnly() throws Exception {
+        assertThat(cert("ca", "--out", "new.pem").out()).isEmpty();
+        assertThat(cert("client", "shop", "--ca", "new.pem", "--out", "shop.pem")
+                        .out())
+                .isEmpty();
+        cert("show", "--ca", "new.pem", "--out", "new.crt");
+
+        Path shop = folder.resolve("shop.pem");
+        assertThat(Authority.read(folder.resolve("new.crt"))
+                        .vouchesFor(Credential.read(shop, shop).chain(), Instant.now()))
+                .isTrue();
+        for (Path secret : List.of(shop, folder.resolve("new.pem"))) {
+            assertThat(Files.getPosixFilePermissions(secret)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        }
+    }
+
+    @Test
+    void outIsCheckedBeforeANodeIsAskedAndAFailureLeavesNoFile() throws Exception {
+        String before = Files.readString(ca);
+        try (FakeNode node = new FakeNode()) {
+            Map<String, String> environment = Map.of("KVCTL_ENDPOINTS", node.endpoint());
+            for (String command : List.of(
+                    "cert ca --out",
+                    "user add a --out",
+                    "user token a --out",
+                    "cluster family --out",
+                    "cluster init --token-out")) {
+                assertThat(Run.of(folder, environment, "", (command + " ca.pem").split(" "))
+                                .err())
+                        .contains("ca.pem already exists");
+                assertRefused(Run.of(folder, environment, "", (command + " no/file").split(" ")), "cannot create");
+            }
+            assertThat(Run.of(folder, environment, "", "user", "token", "a", "--out", "a.token")
+                            .exitCode())
+                    .isNotZero();
+        }
+        assertThat(ca).hasContent(before);
+        assertThat(folder.resolve("a.token")).doesNotExist();
+    }
+
+    @Test
+    void anExpiredAuthorityIssuesNothingUntilANewOneIsAdded() throws Exception {
+        Files.writeString(
+                ca, Authority.create(Instant.now().minus(Duration.ofDays(4000))).pem());
+
+        assertRefused(cert("client", "shop", "--ca", "ca.pem"), "expired at");
+        cert("ca", "--add-to", "ca.pem");
+        assertThat(cert("client", "shop", "--ca", "ca.pem").exitCode()).isZero();
+    }
+
     private static void assertRefused(Run run, String cause) {
         assertThat(run.exitCode()).isEqualTo(2);
         assertThat(run.err()).contains(cause);

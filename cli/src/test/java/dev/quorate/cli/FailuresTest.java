@@ -49,6 +49,18 @@ class FailuresTest {
         }
     }
 
+    @Test
+    void theErrorPageOfAProxyIsNotPrinted() {
+        node.failure = Status.UNAVAILABLE
+                .withDescription("HTTP status code 502\ninvalid content-type: text/html\nDATA---\n<html>")
+                .asRuntimeException();
+        Run run = kvctl("put", "k", "v", "-e", node.endpoint());
+        assertThat(run.exitCode()).isEqualTo(5);
+        assertThat(run.err())
+                .contains("HTTP status 502", "may or may not", "proxy's log")
+                .doesNotContain("html");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "INVALID_ARGUMENT, KEY_TOO_LARGE, 2",

@@ -101,6 +101,12 @@ class FoundingIT {
         nodes.forEach(node -> node.awaitLine("JoinClient"));
         assertThat(kvctl(first, "get k").err()).contains("belongs to no cluster yet", "kvctl cluster init");
 
+        Path hidden = Files.move(Path.of(ca), folder.resolve("hidden.pem"));
+        assertThat(kvctl(first, "cluster init").err())
+                .as("on loopback without the key, as behind a sidecar")
+                .contains("Founding a cluster needs the certificate");
+        Files.move(hidden, Path.of(ca));
+
         FutureTask<Ended> other = new FutureTask<>(() -> kvctl(second, "cluster init --slots 16 --nodes 3 --wait 10s"));
         new Thread(other).start();
         List<Ended> both = List.of(kvctl(first, "cluster init --slots 16 --nodes 3 --wait 10s"), other.get());

@@ -44,7 +44,7 @@ final class Securing {
 
     /** @param forgotten an open client, which gets neither TLS nor a token */
     void run(QuorateClient forgotten) throws Exception {
-        documented("cert ca >");
+        documented("cert ca --out");
         copyAuthority();
         for (ClusterNode node : cluster.nodes()) {
             trial.phase(node.id() + " gets TLS", Duration.ZERO);

@@ -3,6 +3,7 @@ package dev.quorate.cli.cert;
 import dev.quorate.certificates.Authority;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.NewFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Option;
             "Everyone who can read the file can run a node and administer the cluster.",
             "",
             "Example:",
-            "  kvctl cert ca > ca.pem"
+            "  kvctl cert ca --out ca.pem"
         })
 final class CertCaCommand extends CertCommand {
     @Option(
@@ -39,11 +40,17 @@ final class CertCaCommand extends CertCommand {
             description = "Keep only the authority that issues, once all nodes and clients have it.")
     private @Nullable Path removeOld;
 
+    @Option(names = "--out", paramLabel = "FILE", description = NewFile.SECRET_HELP)
+    private @Nullable Path out;
+
     @Override
     protected ExitCode run() {
         CommandFailure.require(
                 addTo == null || removeOld == null,
                 "--add-to and --remove-old are two steps: copy the file to all nodes between them");
+        CommandFailure.require(
+                out == null || addTo == null && removeOld == null,
+                "--add-to and --remove-old change their own file: leave out --out");
         if (addTo != null) {
             Path file = terminal().workingDirectory().resolve(addTo);
             Authority both = Authority.create(Instant.now()).before(readWithKey(file));
@@ -62,7 +69,7 @@ final class CertCaCommand extends CertCommand {
             say("next: copy " + removeOld
                     + " to all nodes, and give clients and linked clusters the output of kvctl cert show again");
         } else {
-            printSecret(Authority.create(Instant.now()).pem());
+            deliverSecret(Authority.create(Instant.now()).pem(), out);
         }
         return ExitCode.OK;
     }

@@ -6,12 +6,14 @@ import dev.quorate.certificates.PemException;
 import dev.quorate.cli.connect.Credentials;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.NewFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import org.jspecify.annotations.Nullable;
 
 /** What the commands of {@code cert} share. */
 abstract class CertCommand extends KvctlCommand {
@@ -60,8 +62,15 @@ abstract class CertCommand extends KvctlCommand {
         }
     }
 
-    final void printSecret(String pem) {
-        protectOutput();
-        printPem(pem);
+    /** @param out null for standard output */
+    final void deliverSecret(String pem, @Nullable Path out) {
+        NewFile file = NewFile.named(out, terminal());
+        if (file == null) {
+            protectOutput();
+            printPem(pem);
+        } else {
+            file.writeSecret(pem);
+            wrote(file);
+        }
     }
 }

@@ -9,6 +9,7 @@ import dev.quorate.cli.connect.Credentials;
 import dev.quorate.cli.connect.Endpoint;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.NewFile;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.cli.user.NewToken;
 import dev.quorate.proto.admin.v1.InitClusterRequest;
@@ -38,7 +39,7 @@ import picocli.CommandLine.Option;
             "With --founders, --out, --own-hosts or --insecure, or if no node waits, it writes founding files. They hold secrets. A node at HOST:PORT also uses PORT + 1 for other nodes and PORT + 2 for administration. Nodes that join later use kvnode-join.yaml.",
             "",
             "Examples:",
-            "  kvctl cert ca > ca.pem                    once; copy it to each machine",
+            "  kvctl cert ca --out ca.pem                once; copy it to each machine",
             "  kvnode run --ca ca.pem --seeds a,b,c      on each machine",
             "  kvctl cluster init --nodes 3              once, on one of them",
             "  kvctl cluster init --like east.family --name west",
@@ -126,17 +127,24 @@ public final class ClusterInitCommand extends KvctlCommand {
             description = "With your own authority: print only the token of the user 'admin' on standard output.")
     private boolean tokenOnly;
 
+    @Option(
+            names = "--token-out",
+            paramLabel = "FILE",
+            description =
+                    "With your own authority: write the token of the user 'admin' to this new file, with mode 0600.")
+    private @Nullable Path tokenOut;
+
     @Override
     protected ExitCode run() throws IOException, InterruptedException {
         check();
         Path model = like == null ? null : terminal().workingDirectory().resolve(like);
         Optional<ByteString> family = model == null ? Optional.empty() : FamilyFile.read(model);
-        boolean forNodes = family.isPresent() || given("--nodes", "--wait");
+        boolean forNodes = family.isPresent() || given("--nodes", "--wait", "--token-out");
         boolean forFiles =
                 given("--founders", "--out", "--own-hosts", "--insecure") || model != null && family.isEmpty();
         require(
                 !forNodes || !forFiles,
-                "--nodes, --wait and a file of 'kvctl cluster family' are for nodes that wait; --founders, --out, --own-hosts, --insecure and a node's configuration are for founding files");
+                "--nodes, --wait, --token-out and a file of 'kvctl cluster family' are for nodes that wait; --founders, --out, --own-hosts, --insecure and a node's configuration are for founding files");
         if (forFiles || !foundWaitingNodes(family.orElse(ByteString.EMPTY), forNodes || hasAuthority())) {
             writeFiles(
                     model == null ? null : FoundingFile.read(model, terminal().environment()));
@@ -169,6 +177,7 @@ public final class ClusterInitCommand extends KvctlCommand {
 
     /** False if none was expected, and none waits. */
     private boolean foundWaitingNodes(ByteString family, boolean expected) throws InterruptedException {
+        NewFile tokenFile = NewFile.named(tokenOut, terminal());
         NewToken token = NewToken.draw();
         InitClusterRequest request = InitClusterRequest.newBuilder()
                 .setName(name)
@@ -187,7 +196,14 @@ public final class ClusterInitCommand extends KvctlCommand {
             say("no node at " + endpoints.get(0) + " waits for a cluster, so this writes founding files");
             return false;
         }
-        report(founded.get(), token);
+        boolean hasToken = founded.get().getAdminCreated();
+        if (tokenFile != null && hasToken) {
+            tokenFile.writeSecret(token.text() + "\n");
+            say("wrote the token of the user 'admin' to " + tokenFile);
+        } else if (tokenFile != null) {
+            say(tokenFile + " was not written: only a cluster with your own authority begins with a token");
+        }
+        report(founded.get(), token, hasToken && tokenFile == null);
         boolean refused = waiting.awaitService();
         String authority =
                 founded.get().getAdminCreated() ? " --ca ca.crt --token-file FILE" : refused ? " --ca ca.pem" : "";
@@ -199,7 +215,7 @@ public final class ClusterInitCommand extends KvctlCommand {
         return true;
     }
 
-    private void report(InitClusterResponse cluster, NewToken token) {
+    private void report(InitClusterResponse cluster, NewToken token, boolean showsToken) {
         Table table = new Table("NODE", "ADDRESS", "RACK", "RELEASE");
         JsonArray members = new JsonArray();
         for (InitClusterResponse.Founder node : cluster.getNodesList()) {
@@ -219,16 +235,16 @@ public final class ClusterInitCommand extends KvctlCommand {
         json.addProperty("replicas", cluster.getReplicas());
         json.addProperty("slots", cluster.getSlots());
         json.add("nodes", members);
-        if (cluster.getAdminCreated()) {
+        if (showsToken) {
             protectOutput();
             json.addProperty("adminToken", token.text());
         }
-        if (cluster.getAdminCreated() && tokenOnly && !options().json()) {
+        if (showsToken && tokenOnly && !options().json()) {
             // As 'user add' does, so that standard output can be the token's file.
             say(table.toString().stripTrailing());
             printLine(token.text());
         } else {
-            result(json, table + (cluster.getAdminCreated() ? token.text() + "\n" : ""));
+            result(json, table + (showsToken ? token.text() + "\n" : ""));
         }
         terminal().out().flush();
 
@@ -241,7 +257,7 @@ public final class ClusterInitCommand extends KvctlCommand {
                     + " replicas. When more nodes wait to join, run: kvctl cluster replicas "
                     + cluster.getWantedReplicas());
         }
-        if (cluster.getAdminCreated()) {
+        if (showsToken) {
             say("the token of the user 'admin' is shown once, on standard output: keep it in a file");
         }
     }

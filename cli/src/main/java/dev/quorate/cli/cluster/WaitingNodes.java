@@ -51,13 +51,23 @@ final class WaitingNodes {
         long giveUpAtNanos = System.nanoTime() + patience.toNanos();
         boolean known = expected;
         String lastSaid = "";
+        Optional<NodeFiles> files = Optional.empty();
         while (true) {
             CommandFailure failure;
-            try (ClusterConnection connection = new ClusterConnection(endpoints, timeout)) {
+            try (ClusterConnection connection =
+                    new ClusterConnection(files.map(NodeFiles::endpoints).orElse(endpoints), timeout)) {
                 refusal = Optional.empty();
                 return Optional.of(connection.call(Effect.READS, stubs -> ask(stubs, request)));
             } catch (CommandFailure failed) {
                 failure = failed;
+            }
+            if (files.isEmpty()) {
+                files = refusal.flatMap(status -> NodeFiles.namedIn(status, endpoints));
+                if (files.isPresent()) {
+                    progress.accept("using the node's key in " + files.get().key());
+                    known = true;
+                    continue;
+                }
             }
             String reason = refusal.flatMap(NodeError::reason).orElse("");
             boolean nodesMissing = reason.equals("VOTERS_UNAVAILABLE") || reason.equals("CHANGE_REFUSED");
@@ -97,6 +107,10 @@ final class WaitingNodes {
 
     /** The usual next steps are for clusters that exist. */
     private CommandFailure inOwnWords(CommandFailure failure) {
+        if (refusal.filter(status -> !NodeError.detail(status, "ca").isEmpty()).isPresent()) {
+            return new CommandFailure(
+                    failure.exitCode(), failure.text(), "on the node's machine, run this with sudo", failure);
+        }
         if (isClosed(failure)) {
             return new CommandFailure(
                     failure.exitCode(),
@@ -111,7 +125,7 @@ final class WaitingNodes {
         return new CommandFailure(failure.exitCode(), failure.text(), nextStep, failure);
     }
 
-    /** Whether a node has refused the caller, which one that waits does not do on its own machine. */
+    /** Whether a node has refused the caller. */
     private static boolean isClosed(CommandFailure failure) {
         return failure.text().contains("requires TLS") || failure.exitCode() == ExitCode.DENIED;
     }

@@ -14,6 +14,8 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class RpcFailure extends Exception {
     private static final long serialVersionUID = 1L;
     private static final String UNLESS_LINEARIZABLE = ", unless the bucket is linearizable";
+
+    /** How gRPC begins to describe an answer that is not gRPC. The headers and the whole page follow. */
+    private static final Pattern HTTP_STATUS = Pattern.compile("HTTP status code (\\d+)");
 
     private final Endpoint endpoint;
     private final ExitCode exitCode;
@@ -217,6 +222,18 @@ final class RpcFailure extends Exception {
         // Other errors of TLS can also break a connection on which the request has travelled.
         if (tls != null && (!connected || tls.kind() != TlsFailure.Kind.REFUSED)) {
             return handshake(endpoint, tls, e);
+        }
+        Matcher http = HTTP_STATUS.matcher(description(status));
+        if (http.lookingAt()) {
+            // A proxy may have passed the request on before it failed.
+            return new RpcFailure(
+                    endpoint,
+                    exitCode(status.getCode()),
+                    doubt == null,
+                    "a proxy or web server answered with HTTP status " + http.group(1) + " in place of a node",
+                    (doubt == null ? "" : doubt + "; ")
+                            + "see the proxy's log, and check that it reaches the nodes with gRPC and TLS 1.3",
+                    e);
         }
         return switch (status.getCode()) {
             case UNAVAILABLE, INTERNAL -> unavailable(endpoint, e, connected, doubt);

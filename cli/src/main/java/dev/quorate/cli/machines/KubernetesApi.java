@@ -169,7 +169,8 @@ public final class KubernetesApi {
             case 401 -> "check the token in " + account;
             case 403 ->
                 "bind the service account to a Role in " + namespace
-                        + " with the verbs get and patch on statefulsets/scale of the API group apps";
+                        + " with the verbs get and patch on statefulsets/scale of the API group apps,"
+                        + " and only its StatefulSets as resourceNames";
             case 404 -> "check --statefulset and --namespace";
             default -> null;
         };

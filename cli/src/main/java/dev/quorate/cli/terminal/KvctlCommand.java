@@ -1,6 +1,7 @@
 package dev.quorate.cli.terminal;
 
 import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,6 +66,17 @@ public abstract class KvctlCommand implements Callable<Integer> {
     /** Prints a message, to standard error. */
     protected final void say(String line) {
         terminal().err().println(line);
+    }
+
+    /** Reports that a command's only result is in this file. */
+    protected final void wrote(NewFile file) {
+        if (options().json()) {
+            JsonObject json = new JsonObject();
+            json.addProperty("file", file.toString());
+            printJson(json);
+        } else {
+            say("wrote " + file);
+        }
     }
 
     /** Call before a secret is printed. A shell creates the target of {@code >} readable by all; this restricts it to its owner. */

@@ -8,6 +8,7 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.cli.terminal.NewFile;
 import dev.quorate.proto.admin.v1.Right;
 import dev.quorate.proto.admin.v1.User;
 import dev.quorate.proto.admin.v1.UserServiceGrpc.UserServiceBlockingStub;
@@ -97,6 +98,17 @@ abstract class UserCommand extends KvctlCommand {
             // The change has taken this command's own right, so the node has it.
             return failure.exitCode() == ExitCode.DENIED;
         }
+    }
+
+    /** As {@link #finish}, but a new token goes into the file if there is one. */
+    final void deliver(
+            AdminConnection admin, long ringVersion, User user, @Nullable NewToken token, @Nullable NewFile file)
+            throws InterruptedException {
+        if (token != null && file != null) {
+            file.writeSecret(token.text() + "\n");
+            say("wrote the token to " + file);
+        }
+        finish(admin, ringVersion, user, file == null ? token : null);
     }
 
     /** @param token shown instead of the table; null if there is no new one */

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
             "Requests without credentials are those of the user 'anonymous', if it exists.",
             "",
             "Example:",
-            "  kvctl user add shop --write carts --read prices > shop.token",
+            "  kvctl user add shop --write carts --read prices --out shop.token",
             "  kvctl get alice --bucket carts --token-file shop.token"
         })
 public final class UserGroup {}

@@ -3,10 +3,12 @@ package dev.quorate.cli.user;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.NewFile;
 import dev.quorate.proto.admin.v1.AddTokenRequest;
 import dev.quorate.proto.admin.v1.AddTokenResponse;
 import dev.quorate.proto.admin.v1.RevokeTokenRequest;
 import dev.quorate.proto.admin.v1.RevokeTokenResponse;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -21,7 +23,7 @@ import picocli.CommandLine.Option;
                     + " then revoke the old one. That also ends its use on open connections.",
             "",
             "Examples:",
-            "  kvctl user token shop > shop.token",
+            "  kvctl user token shop --out new.token",
             "  kvctl user token shop --revoke 1"
         })
 final class UserTokenCommand extends UserCommand {
@@ -29,12 +31,20 @@ final class UserTokenCommand extends UserCommand {
     @Option(names = "--revoke", paramLabel = "NUMBER", description = "End this token; 'kvctl user ls' has the numbers.")
     private @Nullable String revoked;
 
+    @Option(
+            names = "--out",
+            paramLabel = "FILE",
+            description = "Write the token to this new file, with mode 0600. Nothing is overwritten.")
+    private @Nullable Path out;
+
     @Override
     protected ExitCode run() throws InterruptedException {
         String name = name();
         CommandFailure.require(
                 revoked == null || revoked.matches("[1-9][0-9]{0,8}"),
                 "--revoke takes the number of a token; see 'kvctl user ls'");
+        CommandFailure.require(out == null || revoked == null, "--revoke makes no token: leave out --out");
+        NewFile file = NewFile.named(out, terminal());
         try (AdminConnection admin = connect()) {
             existing(admin);
             if (revoked == null) {
@@ -44,7 +54,7 @@ final class UserTokenCommand extends UserCommand {
                         .setSha256(token.sha256())
                         .build();
                 AddTokenResponse added = change(admin, users -> users.addToken(request));
-                finish(admin, added.getRingVersion(), added.getUser(), token);
+                deliver(admin, added.getRingVersion(), added.getUser(), token, file);
             } else {
                 RevokeTokenRequest request = RevokeTokenRequest.newBuilder()
                         .setName(name)

@@ -9,8 +9,10 @@ import dev.quorate.core.runtime.Metrics;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The users of this node's ring, as callers meet them. Until {@link #follow}, only admin and node certificates count. Confined to the event loop. */
 public final class Access {
@@ -23,11 +25,27 @@ public final class Access {
     private final Credential admin = new Credential(this, any -> ADMIN_CERTIFICATE, Denial.NO_CREDENTIALS);
     private UserIndex users = UserIndex.WITHOUT_RING;
     private boolean healthChecksClosed;
+    private @Nullable Denial toLocalFounders;
     private BiConsumer<Predicate<RingState>, Runnable> changes = (isAdmin, submitting) -> submitting.run();
 
     public Access(Metrics metrics) {
         this.unknown = metrics.counter("access_unknown_total", "Calls and operations refused: credentials of no user");
         this.denied = metrics.counter("access_denied_total", "Calls and operations refused: right missing");
+    }
+
+    /**
+     * Makes {@code cluster init} need a certificate on loopback too, where a sidecar proxy puts every caller.
+     *
+     * @param files where a caller on this machine finds one, as details of the refusal
+     */
+    public void requireCertificateToFound(Map<String, String> files) {
+        toLocalFounders = Denial.noFounder(files);
+    }
+
+    /** For a caller on loopback without a certificate. Null if it may found the cluster. */
+    @Nullable
+    Denial objectionToLocalFounder() {
+        return toLocalFounders == null ? null : counted(toLocalFounders);
     }
 
     /** From now on, the users of the ring count. */

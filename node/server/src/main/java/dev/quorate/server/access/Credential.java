@@ -67,13 +67,13 @@ public final class Credential {
 
     /** @param local whether the caller is on this machine */
     public @Nullable Denial objectionTo(String method, MethodRights.Need need, boolean local) {
-        if (need == MethodRights.Need.USER && !access.closesHealthChecks()
-                || need == MethodRights.Need.FOUNDING && local && access.users() == UserIndex.WITHOUT_RING) {
+        if (need == MethodRights.Need.USER && !access.closesHealthChecks()) {
             return null;
         }
         User known = user();
         if (known == null) {
-            return access.counted(ifUnknown);
+            boolean founds = need == MethodRights.Need.FOUNDING && local && access.users() == UserIndex.WITHOUT_RING;
+            return founds ? access.objectionToLocalFounder() : access.counted(ifUnknown);
         }
         if (known.admin() || need == MethodRights.Need.KEYS || need == MethodRights.Need.USER) {
             return null;

@@ -33,6 +33,13 @@ public record Denial(String user, String words, Map<String, String> details) {
         return !user.isEmpty();
     }
 
+    static Denial noFounder(Map<String, String> files) {
+        return new Denial(
+                "",
+                "Founding a cluster needs the certificate of an admin or a node. Nothing was done: run kvctl as a user who can read the node's key, or give it --ca ca.pem.",
+                files);
+    }
+
     static Denial noAdmin(User user, String method) {
         return of(user, "call " + method, "admin", "--admin");
     }

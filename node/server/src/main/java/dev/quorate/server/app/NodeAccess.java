@@ -10,6 +10,7 @@ import dev.quorate.server.access.Access;
 import dev.quorate.server.access.AuditFile;
 import dev.quorate.server.access.AuditLog;
 import dev.quorate.server.config.NodeSettings;
+import dev.quorate.server.config.TlsSettings;
 import dev.quorate.server.grpc.calls.AccessInterceptor;
 import dev.quorate.server.grpc.calls.PeerPortAudit;
 import dev.quorate.server.system.SystemClock;
@@ -39,12 +40,28 @@ final class NodeAccess implements AutoCloseable {
         this.file = opened;
         this.audit = new AuditLog(new SystemClock(), loop, opened == null ? AuditLog.IN_THE_LOG : opened);
         users.put(Loops.FIRST, new Access(metrics));
+        settings.tls().ifPresent(tls -> of(Loops.FIRST).requireCertificateToFound(filesOf(tls, settings)));
         this.insecure = settings.insecure();
         security.onRefusal(audit::rejectedConnection);
         metrics.gauge(
                 "audit_lines_diverted",
                 "Audit lines in the log: logging.audit not writable",
                 () -> opened == null ? 0 : opened.divertedLines());
+    }
+
+    /** With an operator's certificate, also the address for which it is valid. */
+    private static Map<String, String> filesOf(TlsSettings tls, NodeSettings settings) {
+        return tls.given()
+                .map(given -> Map.of(
+                        "ca",
+                        tls.ca().toString(),
+                        "certificate",
+                        given.certificate().toString(),
+                        "key",
+                        given.key().toString(),
+                        "address",
+                        settings.origin().addresses().client().advertised().toString()))
+                .orElseGet(() -> Map.of("ca", tls.ca().toString()));
     }
 
     /** For each listener of the first loop. */

@@ -57,7 +57,11 @@ final class NodeHealth {
 
     /** The state of {@link #READY}, for probes on the monitoring port. */
     boolean isReady() {
-        return !stopping && serves.getAsBoolean() && answersAllReads;
+        return isServing() && answersAllReads;
+    }
+
+    boolean isServing() {
+        return !stopping && serves.getAsBoolean();
     }
 
     BindableService service(int loop) {

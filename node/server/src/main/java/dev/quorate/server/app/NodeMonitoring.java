@@ -99,7 +99,7 @@ final class NodeMonitoring {
         };
     }
 
-    void serveOn(MetricsListener listener, BooleanSupplier ready) {
+    void serveOn(MetricsListener listener, NodeHealth health) {
         listener.serve(Map.of(
                 "/",
                 () -> onLoop(page()),
@@ -110,7 +110,9 @@ final class NodeMonitoring {
                 MetricsListener.LIVENESS,
                 () -> probe(() -> true),
                 MetricsListener.READINESS,
-                () -> probe(ready)));
+                () -> probe(health::isReady),
+                MetricsListener.SERVING,
+                () -> probe(health::isServing)));
     }
 
     /** Gets no answer while any loop hangs, so that the node is restarted. */

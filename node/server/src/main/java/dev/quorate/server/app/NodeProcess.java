@@ -243,7 +243,7 @@ public final class NodeProcess implements AutoCloseable {
             addressBook.bound(clients.get(0).getPort(), peers.get(0).getPort(), admin.getPort());
             runOnLoop(() -> addressBook.location().ifPresent(here -> network.onFound(self, here)));
             if (metricsListener != null) {
-                monitoring.serveOn(metricsListener, health::isReady);
+                monitoring.serveOn(metricsListener, health);
             }
         } catch (IOException | IdentityException | RuntimeException | InterruptedException failed) {
             undo.forEach(Runnable::run);

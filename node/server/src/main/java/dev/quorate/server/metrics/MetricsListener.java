@@ -57,8 +57,14 @@ public final class MetricsListener implements AutoCloseable {
     /** Answered before the node serves, which may wait for its cluster to be founded. Else a liveness probe would restart it. */
     public static final String LIVENESS = "/healthz";
 
-    /** Like {@link #LIVENESS} it takes any method: load balancers also send HEAD and OPTIONS. */
+    /** For rolling restarts: the node serves, and answers reads of all its slots. */
     public static final String READINESS = "/readyz";
+
+    /** For load balancers: the node serves clients, even if it still restores data. */
+    public static final String SERVING = "/servingz";
+
+    /** They take any method: load balancers also send HEAD and OPTIONS. */
+    private static final Set<String> PROBES = Set.of(LIVENESS, READINESS, SERVING);
 
     private final NettyEventLoop loop;
     private final Channel server;
@@ -181,7 +187,7 @@ public final class MetricsListener implements AutoCloseable {
                 own = HttpAnswer.text(503, "not ready: the node starts, or waits for its cluster\n");
             } else if (source == null) {
                 own = HttpAnswer.text(404, "GET one of " + new TreeSet<>(paths.keySet()) + "\n");
-            } else if (method.equals(HttpMethod.GET) || path.equals(LIVENESS) || path.equals(READINESS)) {
+            } else if (method.equals(HttpMethod.GET) || PROBES.contains(path)) {
                 return ask(path, source);
             } else {
                 own = HttpAnswer.text(405, "GET " + path + "\n");

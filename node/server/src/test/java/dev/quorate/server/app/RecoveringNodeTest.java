@@ -16,6 +16,8 @@ import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,7 +36,7 @@ class RecoveringNodeTest {
 
     @Test
     void anEmptyNodeServesAndIsReadyOnceItAnswersReads(@TempDir Path folder) throws Exception {
-        try (LocalNodes nodes = LocalNodes.start(folder, 3, "")) {
+        try (LocalNodes nodes = LocalNodes.start(folder, 3, "metrics: {listen: '127.0.0.1:0'}\n")) {
             for (int node = 1; node <= 3; node++) {
                 awaitReady(nodes, node);
             }
@@ -55,6 +57,8 @@ class RecoveringNodeTest {
             assertThat(health(nodes, 3, "")).isEqualTo(ServingStatus.SERVING);
             assertThat(health(nodes, 3, KvServiceGrpc.SERVICE_NAME)).isEqualTo(ServingStatus.SERVING);
             assertThat(health(nodes, 3, NodeHealth.READY)).isEqualTo(ServingStatus.NOT_SERVING);
+            assertThat(probe(nodes.node(3), "/servingz")).isEqualTo(200);
+            assertThat(probe(nodes.node(3), "/readyz")).isEqualTo(503);
             assertThat(nodes.kv(3).put(put("while it recovers")).getReport().getNodesList())
                     .contains("n3");
 
@@ -116,5 +120,14 @@ class RecoveringNodeTest {
                 Files.delete(file);
             }
         }
+    }
+
+    private static int probe(NodeProcess node, String path) throws IOException {
+        HttpURLConnection http = (HttpURLConnection) URI.create("http://127.0.0.1:"
+                        + node.monitoringAddress().orElseThrow().port() + path)
+                .toURL()
+                .openConnection();
+        http.setRequestMethod("OPTIONS");
+        return http.getResponseCode();
     }
 }

@@ -135,7 +135,7 @@ class SeveralLoopsTest {
             try {
                 var unused = KvServiceGrpc.newFutureStub(channel).get(get("k"));
                 assertThat(hangs.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
-                for (String path : List.of("/healthz", "/readyz")) {
+                for (String path : List.of("/healthz", "/readyz", "/servingz")) {
                     assertThatThrownBy(() -> probe(nodes, path, Duration.ofMillis(500)))
                             .isInstanceOf(HttpTimeoutException.class);
                 }

@@ -1,0 +1,79 @@
+package dev.quorate.cli.terminal;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The file of {@code --out}. A shell empties the target of {@code >} even if the command then fails; this never touches a file that exists. */
+public final class NewFile {
+    public static final String SECRET_HELP = "Write it to this new file, with mode 0600. Nothing is overwritten.";
+
+    private final Path path;
+
+    private NewFile(Path path) {
+        this.path = path;
+    }
+
+    /** Checks that the file can be created. Call it before the cluster is changed, since a token is shown only once. Null without a name. */
+    public static @Nullable NewFile named(@Nullable Path name, Terminal terminal) {
+        if (name == null) {
+            return null;
+        }
+        Path path = terminal.workingDirectory().resolve(name);
+        try {
+            Files.delete(Files.createFile(path));
+        } catch (FileAlreadyExistsException exists) {
+            throw CommandFailure.precondition(
+                    name + " already exists; nothing was changed",
+                    "name a new file, and move it over the old one afterwards");
+        } catch (IOException failed) {
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    "cannot create " + name + " ("
+                            + failed.getClass().getSimpleName().replace("Exception", "") + "); nothing was changed",
+                    "name a file in a folder that exists, and that you may write to",
+                    failed);
+        }
+        return new NewFile(path);
+    }
+
+    public void writeSecret(String text) {
+        write(text, "rw-------");
+    }
+
+    public void writePublic(String text) {
+        write(text, "rw-r--r--");
+    }
+
+    private void write(String text, String mode) {
+        try (FileChannel file = FileChannel.open(
+                path,
+                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode)))) {
+            ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
+            while (bytes.hasRemaining()) {
+                file.write(bytes);
+            }
+            file.force(true);
+        } catch (IOException failed) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "cannot write " + path + " (" + failed.getMessage() + "); the rest of the command was carried out",
+                    "do not use that file. If it was for a token, make another one with 'kvctl user token', and revoke this one",
+                    failed);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return path.toString();
+    }
+}
