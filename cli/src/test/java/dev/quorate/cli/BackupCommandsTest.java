@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.admin.v1.BucketSettings;
+import dev.quorate.proto.admin.v1.CreateBucketRequest;
+import dev.quorate.proto.admin.v1.Link;
+import dev.quorate.proto.admin.v1.LinkState;
+import dev.quorate.proto.admin.v1.ListLinksResponse;
 import dev.quorate.proto.admin.v1.TokenHash;
 import dev.quorate.proto.admin.v1.User;
 import dev.quorate.proto.kv.v1.PutRequest;
@@ -299,6 +303,90 @@ class BackupCommandsTest {
         Files.writeString(Files.createDirectory(backup).resolve("notes.txt"), "mine");
         assertThat(create().err()).contains("is not empty", "notes.txt");
         assertThat(files()).hasSize(1);
+    }
+
+    @Test
+    void bucketWithAllReplicasOfASingleNodeGetsAllOfTheNewCluster() {
+        source.replicas = 1;
+        on(source, "bucket", "create", "orders", "--r", "1", "--w", "1");
+        create();
+
+        assertThat(restore().err()).contains("orders has N=3, not 1").doesNotContain("warning");
+        assertThat(target.buckets.get("orders").getSettings())
+                .extracting(BucketSettings::getR, BucketSettings::getW)
+                .containsExactly(2, 2);
+    }
+
+    @Test
+    void smallNThatWasChosenStaysAndIsNamed() {
+        assertThat(on(source, "bucket", "create", "cache", "--n", "1").err()).contains("warning: cache has N=1");
+        create("--bucket", "cache");
+
+        assertThat(restore().err()).contains("warning: cache has N=1", "kvctl bucket set cache --n 3");
+        assertThat(target.buckets.get("cache").getN()).isOne();
+    }
+
+    @Test
+    void bucketThatCannotBeReadCanBeLeftOut() {
+        on(source, "bucket", "create", "cache", "--n", "1", "--r", "1");
+        source.unavailableBucket = "cache";
+        assertThat(on(source, "backup", "create", "whole", "--retries", "0").err())
+                .contains("add --exclude cache");
+        assertThat(create("--exclude", "cash").err()).contains("no bucket cash");
+
+        assertThat(create("--exclude", "cache").out()).contains("101 keys in 2 buckets", "without cache");
+        assertThat(restore().err()).contains("the backup was made without cache");
+        assertRestored("carts");
+        assertThat(target.buckets).doesNotContainKey("cache");
+    }
+
+    @Test
+    void interruptedBackupOfSomeBucketsContinuesOnlyWithTheSameOnes() {
+        source.add("cache");
+        // Each scan has four pages, so three scans end before the failure.
+        source.pagesLeft = 14;
+        create("--bucket", "carts,default", "--parallel", "1", "--part-bytes", "1", "--retries", "0");
+
+        assertThat(create().err()).contains("began with --bucket carts,default");
+        source.requests.clear();
+        assertThat(create("--exclude", "cache").out()).startsWith("101 keys");
+        assertThat(source.requests).hasSize((16 * 2 - 3) * 4);
+    }
+
+    @Test
+    void restoreCreatesABucketWithItsDictionaryAndLocalFromTheStart() throws IOException {
+        source.level = 6;
+        target.level = 6;
+        Files.writeString(folder.resolve("words"), "a dictionary");
+        on(source, "bucket", "create", "eu", "--dictionary", "words", "--local");
+        create();
+
+        restore("--bucket", "eu");
+        assertThat(target.received(CreateBucketRequest.class))
+                .singleElement()
+                .matches(request -> request.getBucket().getSettings().getLocal());
+        on(target, "bucket", "dictionary", "eu", "--out", "saved");
+        assertThat(folder.resolve("saved")).hasContent("a dictionary");
+        on(target, "bucket", "set", "eu", "--no-local");
+        assertThat(target.buckets.get("eu").getSettings().getLocal()).isFalse();
+    }
+
+    @Test
+    void restoreWarnsOfABucketThatALinkDoesNotCarry() {
+        create();
+        target.links = ListLinksResponse.newBuilder()
+                .addLinks(Link.newBuilder()
+                        .setName("west")
+                        .setState(LinkState.LINK_STATE_UP)
+                        .addSkippedBuckets(Link.SkippedBucket.newBuilder()
+                                .setName("carts")
+                                .setReason("west has no such bucket")
+                                .setProblem(true)
+                                .setCure("create it")))
+                .build();
+
+        assertThat(restore().err())
+                .contains("warning: the link to west does not carry carts: west has no such bucket. Next: create it");
     }
 
     private void assertRefused(String cause) {

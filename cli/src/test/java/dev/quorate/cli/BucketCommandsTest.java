@@ -56,12 +56,13 @@ class BucketCommandsTest {
                 + " --blind-writes overwrite-seen --read-repair blocking --ttl 90m --longest-life 30d -o json");
 
         assertThat(created)
-                .isEqualTo(new Run(
-                        0,
-                        "{\"name\":\"s\",\"id\":9,\"n\":2,\"r\":1,\"w\":2,\"readMode\":\"sloppy\",\"writeMode\":\"strict\","
-                                + "\"blindWrites\":\"overwrite-seen\",\"readRepair\":\"blocking\",\"ttlSeconds\":5400,"
-                                + "\"longestLifeSeconds\":2592000,\"compressed\":false,\"type\":\"siblings\"}\n",
-                        ""));
+                .isEqualTo(
+                        new Run(
+                                0,
+                                "{\"name\":\"s\",\"id\":9,\"n\":2,\"r\":1,\"w\":2,\"readMode\":\"sloppy\",\"writeMode\":\"strict\","
+                                        + "\"blindWrites\":\"overwrite-seen\",\"readRepair\":\"blocking\",\"ttlSeconds\":5400,"
+                                        + "\"longestLifeSeconds\":2592000,\"compressed\":false,\"type\":\"siblings\"}\n",
+                                "warning: s has N=2, and survives fewer failures than the cluster's 3 replicas allow. To raise it: kvctl bucket set s --n 3\n"));
         assertThat(kvctl("bucket ls").out()).isEqualTo("""
                 NAME     ID  N  R  W  READS   WRITES  BLIND WRITES    READ REPAIR  TTL  LONGEST LIFE  TYPE
                 carts    2   3  2  2  strict  sloppy  overwrite-seen  async        -    -             siblings
@@ -76,12 +77,14 @@ class BucketCommandsTest {
         node.links = ListLinksResponse.newBuilder()
                 .addLinks(Link.newBuilder().setName("west"))
                 .build();
-        assertThat(kvctl("bucket create s").err()).contains("linked clusters (west)", "--id 3");
+        assertThat(kvctl("bucket create s").err()).contains("the link to west is down", "kvctl link status");
     }
 
     @ParameterizedTest
     @CsvSource({
         "create a/b, 2, is not 1 to 64 of",
+        "create b --dictionary missing, 2, does not exist",
+        "create b --local, 1, needs cluster level 6",
         "create b --n 0, 2, --n must be at least 1",
         "create b --ttl never, 2, write --ttl none",
         "create b --longest-life 10ms, 2, --longest-life must be whole seconds",

@@ -99,6 +99,10 @@ final class FakeBuckets implements AutoCloseable {
     volatile String adminAddress = "";
 
     volatile int level = 3;
+    volatile int replicas = 3;
+    /** Scans that include this bucket fail. */
+    volatile String unavailableBucket = "";
+
     volatile int maxRecordBytes;
     volatile int pageKeys = 2;
     /** Scans that are answered before one fails. */
@@ -228,7 +232,7 @@ final class FakeBuckets implements AutoCloseable {
 
     private GetTopologyResponse topology() {
         Topology.Builder topology =
-                Topology.newBuilder().setClusterId(endpoint()).setLevel(level).setRowWidth(3);
+                Topology.newBuilder().setClusterId(endpoint()).setLevel(level).setRowWidth(replicas);
         topology.addNodesBuilder()
                 .setId("n1")
                 .setAdminAddress(adminAddress.isEmpty() ? endpoint() : adminAddress)
@@ -251,7 +255,8 @@ final class FakeBuckets implements AutoCloseable {
     private Bucket create(Bucket wanted) {
         Bucket bucket = wanted.toBuilder()
                 .setId(wanted.getId() == 0 ? ids.incrementAndGet() : wanted.getId())
-                .setN(wanted.getN() == 0 ? 3 : wanted.getN())
+                .setN(wanted.getN() == 0 ? replicas : wanted.getN())
+                .setCompressed(!wanted.getDictionary().isEmpty())
                 .setSettings(DEFAULTS.toBuilder().mergeFrom(wanted.getSettings()))
                 .build();
         buckets.put(bucket.getName(), bucket);
@@ -387,7 +392,9 @@ final class FakeBuckets implements AutoCloseable {
     private ScanResponse scan(ScanRequest request) {
         requests.add(request);
         pagesLeft = pagesLeft - 1;
-        if (pagesLeft == -1) {
+        if (pagesLeft == -1
+                || (!unavailableBucket.isEmpty()
+                        && (request.getAllBuckets() || request.getBucket().equals(unavailableBucket)))) {
             throw FakeNode.refusal(Status.Code.UNAVAILABLE, "QUORUM_NOT_MET", "1 of 2 replicas answered");
         }
         ScanResponse.Builder page = ScanResponse.newBuilder();

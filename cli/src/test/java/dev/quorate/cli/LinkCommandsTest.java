@@ -163,6 +163,33 @@ class LinkCommandsTest {
     }
 
     @Test
+    void aBucketThatShouldBeCarriedFailsStatusAndWait() {
+        nodesReport(
+                up(),
+                up().addSkippedBuckets(Link.SkippedBucket.newBuilder()
+                        .setName("carts")
+                        .setReason("west lacks it")
+                        .setProblem(true)
+                        .setCure("create it")));
+        Run status = kvctl("link status");
+        assertThat(status.exitCode()).isEqualTo(9);
+        assertThat(status.out()).contains("up, incomplete", "next: create it");
+        assertThat(kvctl("link wait --for 1ms").exitCode()).isEqualTo(9);
+    }
+
+    @Test
+    void usersThatDifferAreNamedAndFailOnlyIfTheyAreFollowed() {
+        nodesReport(up(), up().addDifferingUsers("shop"));
+        Run status = kvctl("link status");
+        assertThat(status.exitCode()).isZero();
+        assertThat(status.out()).contains("west: users differ: shop", "kvctl user follow");
+
+        nodesReport(up(), up().addDifferingUsers("shop").setLeadsUsers(true).setUsersBehind(true));
+        assertThat(kvctl("link status").exitCode()).isEqualTo(9);
+        assertThat(kvctl("link wait --for 1ms").exitCode()).isEqualTo(8);
+    }
+
+    @Test
     void waitNamesTheBucketsThatAreNotSent() {
         nodesReport(
                 up(),

@@ -6,6 +6,7 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.ShellWord;
+import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.backup.v1.Entry;
 import dev.quorate.proto.backup.v1.Manifest;
 import dev.quorate.proto.backup.v1.Part;
@@ -119,13 +120,26 @@ record Backup(Path folder, Manifest manifest) {
         return manifest.getPartsList().stream().mapToLong(Part::getPartialKeys).sum();
     }
 
+    /** Of the cluster that was read. Backups of earlier releases do not say, so their largest N stands for it. */
+    int replicas() {
+        return manifest.getReplicas() != 0
+                ? manifest.getReplicas()
+                : manifest.getBucketsList().stream()
+                        .mapToInt(Bucket::getN)
+                        .max()
+                        .orElse(0);
+    }
+
     Instant start() {
         return Instant.ofEpochSecond(manifest.getStartTime().getSeconds());
     }
 
     String summary() {
         return count(keys(), "key") + " in " + count(manifest.getBucketsCount(), "bucket") + ", "
-                + ClusterChanges.bytes(fileBytes());
+                + ClusterChanges.bytes(fileBytes())
+                + (manifest.getOmittedBucketsCount() == 0
+                        ? ""
+                        : ", without " + String.join(" and ", manifest.getOmittedBucketsList()));
     }
 
     JsonObject json() {
@@ -140,6 +154,7 @@ record Backup(Path folder, Manifest manifest) {
         SortedMap<String, Long> buckets = keysByBucket(manifest.getPartsList());
         manifest.getBucketsList().forEach(bucket -> buckets.putIfAbsent(bucket.getName(), 0L));
         json.add("buckets", Json.numbers(buckets));
+        json.add("omittedBuckets", Json.strings(manifest.getOmittedBucketsList()));
         return json;
     }
 

@@ -24,7 +24,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -44,8 +46,9 @@ import picocli.CommandLine.Parameters;
                     + " different moments. The right 'read *' is enough for the keys; users and most settings of buckets need an"
                     + " administrator. If the command stops early, the same command continues. Exits with 9 if siblings of a key are missing.",
             "",
-            "Example:",
-            "  kvctl backup create /backup/friday --limit 50MiB"
+            "Examples:",
+            "  kvctl backup create /backup/friday --limit 50MiB",
+            "  kvctl backup create /backup/friday --exclude cache"
         })
 final class BackupCreateCommand extends KvctlCommand {
     @Parameters(paramLabel = "FOLDER", description = "A new or empty folder, or that of an unfinished backup.")
@@ -67,6 +70,9 @@ final class BackupCreateCommand extends KvctlCommand {
     private long partBytes = 64 << 20;
 
     @Mixin
+    private BucketSelection selection;
+
+    @Mixin
     private Pace pace;
 
     private final AtomicLong keys = new AtomicLong();
@@ -85,6 +91,7 @@ final class BackupCreateCommand extends KvctlCommand {
         Backup backup;
         try (UnfinishedBackup unfinished = UnfinishedBackup.open(folder, fresh)) {
             Backup before = unfinished.soFar();
+            BucketSelection.requireSame(before.manifest(), fresh);
             keys.set(before.keys());
             if (!before.manifest().getId().equals(fresh.getId())) {
                 say("continuing the backup that began at " + before.start() + ", after "
@@ -104,7 +111,10 @@ final class BackupCreateCommand extends KvctlCommand {
                 throw new CommandFailure(
                         failure.exitCode(),
                         failure.text(),
-                        "the backup is unfinished; the same command continues it",
+                        "the backup is unfinished; the same command continues it"
+                                + (failure.exitCode() == ExitCode.UNAVAILABLE
+                                        ? BucketSelection.adviceWithoutANode(fresh)
+                                        : ""),
                         failure);
             }
             requireSameBuckets(before.manifest(), atEnd.buckets());
@@ -160,8 +170,12 @@ final class BackupCreateCommand extends KvctlCommand {
         }
         Levels.requireLifecycle(topology, "backup create");
         Catalog catalog = Catalog.read(endpoints, options().timeout());
-        List<Bucket> buckets = catalog.buckets();
+        List<Bucket> buckets = selection.of(catalog.buckets());
         for (Bucket bucket : buckets) {
+            if (bucket.getCompressed() && bucket.getDictionary().isEmpty()) {
+                say("warning: the backup has the values of " + bucket.getName()
+                        + ", but not its dictionary, because the node runs an earlier release");
+            }
             BucketSettings settings = bucket.getSettings();
             if (!allReplicas && settings.getR() + settings.getW() <= bucket.getN()) {
                 say("warning: the backup may miss acknowledged writes to " + bucket.getName() + ": R=" + settings.getR()
@@ -177,13 +191,26 @@ final class BackupCreateCommand extends KvctlCommand {
                 .setClusterId(topology.getClusterId())
                 .setStartTime(start)
                 .setByAdmin(catalog.withheld() == null)
+                .setReplicas(topology.getRowWidth())
+                .addAllOmittedBuckets(BucketSelection.names(catalog.buckets().stream()
+                        .filter(bucket -> !buckets.contains(bucket))
+                        .toList()))
                 .addAllBuckets(buckets)
                 .build();
     }
 
     private void read(HashRange range, List<Endpoint> endpoints, UnfinishedBackup unfinished)
             throws IOException, InterruptedException {
-        ScanRequest.Builder request = range.scan().setPageToken(unfinished.pageToken(range));
+        List<ScanRequest.Builder> scans =
+                BucketSelection.scans(unfinished.soFar().manifest(), range);
+        for (ScanRequest.Builder scan : scans.subList(unfinished.finishedScans(range), scans.size())) {
+            read(range, scan.setPageToken(unfinished.pageToken(range)), endpoints, unfinished);
+        }
+    }
+
+    private void read(
+            HashRange range, ScanRequest.Builder request, List<Endpoint> endpoints, UnfinishedBackup unfinished)
+            throws IOException, InterruptedException {
         if (allReplicas) {
             request.getOptionsBuilder().setConsistency(Consistency.CONSISTENCY_ALL);
         }
@@ -234,13 +261,22 @@ final class BackupCreateCommand extends KvctlCommand {
                         + " was dropped meanwhile; the backup has only the keys that were read before");
             }
         }
-        now.buckets().forEach(bucket -> buckets.put(bucket.getName(), bucket));
+        SortedSet<String> omitted = new TreeSet<>(begun.getOmittedBucketsList());
+        for (Bucket bucket : now.buckets()) {
+            if (omitted.isEmpty() || buckets.containsKey(bucket.getName())) {
+                buckets.put(bucket.getName(), bucket);
+            } else {
+                omitted.add(bucket.getName());
+            }
+        }
         if (now.withheld() != null) {
             say("warning: the backup has no users, and of the settings of buckets only N, R and W: " + now.withheld());
         }
         return begun.toBuilder()
                 .setEndTime(now())
                 .setByAdmin(now.withheld() == null)
+                .clearOmittedBuckets()
+                .addAllOmittedBuckets(omitted)
                 .clearBuckets()
                 .addAllBuckets(buckets.values())
                 .addAllUsers(now.users())

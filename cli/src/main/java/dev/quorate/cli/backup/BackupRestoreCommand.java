@@ -2,6 +2,7 @@ package dev.quorate.cli.backup;
 
 import com.google.gson.JsonObject;
 import dev.quorate.cli.bucket.BucketChanges;
+import dev.quorate.cli.bucket.BucketWarnings;
 import dev.quorate.cli.bucket.CopyTally;
 import dev.quorate.cli.bucket.CopyTarget;
 import dev.quorate.cli.cluster.Levels;
@@ -15,6 +16,7 @@ import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.cli.terminal.UserFolders;
 import dev.quorate.proto.admin.v1.Bucket;
+import dev.quorate.proto.admin.v1.Link;
 import dev.quorate.proto.admin.v1.User;
 import dev.quorate.proto.backup.v1.Entry;
 import dev.quorate.proto.backup.v1.Manifest;
@@ -41,7 +43,8 @@ import picocli.CommandLine.Parameters;
         description = "Write a backup into empty buckets of this cluster, which may have any size.",
         footer = {
             "",
-            "Needs an administrator. It verifies the backup first, and creates the buckets that are missing. Siblings stay"
+            "Needs an administrator. It verifies the backup first, and creates the buckets that are missing. A bucket that had all"
+                    + " replicas of its cluster gets all of this one. Siblings stay"
                     + " siblings, and values keep their time of expiry. Without --bucket it also adds the users that the cluster lacks, with"
                     + " their tokens. If the command stops early, the same command continues. Exits with 9 if some keys were not written.",
             "",
@@ -105,7 +108,7 @@ final class BackupRestoreCommand extends KvctlCommand {
                     this::say);
             check(backup, parts, endpoints, journal, workers);
             try {
-                List<Bucket> buckets = prepare(admin, journal);
+                List<Bucket> buckets = prepare(admin, backup, journal);
                 long keysBefore = parts.stream()
                         .filter(journal::isDone)
                         .mapToLong(this::keysOf)
@@ -125,6 +128,7 @@ final class BackupRestoreCommand extends KvctlCommand {
                 List<String> users = chosen.isEmpty() && !noUsers ? addUsers(admin, backup.manifest()) : List.of();
                 journal.delete();
                 report(backup, users);
+                BucketWarnings.of(admin, buckets).forEach(this::say);
             } catch (CommandFailure failure) {
                 say("so far: " + total.line("written"));
                 throw new CommandFailure(failure.exitCode(), failure.text(), journal.howToContinue(), failure);
@@ -199,11 +203,15 @@ final class BackupRestoreCommand extends KvctlCommand {
     }
 
     /** @return the buckets with the settings that they get at the end */
-    private List<Bucket> prepare(AdminConnection admin, RestoreJournal journal) throws InterruptedException {
+    private List<Bucket> prepare(AdminConnection admin, Backup backup, RestoreJournal journal)
+            throws InterruptedException {
         List<Bucket> buckets = new ArrayList<>();
         for (RestoreTarget target : targets.values()) {
             Bucket earlier = target.present() == null ? null : journal.earlier(target.present());
-            buckets.add(earlier == null ? pace.patiently(() -> target.prepare(admin, this::say)) : earlier);
+            buckets.add(
+                    earlier == null
+                            ? pace.patiently(() -> target.prepare(admin, backup.replicas(), this::say))
+                            : earlier);
         }
         journal.begin(buckets);
         for (Bucket bucket : buckets) {
@@ -271,6 +279,12 @@ final class BackupRestoreCommand extends KvctlCommand {
 
     /** Users that exist stay as they are: their tokens may have been revoked for a reason. Anonymous is left out, because it would open a closed cluster. */
     private List<String> addUsers(AdminConnection admin, Manifest manifest) throws InterruptedException {
+        for (Link link : pace.patiently(() -> admin.call(Stubs::listLinks)).getLinksList()) {
+            if (link.getFollowsUsers()) {
+                say("no users were restored: this cluster takes them from " + link.getName());
+                return List.of();
+            }
+        }
         Set<String> present = pace.patiently(() -> Catalog.users(admin)).stream()
                 .map(User::getName)
                 .collect(Collectors.toSet());
@@ -303,6 +317,10 @@ final class BackupRestoreCommand extends KvctlCommand {
         } else {
             printLine(total.line("written to " + String.join(", ", names))
                     + (users.isEmpty() ? "" : "; " + Backup.count(users.size(), "user") + " added"));
+        }
+        if (chosen.isEmpty() && backup.manifest().getOmittedBucketsCount() > 0) {
+            say("warning: the backup was made without "
+                    + String.join(", ", backup.manifest().getOmittedBucketsList()));
         }
         if (!backup.manifest().getByAdmin()) {
             say(

@@ -29,7 +29,7 @@ record Catalog(
     static Catalog read(List<Endpoint> endpoints, Duration timeout) {
         try (AdminConnection admin = AdminConnection.of(endpoints, timeout)) {
             try {
-                return new Catalog(BucketChanges.list(admin), users(admin), null);
+                return new Catalog(BucketChanges.listWithDictionaries(admin), users(admin), null);
             } catch (CommandFailure failure) {
                 if (failure.exitCode() != ExitCode.DENIED && failure.exitCode() != ExitCode.CANNOT_CONNECT) {
                     throw failure;

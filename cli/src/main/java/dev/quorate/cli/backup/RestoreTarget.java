@@ -1,6 +1,7 @@
 package dev.quorate.cli.backup;
 
 import dev.quorate.cli.bucket.BucketChanges;
+import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -71,16 +72,15 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present) {
     /**
      * Creates the bucket if it is missing.
      *
+     * @param formerReplicas of the cluster that was backed up
      * @return the bucket with the settings that it gets at the end
      */
-    Bucket prepare(AdminConnection admin, Consumer<String> messages) {
-        Bucket bucket = present;
-        if (bucket == null) {
-            Bucket.Builder wanted = saved.toBuilder().setName(name).clearId().clearSettings();
-            bucket = BucketChanges.create(
-                    admin, (saved.getN() > admin.topology().getRowWidth() ? wanted.clearN() : wanted).build());
+    Bucket prepare(AdminConnection admin, int formerReplicas, Consumer<String> messages) {
+        Bucket bucket = present == null ? create(admin, formerReplicas) : present;
+        if (saved.getSettings().getLocal() && !bucket.getSettings().getLocal()) {
+            messages.accept("warning: " + name + " exists and is not local, so links may carry the restored keys");
         }
-        BucketSettings.Builder settings = saved.getSettings().toBuilder();
+        BucketSettings.Builder settings = saved.getSettings().toBuilder().clearLocal();
         if (bucket.getN() != saved.getN()) {
             settings.clearR().clearW();
             if (saved.getN() != 0) {
@@ -89,7 +89,12 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present) {
             }
         }
         if (saved.getCompressed() && !bucket.getCompressed()) {
-            messages.accept(name + " is not compressed: only the nodes' configuration can give a bucket a dictionary");
+            messages.accept(name + " is not compressed: "
+                    + (present != null
+                            ? "it exists without a dictionary"
+                            : saved.getDictionary().isEmpty()
+                                    ? "the backup lacks its dictionary"
+                                    : "the cluster has no room for its dictionary, or needs 'kvctl cluster upgrade'"));
         }
         BucketSettings.Builder last = bucket.getSettings().toBuilder().mergeFrom(settings.build());
         // Only a backup by an administrator has all settings, and then says also that there is no default expiry.
@@ -97,6 +102,30 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present) {
             last.setExpireAfter(saved.getSettings().getExpireAfter());
         }
         return bucket.toBuilder().setSettings(last).build();
+    }
+
+    /** A local bucket is local from the start, so that no key leaves the cluster. */
+    private Bucket create(AdminConnection admin, int formerReplicas) {
+        Bucket.Builder wanted = BucketChanges.fitted(
+                        saved, formerReplicas, admin.topology().getRowWidth())
+                .toBuilder()
+                .setName(name)
+                .clearId()
+                .clearSettings();
+        if (saved.getSettings().getLocal()) {
+            wanted.getSettingsBuilder().setLocal(true);
+        }
+        if (!saved.getDictionary().isEmpty() && Levels.allowCatalogs(admin.topology())) {
+            try {
+                return BucketChanges.create(admin, wanted.build());
+            } catch (CommandFailure refused) {
+                // Founding files can hold more dictionaries than a ring, and the values do not need theirs.
+                if (refused.exitCode() != ExitCode.PRECONDITION) {
+                    throw refused;
+                }
+            }
+        }
+        return BucketChanges.create(admin, wanted.clearDictionary().build());
     }
 
     /** @param bucket from {@link #prepare} */

@@ -154,6 +154,10 @@ final class UnfinishedBackup implements AutoCloseable {
         return progress.getRanges(range.number()).getPageToken();
     }
 
+    synchronized int finishedScans(HashRange range) {
+        return progress.getRanges(range.number()).getFinishedScans();
+    }
+
     synchronized PartWriter nextPart(HashRange range) throws IOException {
         long written = progress.getManifest().getPartsList().stream()
                 .filter(part -> part.getFirstHash().equals(range.first()))
@@ -163,11 +167,16 @@ final class UnfinishedBackup implements AutoCloseable {
 
     /**
      * @param part null if the pages had no keys
-     * @param nextPageToken empty at the end of the range
+     * @param nextPageToken empty at the end of a scan
      */
     synchronized void record(HashRange range, @Nullable Part part, ByteString nextPageToken) throws IOException {
         CreateProgress.Builder next = progress.toBuilder();
-        next.getRangesBuilder(range.number()).setPageToken(nextPageToken).setDone(nextPageToken.isEmpty());
+        int finished = finishedScans(range) + (nextPageToken.isEmpty() ? 1 : 0);
+        next.getRangesBuilder(range.number())
+                .setPageToken(nextPageToken)
+                .setFinishedScans(finished)
+                .setDone(finished
+                        == BucketSelection.scans(progress.getManifest(), range).size());
         if (part != null) {
             next.getManifestBuilder().addParts(part);
         }

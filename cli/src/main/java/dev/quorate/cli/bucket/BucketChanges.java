@@ -1,5 +1,6 @@
 package dev.quorate.cli.bucket;
 
+import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Stubs;
@@ -33,6 +34,13 @@ public final class BucketChanges {
         return admin.call(BucketChanges::listAt);
     }
 
+    /** Nodes of earlier releases leave the dictionaries out. */
+    public static List<Bucket> listWithDictionaries(AdminConnection admin) {
+        ListBucketsRequest request =
+                ListBucketsRequest.newBuilder().setWithDictionaries(true).build();
+        return admin.call(stubs -> stubs.buckets().listBuckets(request)).getBucketsList();
+    }
+
     static List<Bucket> listAt(Stubs node) {
         return node.buckets()
                 .listBuckets(ListBucketsRequest.getDefaultInstance())
@@ -40,7 +48,11 @@ public final class BucketChanges {
     }
 
     static Bucket named(AdminConnection admin, String name) {
-        return list(admin).stream()
+        return named(list(admin), name);
+    }
+
+    static Bucket named(List<Bucket> buckets, String name) {
+        return buckets.stream()
                 .filter(bucket -> bucket.getName().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new CommandFailure(
@@ -57,17 +69,42 @@ public final class BucketChanges {
     }
 
     public static Bucket create(AdminConnection admin, Bucket bucket) {
+        if (!bucket.getDictionary().isEmpty()) {
+            Levels.requireCatalogs(admin.topology(), "a dictionary");
+        }
+        requireLevel(admin, bucket.getSettings());
         CreateBucketRequest request =
                 CreateBucketRequest.newBuilder().setBucket(bucket).build();
         return change(admin, stubs -> stubs.buckets().createBucket(request)).getBucket();
     }
 
     public static Bucket update(AdminConnection admin, String name, BucketSettings settings) {
+        requireLevel(admin, settings);
         UpdateBucketRequest request = UpdateBucketRequest.newBuilder()
                 .setName(name)
                 .setSettings(settings)
                 .build();
         return change(admin, stubs -> stubs.buckets().updateBucket(request)).getBucket();
+    }
+
+    private static void requireLevel(AdminConnection admin, BucketSettings settings) {
+        if (settings.getLocal()) {
+            Levels.requireCatalogs(admin.topology(), "a local bucket");
+        }
+    }
+
+    /**
+     * Adapts a bucket of another cluster for {@link #create}. If it had all replicas of that cluster, or has more than this one, it gets all of this one,
+     * with majorities for R and W. A smaller N was chosen on purpose, and stays.
+     */
+    public static Bucket fitted(Bucket bucket, int formerReplicas, int replicas) {
+        boolean keeps = bucket.getN() == replicas || bucket.getN() < Math.min(formerReplicas, replicas);
+        return keeps
+                ? bucket
+                : bucket.toBuilder()
+                        .clearN()
+                        .setSettings(bucket.getSettings().toBuilder().clearR().clearW())
+                        .build();
     }
 
     /** Only this one, and not another that has got its name since. */

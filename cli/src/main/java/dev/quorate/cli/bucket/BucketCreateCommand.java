@@ -1,11 +1,17 @@
 package dev.quorate.cli.bucket;
 
+import com.google.protobuf.ByteString;
 import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.key.Lifetimes;
+import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.proto.admin.v1.Bucket;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +27,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Defaults: R and W are majorities of N, reads are strict, writes are sloppy, blind writes"
-                    + " overwrite-seen, read repair is async, values do not expire. --n can only be raised, and --id and --longest-life"
+                    + " overwrite-seen, read repair is async, values do not expire. --n can only be raised, and --id, --dictionary and --longest-life"
                     + " cannot be changed later. Succeeds also if the bucket exists with exactly these settings.",
             "",
             "Examples:",
@@ -30,6 +36,8 @@ import picocli.CommandLine.Parameters;
             "  kvctl bucket create sessions --ttl 30m --longest-life 30d"
         })
 final class BucketCreateCommand extends KvctlCommand {
+    private static final int LARGEST_DICTIONARY_BYTES = 112 << 10;
+
     @Parameters(index = "0", paramLabel = "NAME", description = "1 to 64 of A-Z a-z 0-9 . _ -")
     private String name;
 
@@ -44,8 +52,7 @@ final class BucketCreateCommand extends KvctlCommand {
     @Option(
             names = "--id",
             paramLabel = "NUMBER",
-            description =
-                    "An id that this cluster has never used. Linked clusters need equal ids. Default: the next one.")
+            description = "An id that this cluster has never used. Default: one that suits the linked clusters.")
     private @Nullable Integer id;
 
     @Option(
@@ -60,6 +67,13 @@ final class BucketCreateCommand extends KvctlCommand {
             description = "Every value expires within this time of being written, and nodes free its space without"
                     + " waiting for each other. Deletes then rely on clocks that differ by at most 5 minutes.")
     private @Nullable Duration longestLife;
+
+    @Option(
+            names = "--dictionary",
+            paramLabel = "FILE",
+            description =
+                    "Compress the values with this dictionary, from 'kvnode config dictionary' or 'zstd --train'. The cluster stores it.")
+    private @Nullable Path dictionaryFile;
 
     @Mixin
     private BucketOptions settings;
@@ -78,12 +92,15 @@ final class BucketCreateCommand extends KvctlCommand {
         if (longestLife != null) {
             wanted.setLongestLife(Lifetimes.of("--longest-life", longestLife));
         }
+        if (dictionaryFile != null) {
+            wanted.setDictionary(dictionary(terminal().workingDirectory().resolve(dictionaryFile)));
+        }
         try (AdminConnection admin = AdminConnection.of(options())) {
             Levels.requireLifecycle(admin.topology(), "bucket create");
             if (type != TypeName.siblings) {
                 Levels.requireTypes(admin.topology(), "--type " + type);
             }
-            List<String> links = BucketChanges.links(admin);
+
             Bucket bucket = BucketChanges.create(admin, wanted.build());
             List<String> late =
                     BucketChanges.awaitNodes(admin, bucket, options().timeout());
@@ -95,13 +112,33 @@ final class BucketCreateCommand extends KvctlCommand {
             if (!late.isEmpty()) {
                 say(String.join(", ", late) + " did not confirm the bucket in time, and may refuse it for a moment");
             }
-            if (!links.isEmpty() && type == TypeName.linearizable) {
-                say("links do not carry linearizable buckets: " + String.join(", ", links) + " will not get its keys");
-            } else if (!links.isEmpty()) {
-                say("linked clusters (" + String.join(", ", links) + ") get its keys once they have the bucket too: run"
-                        + " this command there with --id " + bucket.getId());
-            }
+            BucketWarnings.of(admin, List.of(bucket)).forEach(this::say);
         }
         return ExitCode.OK;
+    }
+
+    /** The node checks its content. */
+    private static ByteString dictionary(Path file) {
+        String next = "create one with 'kvnode config dictionary'";
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(LARGEST_DICTIONARY_BYTES + 1);
+            if (bytes.length == 0 || bytes.length > LARGEST_DICTIONARY_BYTES) {
+                throw CommandFailure.usage(
+                        "--dictionary: " + file
+                                + (bytes.length == 0
+                                        ? " is empty"
+                                        : " has more than " + LARGEST_DICTIONARY_BYTES + " bytes")
+                                + "; nothing was changed",
+                        next);
+            }
+            return ByteString.copyFrom(bytes);
+        } catch (IOException e) {
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    "--dictionary: " + file + (Files.notExists(file) ? " does not exist" : " is no readable file")
+                            + "; nothing was changed",
+                    next,
+                    e);
+        }
     }
 }

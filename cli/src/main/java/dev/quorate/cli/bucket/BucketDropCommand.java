@@ -56,6 +56,10 @@ final class BucketDropCommand extends KvctlCommand {
                 size = BucketSize.count(cluster, name, counting);
             }
             say("bucket " + name + " (id " + bucket.getId() + ") holds " + size.words());
+            if (!links.isEmpty() && !bucket.getSettings().getLocal()) {
+                say("links carry a later bucket of this name only if this one is dropped in " + String.join(", ", links)
+                        + " too, or was never carried");
+            }
             confirm();
             BucketChanges.drop(admin, bucket);
             say("bucket " + name + " dropped; nodes free its space in the background"

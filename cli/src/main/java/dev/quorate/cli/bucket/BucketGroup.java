@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
             BucketCreateCommand.class,
             BucketSetCommand.class,
             BucketCopyCommand.class,
+            BucketDictionaryCommand.class,
             BucketDropCommand.class
         },
         footer = {"", "Example:", "  kvctl bucket create sessions --ttl 30m", "  kvctl put s1 alice --bucket sessions"})

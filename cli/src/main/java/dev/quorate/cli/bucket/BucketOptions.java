@@ -89,6 +89,13 @@ final class BucketOptions {
             description = "Values that are written without --ttl expire after this time, 1s to 3650d; or none.")
     private @Nullable String ttl;
 
+    @Option(
+            names = "--local",
+            negatable = true,
+            description =
+                    "Keep the keys in this cluster: links do not carry the bucket, and do not report that as a problem.")
+    private @Nullable Boolean local;
+
     /** Has only what the command line names. */
     BucketSettings settings() {
         BucketSettings.Builder settings = BucketSettings.newBuilder();
@@ -112,6 +119,9 @@ final class BucketOptions {
         }
         if (ttl != null) {
             settings.setExpireAfter(lifetime(ttl));
+        }
+        if (local != null) {
+            settings.setLocal(local);
         }
         return settings.build();
     }

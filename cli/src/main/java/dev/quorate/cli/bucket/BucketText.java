@@ -44,7 +44,7 @@ final class BucketText {
                     cell(settings.getExpireAfter()),
                     cell(bucket.getLongestLife()),
                     bucket.getCompressed() ? "yes" : "-",
-                    TypeName.of(bucket.getType()));
+                    TypeName.of(bucket.getType()) + (settings.getLocal() ? ", local" : ""));
         }
         return table;
     }
@@ -69,6 +69,9 @@ final class BucketText {
         }
         json.addProperty("compressed", bucket.getCompressed());
         json.addProperty("type", TypeName.of(bucket.getType()).name());
+        if (settings.getLocal()) {
+            json.addProperty("local", true);
+        }
         return json;
     }
 

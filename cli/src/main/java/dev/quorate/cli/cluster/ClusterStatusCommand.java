@@ -14,6 +14,7 @@ import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse.Recovery;
 import dev.quorate.proto.admin.v1.Member;
 import dev.quorate.proto.admin.v1.MemberVerdict;
+import dev.quorate.proto.admin.v1.Problem;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -117,6 +118,9 @@ public final class ClusterStatusCommand extends KvctlCommand {
             json.add("voters", Json.strings(cluster.getVotersList()));
             json.add("members", Json.array(members, ClusterStatusCommand::json));
             json.addProperty("level", Levels.of(cluster));
+            if (cluster.getProtectionGapsCount() > 0) {
+                json.add("protectionGaps", Json.array(cluster.getProtectionGapsList(), ClusterStatusCommand::gap));
+            }
             collection.addTo(json);
             json.add("security", security.json());
             printJson(json);
@@ -170,6 +174,9 @@ public final class ClusterStatusCommand extends KvctlCommand {
                                     .map(MemberReport::member)
                                     .toList())
                     .ifPresent(this::say);
+            cluster.getProtectionGapsList()
+                    .forEach(gap -> say(
+                            "warning: " + gap.getText() + " Next: " + options().inSameCluster(gap.getNext())));
             collection.lines(options()).forEach(this::say);
             security.lines().forEach(this::say);
             long staged =
@@ -254,6 +261,13 @@ public final class ClusterStatusCommand extends KvctlCommand {
         double age =
                 seen.getHeartbeatAge().getSeconds() + seen.getHeartbeatAge().getNanos() / 1e9;
         return String.format(Locale.ROOT, "%.1f", age);
+    }
+
+    private static JsonObject gap(Problem gap) {
+        JsonObject json = new JsonObject();
+        json.addProperty("text", gap.getText());
+        json.addProperty("next", gap.getNext());
+        return json;
     }
 
     private static JsonObject view(Member seen) {

@@ -28,6 +28,9 @@ public final class Levels {
     /** Bucket types, and raising the replicas. */
     private static final int TYPES = 6;
 
+    /** Dictionaries in the ring, local buckets, and users that follow a linked cluster. */
+    private static final int CATALOGS = 6;
+
     private Levels() {}
 
     static int of(GetClusterResponse cluster) {
@@ -56,6 +59,15 @@ public final class Levels {
     /** As {@link #requireLifecycle}. */
     static void requireGrowth(Topology topology) {
         require(GROWTH, topology, "raising the replicas");
+    }
+
+    public static boolean allowCatalogs(Topology topology) {
+        return topology.getLevel() >= CATALOGS;
+    }
+
+    /** As {@link #requireLifecycle}. */
+    public static void requireCatalogs(Topology topology, String feature) {
+        require(CATALOGS, topology, feature);
     }
 
     public static boolean allowUsers(Topology topology) {

@@ -30,22 +30,17 @@ final class RingBuckets {
         if (!Levels.allowLifecycle(from.topology())) {
             return;
         }
-        for (Bucket bucket : BucketChanges.list(from)) {
-            if (!has(to.topology(), bucket.getName())) {
-                BucketChanges.create(to, fitted(bucket, to.topology().getRowWidth()));
+        for (Bucket bucket : BucketChanges.listWithDictionaries(from)) {
+            if (!has(to.topology(), bucket.getName()) && !bucket.getSettings().getLocal()) {
+                BucketChanges.create(
+                        to,
+                        BucketChanges.fitted(
+                                bucket,
+                                from.topology().getRowWidth(),
+                                to.topology().getRowWidth()));
                 progress.accept("bucket " + bucket.getName() + " created, with id " + bucket.getId());
             }
         }
-    }
-
-    /** As in the founding file: a bucket with more replicas than the cluster gets those of the cluster, and majorities for R and W. */
-    private static Bucket fitted(Bucket bucket, int replicas) {
-        return bucket.getN() <= replicas
-                ? bucket
-                : bucket.toBuilder()
-                        .clearN()
-                        .setSettings(bucket.getSettings().toBuilder().clearR().clearW())
-                        .build();
     }
 
     private static boolean has(Topology topology, String name) {

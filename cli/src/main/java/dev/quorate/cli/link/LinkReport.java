@@ -18,6 +18,8 @@ import java.util.OptionalLong;
 
 /** The links of a cluster, and the nodes that did not answer and may have waiting keys too. */
 public record LinkReport(List<LinkSummary> links, List<AdminConnection.Silent> silent) {
+    private static final int USERS_NAMED = 10;
+
     public static LinkReport of(AdminConnection admin) {
         if (!Levels.allowLinks(ClusterChanges.cluster(admin))) {
             return new LinkReport(List.of(), List.of());
@@ -64,6 +66,13 @@ public record LinkReport(List<LinkSummary> links, List<AdminConnection.Silent> s
                     compared.isPresent() ? keys(link.differedKeys()) : "-");
         }
         List<String> notes = notes();
+        for (LinkSummary link : links) {
+            if (link.followsUsers()) {
+                notes.add(link.name() + ": this cluster takes its users from there");
+            } else if (link.leadsUsers()) {
+                notes.add(link.name() + ": takes its users from this cluster");
+            }
+        }
         return table + (notes.isEmpty() ? "" : "\n" + String.join("\n", notes) + "\n");
     }
 
@@ -72,8 +81,11 @@ public record LinkReport(List<LinkSummary> links, List<AdminConnection.Silent> s
         List<String> notes = new ArrayList<>();
         for (LinkSummary link : links) {
             link.skippedBuckets()
-                    .forEach(bucket -> notes.add(
-                            link.name() + ": bucket " + bucket.getName() + " is not sent: " + bucket.getReason()));
+                    .forEach(bucket -> notes.add(link.name() + ": bucket " + bucket.getName() + " is not sent: "
+                            + bucket.getReason() + (bucket.getProblem() ? "\n  next: " + bucket.getCure() : "")));
+            if (!link.differingUsers().isEmpty()) {
+                notes.add(usersNote(link));
+            }
             link.stuckKeys()
                     .forEach(key -> notes.add(link.name() + ": key " + new Key(key.getKey()) + " of bucket "
                             + key.getBucket() + " waits: " + key.getReason()));
@@ -81,6 +93,22 @@ public record LinkReport(List<LinkSummary> links, List<AdminConnection.Silent> s
         silent.forEach(
                 node -> notes.add(node.node() + " does not answer, and its keys are not counted: " + node.problem()));
         return notes;
+    }
+
+    private static String usersNote(LinkSummary link) {
+        List<String> names = link.differingUsers();
+        String next;
+        if (link.usersBehind()) {
+            next = "if this lasts, repeat 'kvctl user follow' in the cluster that follows, which then names the cause";
+        } else if (names.equals(List.of("anonymous"))) {
+            next = "each cluster sets this user itself: compare 'kvctl user ls'";
+        } else {
+            next = "to keep them equal for a failover, see 'kvctl user follow --help'";
+        }
+        return link.name() + ": users differ: "
+                + String.join(", ", names.subList(0, Math.min(names.size(), USERS_NAMED)))
+                + (names.size() > USERS_NAMED ? " and " + (names.size() - USERS_NAMED) + " more" : "") + "\n  next: "
+                + next;
     }
 
     private static String lag(long millis) {

@@ -18,7 +18,8 @@ import picocli.CommandLine.Command;
             "",
             "LAG is the age of the oldest write that has not arrived. DIFFERED counts the",
             "keys that the last comparison found missing or different in the other cluster.",
-            "Exits with 5 if a link is connecting or refused, or a node does not answer."
+            "Exits with 5 if a link is connecting or refused, or a node does not answer.",
+            "Exits with 9 if a bucket that should be carried is not, or followed users differ."
         })
 final class LinkStatusCommand extends KvctlCommand {
     @Override
@@ -31,8 +32,11 @@ final class LinkStatusCommand extends KvctlCommand {
         } else {
             print(report.text());
         }
-        return report.silent().isEmpty() && report.links().stream().allMatch(LinkSummary::connected)
-                ? ExitCode.OK
-                : ExitCode.UNAVAILABLE;
+        if (!report.silent().isEmpty() || !report.links().stream().allMatch(LinkSummary::connected)) {
+            return ExitCode.UNAVAILABLE;
+        }
+        return report.links().stream().anyMatch(link -> link.missesBuckets() || link.usersBehind())
+                ? ExitCode.PARTIAL
+                : ExitCode.OK;
     }
 }

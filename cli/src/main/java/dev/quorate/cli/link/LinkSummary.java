@@ -56,7 +56,10 @@ public record LinkSummary(Map<String, Link> byNode) {
     public String state() {
         String reason = worst().getReason().isEmpty() ? "" : ": " + worst().getReason();
         if (connected()) {
-            return stateName() + (up() ? "" : ", " + comparedPercent() + " %") + reason;
+            return stateName()
+                    + (up() ? "" : ", " + comparedPercent() + " %")
+                    + (missesBuckets() ? ", incomplete" : "")
+                    + reason;
         }
         List<String> nodes = byNode.entrySet().stream()
                 .filter(node -> node.getValue().getStateValue() == worst().getStateValue())
@@ -114,6 +117,31 @@ public record LinkSummary(Map<String, Link> byNode) {
                 .toList();
     }
 
+    /** Whether a bucket that should be carried is not. */
+    boolean missesBuckets() {
+        return skippedBuckets().stream().anyMatch(Link.SkippedBucket::getProblem);
+    }
+
+    boolean usersBehind() {
+        return reports().anyMatch(Link::getUsersBehind);
+    }
+
+    List<String> differingUsers() {
+        return reports()
+                .flatMap(link -> link.getDifferingUsersList().stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    boolean followsUsers() {
+        return reports().anyMatch(Link::getFollowsUsers);
+    }
+
+    boolean leadsUsers() {
+        return reports().anyMatch(Link::getLeadsUsers);
+    }
+
     List<Link.StuckKey> stuckKeys() {
         return reports()
                 .flatMap(link -> link.getStuckKeysList().stream())
@@ -141,6 +169,10 @@ public record LinkSummary(Map<String, Link> byNode) {
             JsonObject entry = new JsonObject();
             entry.addProperty("bucket", bucket.getName());
             entry.addProperty("reason", bucket.getReason());
+            if (bucket.getProblem()) {
+                entry.addProperty("problem", true);
+                entry.addProperty("cure", bucket.getCure());
+            }
             return entry;
         }));
         json.add("stuckKeys", Json.array(stuckKeys(), key -> {
@@ -148,6 +180,9 @@ public record LinkSummary(Map<String, Link> byNode) {
             entry.addProperty("reason", key.getReason());
             return entry;
         }));
+        json.add("differingUsers", Json.strings(differingUsers()));
+        json.addProperty("followsUsers", followsUsers());
+        json.addProperty("leadsUsers", leadsUsers());
         return json;
     }
 

@@ -19,10 +19,14 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "It covers what this cluster sends; run it in the other one too.",
-            "Exits with 8 after --for, with 5 if a node does not answer by then."
+            "Exits with 8 after --for, with 5 if a node does not answer by then.",
+            "Exits with 9 if a bucket that should be carried is not. It also waits for followed users."
         })
 final class LinkWaitCommand extends KvctlCommand {
     private static final long PAUSE_MILLIS = 200;
+
+    /** A bucket that was just created in the other cluster is known here within this time. */
+    private static final Duration NEWS_OF_BUCKETS = Duration.ofSeconds(3);
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "Only this link. Default: all.")
     private @Nullable String name;
@@ -41,19 +45,27 @@ final class LinkWaitCommand extends KvctlCommand {
             while (true) {
                 Duration waited = Duration.ofNanos(System.nanoTime() - beganNanos);
                 LinkReport report = report(admin);
-                boolean done = report.silent().isEmpty()
+                boolean delivered = report.silent().isEmpty()
                         && report.links().stream()
-                                .allMatch(link -> link.up() && !link.comparing() && link.hasDelivered(waited));
-                if (done || waited.compareTo(patience) >= 0) {
+                                .allMatch(link -> link.up()
+                                        && !link.comparing()
+                                        && link.hasDelivered(waited)
+                                        && !link.usersBehind());
+                boolean incomplete = report.links().stream().anyMatch(LinkSummary::missesBuckets);
+                if ((delivered && (!incomplete || waited.compareTo(NEWS_OF_BUCKETS) >= 0))
+                        || waited.compareTo(patience) >= 0) {
                     say(
-                            done
-                                    ? success(report.notes())
+                            delivered
+                                    ? outcome(incomplete, report.notes())
                                     : "still waiting after " + DurationConverter.text(patience) + ":\n"
                                             + report.text().stripTrailing());
                     if (options().json()) {
                         printJson(report.json());
                     }
-                    return done ? ExitCode.OK : report.silent().isEmpty() ? ExitCode.DEADLINE : ExitCode.UNAVAILABLE;
+                    if (delivered) {
+                        return incomplete ? ExitCode.PARTIAL : ExitCode.OK;
+                    }
+                    return report.silent().isEmpty() ? ExitCode.DEADLINE : ExitCode.UNAVAILABLE;
                 }
                 Thread.sleep(PAUSE_MILLIS);
             }
@@ -72,7 +84,10 @@ final class LinkWaitCommand extends KvctlCommand {
         return report;
     }
 
-    private static String success(List<String> exceptions) {
+    private static String outcome(boolean incomplete, List<String> exceptions) {
+        if (incomplete) {
+            return "writes to some buckets do not arrive:\n" + String.join("\n", exceptions);
+        }
         return "all earlier writes have arrived"
                 + (exceptions.isEmpty() ? "" : ", except:\n" + String.join("\n", exceptions));
     }

@@ -12,7 +12,8 @@ import picocli.CommandLine.Command;
             UserAddCommand.class,
             UserSetCommand.class,
             UserTokenCommand.class,
-            UserRmCommand.class
+            UserRmCommand.class,
+            UserFollowCommand.class
         },
         footer = {
             "",

@@ -79,6 +79,8 @@ public final class Shard {
         this.node = node;
         this.capacity = ports.capacity();
         Keyspace keyspace = new Keyspace(config.buckets(), config.hashSeed(), node.ring());
+        ports.compression().follow(keyspace.buckets());
+        node.ring().onChange((before, now) -> ports.compression().follow(keyspace.buckets()));
         this.replica = new LocalReplica(
                 node,
                 whole,

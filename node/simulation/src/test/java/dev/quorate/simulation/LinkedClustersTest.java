@@ -2,10 +2,14 @@ package dev.quorate.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorate.core.NodeCore;
+import dev.quorate.core.ProtectionGap;
+import dev.quorate.core.UserFollower;
 import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.link.LinkStatus;
 import dev.quorate.core.link.LinkStatus.Condition;
+import dev.quorate.core.link.SkippedBucket;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.Mode;
@@ -13,9 +17,14 @@ import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.Right;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.User;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
+import dev.quorate.core.topology.UserChange;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.simulation.check.Findings;
 import dev.quorate.simulation.check.LinkWitness;
@@ -33,8 +42,11 @@ import dev.quorate.simulation.world.SimWorld;
 import dev.quorate.simulation.world.Subject;
 import dev.quorate.simulation.world.Tuning;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Random;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -46,6 +58,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Two clusters of three nodes with the times of production, one scenario at a time. */
 class LinkedClustersTest {
     private static final long MILLI = 1_000_000;
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final SimWorld world = new SimWorld(3);
     private final Findings findings = new Findings(world);
@@ -241,8 +254,202 @@ class LinkedClustersTest {
         pass(10);
         assertThat(status().map(LinkStatus::condition)).containsOnly(Condition.UP);
         assertThat(arrivedOf(20)).isEqualTo(20);
-        assertThat(status().map(link -> link.skippedBuckets().toString()))
-                .containsOnly("{regional=c2 has another name, dictionary or longest life for bucket id 2}");
+        assertThat(skipped(east, "regional"))
+                .extracting(SkippedBucket::reason)
+                .containsOnly("it has another dictionary in c2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void bucketsThatAreCreatedInAnotherOrderAreCarried(boolean whileCut) {
+        linked(LinkConfig.DEFAULTS);
+        lines.cut(1, 2, whileCut);
+        create(east, bucket("carts"));
+        create(west, bucket("orders"));
+        create(east, bucket("orders"));
+        create(west, bucket("carts"));
+        lines.heal();
+        pass(2);
+
+        assertThat(idIn(west, "carts")).isEqualTo(idIn(east, "carts"));
+        assertThat(idIn(west, "orders")).isEqualTo(idIn(east, "orders"));
+        assertThat(skipped(east, "carts")).isEmpty();
+    }
+
+    @Test
+    void aBucketThatOneClusterHasReplacedIsAProblemUntilTheOtherReplacesItToo() {
+        linked(LinkConfig.DEFAULTS);
+        change(east, core -> core.whole().topology().createBucket(bucket("carts"), true, PATIENCE, done -> {}));
+        assertThat(skipped(east, "carts"))
+                .singleElement()
+                .matches(bucket -> bucket.cure().startsWith("run 'kvctl bucket create carts' in c2"));
+        create(west, bucket("carts"));
+        assertThat(skipped(east, "carts")).isEmpty();
+
+        replace(east, "carts");
+        assertThat(skipped(east, "carts").get(0).cure()).contains("of carts in c2, drop it");
+        assertThat(skipped(west, "carts").get(0).cure()).contains("of carts in this cluster, drop it");
+        assertThat(ProtectionGap.of(east.serving().get(0).core()))
+                .anyMatch(gap -> gap.text().contains("does not carry the bucket carts"));
+        put(0, "carts", "k");
+
+        replace(west, "carts");
+        pass(70);
+        assertThat(skipped(east, "carts")).isEmpty();
+        assertThat(west.replicas(new Key(idIn(west, "carts"), Bytes.utf8("k"))))
+                .hasSize(3)
+                .allMatch(siblings -> siblings.size() == 1);
+    }
+
+    @Test
+    void aLocalBucketNeitherSendsNorReceivesAndIsAProblemOnlyWhereItIsNotLocal() {
+        linked(LinkConfig.DEFAULTS);
+        for (String name : List.of("here", "there")) {
+            create(east, bucket(name));
+            create(west, bucket(name));
+            change(
+                    name.equals("here") ? east : west,
+                    core -> core.whole()
+                            .topology()
+                            .updateBucket(name, bucket -> bucket.withLocal(true), PATIENCE, done -> {}));
+            put(0, name, "k");
+        }
+        pass(70);
+
+        assertThat(sent()).isZero();
+        assertThat(skipped(east, "here")).containsExactly(new SkippedBucket("here", "it is local", ""));
+        assertThat(skipped(east, "there")).singleElement().matches(SkippedBucket::isProblem);
+    }
+
+    @Test
+    void aLinearizableBucketIsNoProblemUnlessItsNamesakeHasAnotherType() {
+        linked(LinkConfig.DEFAULTS);
+        create(east, bucket("names").withType(BucketType.LINEARIZABLE, 0));
+        assertThat(skipped(east, "names"))
+                .containsExactly(new SkippedBucket("names", "links do not carry linearizable buckets", ""));
+
+        create(west, bucket("names"));
+        for (SimCluster cluster : List.of(east, west)) {
+            assertThat(skipped(cluster, "names"))
+                    .singleElement()
+                    .matches(bucket -> bucket.isProblem() && bucket.reason().contains("type"));
+        }
+    }
+
+    /** Each change in east gives the user a right with a higher number. Nodes that are cut off there go on reporting an earlier one. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void followedUsersNeverGoBackAndBecomeEqualAfterFaults(int seed) {
+        linked(LinkConfig.DEFAULTS);
+        change(east, core -> grant(core, 100));
+        assertThat(status()).allMatch(link -> link.users().differing().equals(List.of("shop")));
+        List<SimProcess> following = new ArrayList<>();
+        change(west, core -> new UserFollower(core, () -> true).follow("c1", false, PATIENCE, done -> {}));
+
+        Random random = new Random(seed);
+        for (int number = 101; number < 125; number++) {
+            switch (random.nextInt(5)) {
+                case 0 -> lines.cut(1, 2, random.nextBoolean());
+                case 1 -> west.kill(1 + random.nextInt(3));
+                case 2 -> west.heal();
+                default -> east.healAllBut(List.of(1 + random.nextInt(3)), false);
+            }
+            startFollowers(following);
+            int granted = number;
+            east.onAny(process -> grant(process.core(), granted));
+            pass(4);
+        }
+        lines.heal();
+        east.heal();
+        west.heal();
+        pass(10);
+        startFollowers(following);
+        pass(20);
+
+        assertThat(grantIn(east.serving().get(0).ring())).isGreaterThan(100);
+        assertThat(west.serving())
+                .hasSize(3)
+                .allMatch(process ->
+                        grantIn(process.ring()) == grantIn(east.serving().get(0).ring()));
+        assertThat(status().map(LinkStatus::users)).containsOnly(new LinkStatus.UserComparison(List.of(), false, true));
+    }
+
+    private void startFollowers(List<SimProcess> started) {
+        for (SimProcess process : west.serving()) {
+            if (!started.contains(process)) {
+                started.add(process);
+                process.loop().run(() -> new UserFollower(process.core(), () -> true).start());
+                process.core().whole().ring().onChange((before, now) -> {
+                    if (grantIn(now) < grantIn(before)) {
+                        findings.violated("L13", "shop", "its right went back to " + grantIn(now));
+                    }
+                });
+            }
+        }
+    }
+
+    /** The time limit ends before the next change begins. */
+    private static void grant(NodeCore core, int number) {
+        core.whole()
+                .topology()
+                .changeUsers(
+                        UserChange.put(User.of("shop", Right.write(String.valueOf(number)))),
+                        true,
+                        PATIENCE,
+                        done -> {});
+    }
+
+    private static int grantIn(RingState ring) {
+        return Integer.parseInt(ring.users().named("shop").rights().get(0).bucket());
+    }
+
+    private static Bucket bucket(String name) {
+        return new Bucket(
+                name,
+                77,
+                3,
+                2,
+                2,
+                Bucket.BlindWrites.OVERWRITE_SEEN,
+                Mode.STRICT,
+                Mode.STRICT,
+                Bucket.Repair.ASYNC,
+                Bytes.EMPTY);
+    }
+
+    private void change(SimCluster cluster, Consumer<NodeCore> change) {
+        cluster.onAny(process -> change.accept(process.core()));
+        pass(2);
+    }
+
+    private void create(SimCluster cluster, Bucket bucket) {
+        change(
+                cluster,
+                core -> core.whole()
+                        .topology()
+                        .createBucket(
+                                bucket,
+                                catalog -> core.shard().links().freeIdFor(bucket, catalog),
+                                PATIENCE,
+                                done -> {}));
+    }
+
+    private void replace(SimCluster cluster, String name) {
+        change(cluster, core -> core.whole().topology().dropBucket(name, idIn(cluster, name), PATIENCE, done -> {}));
+        create(cluster, bucket(name));
+    }
+
+    private static int idIn(SimCluster cluster, String bucket) {
+        return cluster.serving().get(0).ring().buckets().named(bucket).id();
+    }
+
+    private static List<SkippedBucket> skipped(SimCluster cluster, String name) {
+        return cluster.serving().stream()
+                .flatMap(process -> process.core().shard().links().status().stream())
+                .flatMap(link -> link.skippedBuckets().stream())
+                .filter(bucket -> bucket.name().equals(name))
+                .distinct()
+                .toList();
     }
 
     private void found(LinkConfig config) {
@@ -323,9 +530,13 @@ class LinkedClustersTest {
     }
 
     private void put(int node, String key) {
+        put(node, Bucket.DEFAULT_NAME, key);
+    }
+
+    private void put(int node, String bucket, String key) {
         SimProcess process = east.serving().get(node);
         ClientWrite put = new ClientWrite(
-                Bucket.DEFAULT_NAME,
+                bucket,
                 Bytes.utf8(key),
                 Bytes.utf8("value"),
                 Bytes.EMPTY,

@@ -2,11 +2,11 @@ package dev.quorate.core.link;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.ClusterLink;
+import dev.quorate.core.ring.User;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,14 +15,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reason why nothing is sent, or why the comparison does not end; else empty
  * @param roundTrip null until it is measured
- * @param skippedBuckets by name, why the bucket is not carried
+ * @param skippedBuckets by name
  */
 public record LinkStatus(
         ClusterLink link,
         Condition condition,
         String reason,
         @Nullable Duration roundTrip,
-        SortedMap<String, String> skippedBuckets,
+        List<SkippedBucket> skippedBuckets,
+        UserComparison users,
         Sending sending,
         Comparing comparing) {
     /** The links of a node, from those of its shards. */
@@ -41,6 +42,7 @@ public record LinkStatus(
                 worse.reason,
                 roundTrip == null ? other.roundTrip : roundTrip,
                 skippedBuckets,
+                users,
                 sending.plus(other.sending),
                 comparing.plus(other.comparing));
     }
@@ -69,6 +71,18 @@ public record LinkStatus(
                     waitingKeys + other.waitingKeys,
                     bytesPerSecond + other.bytesPerSecond,
                     Stream.concat(stuck.stream(), other.stuck.stream()).toList());
+        }
+    }
+
+    /**
+     * @param differing names of users; empty while those of the other cluster are not known
+     * @param follows whether this cluster takes its users from the other
+     * @param leads whether the other takes its users from this one
+     */
+    public record UserComparison(List<String> differing, boolean follows, boolean leads) {
+        /** Whether users differ that following should keep equal. */
+        public boolean isBehind() {
+            return (follows || leads) && differing.stream().anyMatch(name -> !name.equals(User.ANONYMOUS));
         }
     }
 

@@ -3,10 +3,13 @@ package dev.quorate.core.link;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.peer.ClusterCatalog;
 import dev.quorate.core.peer.LinkTransport;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
@@ -59,6 +62,19 @@ public final class Links {
                 () -> outboxes()
                         .mapToLong(outbox -> outbox.count(Outbox.Stage.STUCK))
                         .sum());
+        metrics.gauge(
+                "link_buckets_not_carried",
+                "Buckets that a link should carry and does not",
+                () -> links.values().stream()
+                        .flatMap(link -> link.remote.skippedBuckets().stream())
+                        .filter(SkippedBucket::isProblem)
+                        .count());
+        metrics.gauge(
+                "link_users_behind",
+                "Links with followed users that differ",
+                () -> links.values().stream()
+                        .filter(link -> link.remote.users().isBehind())
+                        .count());
         metrics.gauge(
                 "links_down",
                 "Links that send nothing",
@@ -147,6 +163,31 @@ public final class Links {
             }
             link.tick(Objects.requireNonNull(ring.link(number)));
         });
+    }
+
+    /** An id for a new bucket that the catalog has never used, and that the linked clusters have or will choose for it. */
+    public int freeIdFor(Bucket bucket, BucketCatalog catalog) {
+        if (links.isEmpty()) {
+            return catalog.nextId();
+        }
+        long digest = context.local().keyspace().digestOf(bucket);
+        if (bucket.local()) {
+            // Each cluster has other links. With equal ids, the keys of one would hold up the collection of tombstones
+            // in the other.
+            digest += 31L * List.copyOf(links.keySet()).hashCode();
+        }
+        return BucketIds.choose(
+                digest,
+                catalog,
+                links.values().stream()
+                        .flatMap(link -> Stream.ofNullable(link.remote.lastGreeting()))
+                        .toList());
+    }
+
+    /** Null while that cluster is unreachable, has no link to this one, or has too low a level. */
+    public @Nullable ClusterCatalog catalogOf(int cluster) {
+        OutgoingLink link = links.get(cluster);
+        return link == null ? null : link.remote.catalog();
     }
 
     /** Compares with all linked clusters now. */

@@ -81,6 +81,7 @@ final class OutgoingLink {
                 reason,
                 remote.roundTrip(),
                 remote.skippedBuckets(),
+                remote.users(),
                 sender.status(),
                 comparisons.status());
     }

@@ -2,17 +2,21 @@ package dev.quorate.core.link;
 
 import dev.quorate.core.model.Key;
 import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.peer.ClusterCatalog;
 import dev.quorate.core.peer.ClusterGreeting;
 import dev.quorate.core.peer.LinkTransport;
 import dev.quorate.core.peer.LinkTransport.Contact;
 import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.Keyspace;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.ClusterLink;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.UserCatalog;
 import java.time.Duration;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +30,7 @@ final class RemoteCluster {
     private final LinkTransport transport;
     private ClusterLink link;
     private Contact contact = Contact.NOT_YET;
+    private @Nullable ClusterGreeting lastGreeting;
     private boolean removed;
 
     private @Nullable Duration roundTrip;
@@ -59,10 +64,43 @@ final class RemoteCluster {
         if (isOpen()) {
             measureRoundTrip();
         }
-        if (stream instanceof Contact.Greeted) {
+        if (stream instanceof Contact.Greeted greeted) {
+            lastGreeting = greeted.greeting();
             leaveUselessNode();
         }
-        return !contact.equals(before);
+        return !sendsAlike(contact, before);
+    }
+
+    /** The catalog decides nothing about records. */
+    private static boolean sendsAlike(Contact one, Contact other) {
+        return one.equals(other)
+                || (one instanceof Contact.Greeted first
+                        && other instanceof Contact.Greeted second
+                        && first.greeting().with(null).equals(second.greeting().with(null)));
+    }
+
+    /** Also while the link is down. Null if this process has received none. */
+    @Nullable
+    ClusterGreeting lastGreeting() {
+        return transport.contact(link.number()) instanceof Contact.Greeted greeted ? greeted.greeting() : lastGreeting;
+    }
+
+    /** Null while the link is down, or the level of that cluster is too low. */
+    @Nullable
+    ClusterCatalog catalog() {
+        return transport.contact(link.number()) instanceof Contact.Greeted greeted
+                ? greeted.greeting().catalog()
+                : null;
+    }
+
+    LinkStatus.UserComparison users() {
+        UserCatalog own = node.ring().state().users();
+        ClusterCatalog theirs =
+                contact instanceof Contact.Greeted greeted ? greeted.greeting().catalog() : null;
+        return new LinkStatus.UserComparison(
+                theirs == null ? List.of() : own.differencesTo(theirs.users()),
+                own.source().is(link),
+                theirs != null && theirs.followsYours());
     }
 
     private Contact judge(Contact now) {
@@ -136,33 +174,35 @@ final class RemoteCluster {
 
     /** Whether the key is known to stay in this cluster. */
     boolean skips(Key key) {
-        return skippedBecause(key.bucketId()) != null;
+        return contact instanceof Contact.Greeted greeted
+                && !carries(context.local().keyspace().bucketOf(key), greeted.greeting());
     }
 
-    /** By name, with the reason. */
-    SortedMap<String, String> skippedBuckets() {
-        SortedMap<String, String> skipped = new TreeMap<>();
-        for (Bucket bucket : context.local().keyspace().buckets()) {
-            String reason = skippedBecause(bucket.id());
-            if (reason != null) {
-                skipped.put(bucket.name(), link.name() + reason + bucket.id());
-            }
-        }
-        return skipped;
-    }
-
-    private @Nullable String skippedBecause(int bucketId) {
+    /** By name; empty while the link is down. */
+    List<SkippedBucket> skippedBuckets() {
         if (!(contact instanceof Contact.Greeted greeted)) {
-            return null;
+            return List.of();
         }
-        Long own = context.local().keyspace().digests().get(bucketId);
-        Long theirs = greeted.greeting().bucketDigests().get(bucketId);
-        if (own == null || theirs == null) {
-            return " has no bucket with id ";
+        Keyspace keyspace = context.local().keyspace();
+        boolean canBeLocal = node.ring().state().allows(Feature.LINK_CATALOGS);
+        return keyspace.buckets().stream()
+                .filter(bucket -> !carries(bucket, greeted.greeting()))
+                .map(bucket -> SkippedBucket.explain(
+                        bucket,
+                        keyspace.digests().getOrDefault(bucket.id(), 0L),
+                        link.name(),
+                        greeted.greeting(),
+                        canBeLocal))
+                .toList();
+    }
+
+    private boolean carries(@Nullable Bucket bucket, ClusterGreeting greeting) {
+        if (bucket == null || bucket.type() == BucketType.LINEARIZABLE) {
+            return false;
         }
-        return context.rules().carries(own, theirs)
-                ? null
-                : " has another name, dictionary or longest life for bucket id ";
+        Long own = context.local().keyspace().digests().get(bucket.id());
+        Long theirs = greeting.bucketDigests().get(bucket.id());
+        return own != null && theirs != null && context.rules().carries(own, theirs);
     }
 
     /** @param then receives null if there was no answer */
@@ -196,7 +236,7 @@ final class RemoteCluster {
             }
         };
         // A stream that has opened since the last look may lead to a node with other buckets.
-        if (isOpen() && contact.equals(transport.contact(link.number()))) {
+        if (isOpen() && sendsAlike(contact, transport.contact(link.number()))) {
             long bytes = request instanceof PeerRequest.Replicate record
                     ? record.object().valueBytes()
                     : 0;

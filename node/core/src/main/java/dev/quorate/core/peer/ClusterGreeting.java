@@ -1,6 +1,8 @@
 package dev.quorate.core.peer;
 
 import dev.quorate.core.ring.ClusterLink;
+import java.util.Map;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param bucketDigests by bucket id
  * @param linksToYou whether the sender's ring has a link to the receiver's cluster
  * @param level of the sender's ring
+ * @param catalog null below level 6, and unless the greeting answers a linked cluster
  */
 public record ClusterGreeting(
         String clusterId,
@@ -19,8 +22,34 @@ public record ClusterGreeting(
         SortedMap<Integer, Long> bucketDigests,
         boolean linksToYou,
         int level,
-        boolean holdsRecords) {
+        boolean holdsRecords,
+        @Nullable ClusterCatalog catalog) {
     private static final String FOUND_ANEW = "; found one of them anew with 'kvctl cluster init --like'";
+
+    /** Without a catalog. */
+    public ClusterGreeting(
+            String clusterId,
+            int number,
+            long familyDigest,
+            SortedMap<Integer, Long> bucketDigests,
+            boolean linksToYou,
+            int level,
+            boolean holdsRecords) {
+        this(clusterId, number, familyDigest, bucketDigests, linksToYou, level, holdsRecords, null);
+    }
+
+    public ClusterGreeting with(@Nullable ClusterCatalog other) {
+        return new ClusterGreeting(
+                clusterId, number, familyDigest, bucketDigests, linksToYou, level, holdsRecords, other);
+    }
+
+    /** The id of the sender's bucket with this digest. */
+    public OptionalInt idOf(long digest) {
+        return bucketDigests.entrySet().stream()
+                .filter(bucket -> bucket.getValue() == digest)
+                .mapToInt(Map.Entry::getKey)
+                .findFirst();
+    }
 
     /** Why the two clusters can never be linked (rules.md L1); null if they can. */
     public @Nullable String conflictWith(ClusterGreeting other) {

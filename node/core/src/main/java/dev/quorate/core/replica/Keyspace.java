@@ -48,21 +48,25 @@ public final class Keyspace {
         byId.clear();
         byName.clear();
         catalog.buckets().forEach(bucket -> byId.put(bucket.id(), bucket));
-        configured.forEach(
-                own -> byId.computeIfPresent(own.id(), (id, bucket) -> bucket.withDictionary(own.dictionary())));
+        configured.forEach(own -> byId.computeIfPresent(
+                own.id(), (id, bucket) -> bucket.compresses() ? bucket : bucket.withDictionary(own.dictionary())));
         SortedMap<Integer, Long> digestById = new TreeMap<>();
         for (Bucket bucket : byId.values()) {
             byName.put(bucket.name(), bucket);
-            String life = bucket.longestLifeSeconds() == 0 ? "" : " " + bucket.longestLifeSeconds();
-            String type = bucket.type() == BucketType.SIBLINGS
-                    ? ""
-                    : " " + bucket.type().text();
-            Bytes meaning = Bytes.utf8(bucket.name() + life + type + "/").concat(bucket.dictionary());
-            digestById.put(
-                    bucket.id(),
-                    new SipHash(hashSeed).hash(meaning.unsafeArray()).high());
+            if (!bucket.local()) {
+                digestById.put(bucket.id(), digestOf(bucket));
+            }
         }
         digests = Collections.unmodifiableSortedMap(digestById);
+    }
+
+    /** A digest of all that gives the stored bytes of a bucket their meaning. Its id, N, R and W are not part of it. */
+    public long digestOf(Bucket bucket) {
+        String life = bucket.longestLifeSeconds() == 0 ? "" : " " + bucket.longestLifeSeconds();
+        String type =
+                bucket.type() == BucketType.SIBLINGS ? "" : " " + bucket.type().text();
+        Bytes meaning = Bytes.utf8(bucket.name() + life + type + "/").concat(bucket.dictionary());
+        return new SipHash(hashSeed).hash(meaning.unsafeArray()).high();
     }
 
     /** Null if it was dropped, or is not known yet. */
@@ -95,7 +99,7 @@ public final class Keyspace {
         return List.copyOf(byName.values());
     }
 
-    /** By id, a digest of all that gives the stored bytes of a bucket their meaning. N, R and W are not part of it. */
+    /** By id, the digests of the buckets that are not local. A link carries only buckets that both clusters list here. */
     public SortedMap<Integer, Long> digests() {
         return digests;
     }

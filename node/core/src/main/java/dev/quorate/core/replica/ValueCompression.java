@@ -1,6 +1,8 @@
 package dev.quorate.core.replica;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.ring.Bucket;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Bucket#compresses compress}.
  */
 public interface ValueCompression {
+    /** Receives all buckets with their dictionaries, before the first value and whenever they change. */
+    default void follow(List<Bucket> buckets) {}
+
     /** Null if compression would save too little. */
     @Nullable
     Bytes compress(int bucketId, Bytes value);

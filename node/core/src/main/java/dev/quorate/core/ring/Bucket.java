@@ -20,6 +20,7 @@ import dev.quorate.core.model.Mode;
  * @param longestLifeSeconds within which every value expires, so that nodes can forget alone; 0 for none. It never changes
  * @param type it never changes
  * @param firstVersion in a linearizable bucket, all versions are higher; 0 in the others
+ * @param local whether its keys stay in this cluster, whatever the linked ones have
  */
 public record Bucket(
         String name,
@@ -35,7 +36,8 @@ public record Bucket(
         int expireAfterSeconds,
         int longestLifeSeconds,
         BucketType type,
-        long firstVersion) {
+        long firstVersion,
+        boolean local) {
     /** The effect of a write without a context on the values that the key has. */
     public enum BlindWrites {
         /** Replaces them, so that {@code put a; put b; get} gives b. */
@@ -90,7 +92,8 @@ public record Bucket(
                 expireAfterSeconds,
                 longestLifeSeconds,
                 BucketType.SIBLINGS,
-                0);
+                0,
+                false);
     }
 
     /** Without expiry, as in the configuration. */
@@ -145,6 +148,10 @@ public record Bucket(
                 "bucket '%s': the type %s is never compressed, so it takes no dictionary",
                 name,
                 type.text());
+        Check.argument(
+                !local || !name.equals(DEFAULT_NAME),
+                "the bucket '%s' cannot be local, since every cluster has it",
+                name);
         long highestFirst = type == BucketType.LINEARIZABLE ? MAX_FIRST_VERSION : 0;
         Check.argument(
                 firstVersion >= 0 && firstVersion <= highestFirst,
@@ -182,13 +189,20 @@ public record Bucket(
                 expireAfterSeconds,
                 longestLifeSeconds,
                 type,
-                firstVersion);
+                firstVersion,
+                local);
     }
 
     /** With at most so many replicas; if that lowers n, with majorities for r and w. */
     public Bucket within(int replicas) {
         int majority = replicas / 2 + 1;
         return n <= replicas ? this : withQuorums(replicas, majority, majority);
+    }
+
+    /** For a cluster with another number of replicas. A bucket that had all replicas of the former cluster gets all of the new one, with majorities. */
+    public Bucket fitted(int formerReplicas, int replicas) {
+        int majority = replicas / 2 + 1;
+        return n == formerReplicas && n < replicas ? withQuorums(replicas, majority, majority) : within(replicas);
     }
 
     public Bucket withQuorums(int replicas, int reads, int writes) {
@@ -206,7 +220,8 @@ public record Bucket(
                 expireAfterSeconds,
                 longestLifeSeconds,
                 type,
-                firstVersion);
+                firstVersion,
+                local);
     }
 
     public Bucket withType(BucketType other, long first) {
@@ -224,7 +239,27 @@ public record Bucket(
                 expireAfterSeconds,
                 longestLifeSeconds,
                 other,
-                first);
+                first,
+                local);
+    }
+
+    public Bucket withLocal(boolean staysHere) {
+        return new Bucket(
+                name,
+                id,
+                n,
+                r,
+                w,
+                blindWrites,
+                readMode,
+                writeMode,
+                readRepair,
+                dictionary,
+                expireAfterSeconds,
+                longestLifeSeconds,
+                type,
+                firstVersion,
+                staysHere);
     }
 
     public Bucket withId(int other) {
@@ -242,7 +277,8 @@ public record Bucket(
                 expireAfterSeconds,
                 longestLifeSeconds,
                 type,
-                firstVersion);
+                firstVersion,
+                local);
     }
 
     /** Other owners that must know the new row before a dead one's successor may count (rules.md A18). */

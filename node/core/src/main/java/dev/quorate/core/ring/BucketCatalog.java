@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The buckets of a ring. An id that is neither here nor dropped is not known yet, so its records are left alone. Dictionaries are too large for
- * the ring, and stay in the configuration.
+ * The buckets of a ring. An id that is neither here nor dropped is not known yet, so its records are left alone. The dictionaries of
+ * founding files stay in the configuration.
  *
  * @param buckets ascending by id
  * @param dropped ascending; these ids are never used again
@@ -23,10 +23,8 @@ public record BucketCatalog(List<Bucket> buckets, List<Integer> dropped) {
     private static final int FIRST_CREATED_ID = 1000;
 
     public BucketCatalog {
-        buckets = buckets.stream()
-                .map(bucket -> bucket.withDictionary(Bytes.EMPTY))
-                .sorted(Comparator.comparingInt(Bucket::id))
-                .toList();
+        buckets = buckets.stream().sorted(Comparator.comparingInt(Bucket::id)).toList();
+
         dropped = dropped.stream().sorted().toList();
         Check.argument(
                 Stream.concat(buckets.stream().map(Bucket::id), dropped.stream())
@@ -39,7 +37,13 @@ public record BucketCatalog(List<Bucket> buckets, List<Integer> dropped) {
 
     /** This catalog, or one of the configured buckets if the ring has none. */
     public BucketCatalog or(List<Bucket> configured) {
-        return buckets.isEmpty() ? new BucketCatalog(configured, dropped) : this;
+        return buckets.isEmpty()
+                ? new BucketCatalog(
+                        configured.stream()
+                                .map(bucket -> bucket.withDictionary(Bytes.EMPTY))
+                                .toList(),
+                        dropped)
+                : this;
     }
 
     public @Nullable Bucket named(String name) {

@@ -33,6 +33,10 @@ public enum Feature {
     SCALING(5),
     /** Health checks need a user, like all other calls. Probes of running clusters must change first, so it waits for the upgrade. */
     CLOSED_HEALTH_CHECKS(5),
+    /** The ring holds the dictionaries of buckets that are created with one. */
+    DICTIONARIES(6),
+    /** Linked clusters tell each other their buckets and users. Buckets can be local, and users can follow those of a linked cluster. */
+    LINK_CATALOGS(6),
     /** The replicas of the ring and of a bucket can be raised. */
     GROWTH(6),
     /** Buckets may have another type than siblings. */

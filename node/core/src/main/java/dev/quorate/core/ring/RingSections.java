@@ -25,6 +25,8 @@ final class RingSections {
     private static final int SCALING = 6;
     private static final int GROWTH = 7;
     private static final int BUCKET_TYPES = 8;
+    private static final int BUCKET_EXTRAS = 9;
+    private static final int USER_SOURCE = 10;
     private static final int MAX_TEXT = 1024;
 
     private RingSections() {}
@@ -46,7 +48,8 @@ final class RingSections {
             out.varint(BUCKETS);
             out.sized(buckets(state.buckets()));
         }
-        if (!state.users().equals(base == null ? UserCatalog.NONE : base.users())) {
+        UserCatalog formerUsers = base == null ? UserCatalog.NONE : base.users();
+        if (!state.users().users().equals(formerUsers.users())) {
             out.varint(USERS);
             out.sized(UserCodec.encode(state.users().users()));
         }
@@ -69,29 +72,48 @@ final class RingSections {
             out.varint(BUCKET_TYPES);
             out.sized(types);
         }
+        Bytes extras = otherBuckets ? BucketExtrasCodec.encode(state.buckets()) : Bytes.EMPTY;
+        if (!extras.isEmpty()) {
+            out.varint(BUCKET_EXTRAS);
+            out.sized(extras);
+        }
+        if (!state.users().source().equals(formerUsers.source())) {
+            out.varint(USER_SOURCE);
+            out.sized(state.users().source().encode());
+        }
     }
 
     /** Reads to the end of the input. */
     static void read(ByteReader in, RingEdit edit) {
+        BucketCatalog formerBuckets = edit.buckets;
+        boolean hasBuckets = false;
         for (int tag = 0; in.left() > 0; ) {
-            tag = in.intBetween(tag + 1, BUCKET_TYPES, "section");
+            tag = in.intBetween(tag + 1, USER_SOURCE, "section");
             ByteReader section = new ByteReader(in.sized("bytes of a section"));
             List<Object> before = contents(edit);
             switch (tag) {
                 case LINKS -> edit.links(links(section));
                 case FLOOR -> edit.floor(section.fixed64());
                 case BUCKETS -> edit.buckets(buckets(section));
-                case USERS -> edit.users(UserCodec.decode(section));
+                case USERS -> edit.users(UserCodec.decode(section).withSource(edit.users.source()));
                 case SECURITY -> edit.security(constant(section, Security.values()));
                 case SCALING -> edit.scaling(scaling(section));
                 case GROWTH -> GrowthCodec.decode(section, edit);
                 case BUCKET_TYPES -> edit.buckets(withTypes(edit.buckets, section));
+                case BUCKET_EXTRAS -> edit.buckets(BucketExtrasCodec.decode(section, edit.buckets));
+                case USER_SOURCE -> edit.users(edit.users.withSource(UserSource.decode(section)));
                 default -> throw in.malformed("section " + tag);
             }
             section.end();
-            if (before.equals(contents(edit))) {
+            // Later sections complete that of the buckets, so it is judged at the end.
+            hasBuckets |= tag == BUCKETS;
+            if (tag != BUCKETS && before.equals(contents(edit))) {
                 throw in.malformed("a section that changes nothing");
             }
+        }
+        if (hasBuckets == formerBuckets.equals(edit.buckets)) {
+            throw in.malformed(
+                    hasBuckets ? "a section that changes nothing" : "details of buckets without their section");
         }
     }
 

@@ -77,6 +77,10 @@ public final class RingState {
         this.security = edit.security;
         Check.argument(users.users().isEmpty() || allows(Feature.USERS), "a ring of level %d has users", level);
         Check.argument(
+                users.source().equals(UserSource.OWN) || allows(Feature.LINK_CATALOGS),
+                "a ring of level %d follows the users of another",
+                level);
+        Check.argument(
                 allows(Feature.SECURITY)
                         || (security == Security.PLAINTEXT_ALLOWED
                                 && linksEver.stream()
@@ -93,6 +97,10 @@ public final class RingState {
                     bucket.type() == BucketType.SIBLINGS || allows(Feature.BUCKET_TYPES),
                     "a ring of level %d has bucket types",
                     level);
+            Check.argument(
+                    !bucket.compresses() || allows(Feature.DICTIONARIES), "a ring of level %d has dictionaries", level);
+            Check.argument(
+                    !bucket.local() || allows(Feature.LINK_CATALOGS), "a ring of level %d has local buckets", level);
             Check.argument(
                     bucket.n() <= table.width(),
                     "bucket '%s': n %d exceeds the ring's %d replicas",

@@ -1,9 +1,12 @@
 package dev.quorate.core.ring;
 
+import dev.quorate.core.model.ByteReader;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param users by name
  */
-public record UserCatalog(List<User> users) {
+public record UserCatalog(List<User> users, UserSource source) {
     public static final int MAX_USERS = 500;
 
     /** Of the encoding, which every node receives with each change of a user. */
@@ -23,6 +26,11 @@ public record UserCatalog(List<User> users) {
 
     /** Every caller may do everything, as in a cluster below the level of users. */
     public static final UserCatalog OPEN = new UserCatalog(List.of(User.admin(User.ANONYMOUS)));
+
+    /** Of a cluster that manages its users itself. */
+    public UserCatalog(List<User> users) {
+        this(users, UserSource.OWN);
+    }
 
     public UserCatalog {
         Check.argument(users.size() <= MAX_USERS, "a cluster has at most %d users; remove one first", MAX_USERS);
@@ -54,11 +62,44 @@ public record UserCatalog(List<User> users) {
     /** Adds the user, or replaces the one with its name. */
     public UserCatalog with(User user) {
         return new UserCatalog(
-                Stream.concat(except(user.name()), Stream.of(user)).toList());
+                Stream.concat(except(user.name()), Stream.of(user)).toList(), source);
     }
 
     public UserCatalog without(String name) {
-        return new UserCatalog(except(name).toList());
+        return new UserCatalog(except(name).toList(), source);
+    }
+
+    public UserCatalog withSource(UserSource other) {
+        return new UserCatalog(users, other);
+    }
+
+    /** All users but {@code anonymous}, which each cluster keeps for itself: taking it from another could open a closed cluster. */
+    public List<User> shareable() {
+        return except(User.ANONYMOUS).toList();
+    }
+
+    /** The sorted names of the users that only one catalog has, or whose rights or tokens differ. */
+    public List<String> differencesTo(UserCatalog other) {
+        if (users.equals(other.users)) {
+            return List.of();
+        }
+        SortedMap<String, User> differing = new TreeMap<>();
+        users.forEach(user -> differing.put(user.name(), user));
+        for (User user : other.users) {
+            if (!differing.remove(user.name(), user)) {
+                differing.put(user.name(), user);
+            }
+        }
+        return List.copyOf(differing.keySet());
+    }
+
+    /** Without the source. */
+    public Bytes encode() {
+        return UserCodec.encode(users);
+    }
+
+    public static UserCatalog decode(Bytes encoded) {
+        return UserCodec.decode(new ByteReader(encoded));
     }
 
     /** Whether the cluster can be administered without a certificate. */

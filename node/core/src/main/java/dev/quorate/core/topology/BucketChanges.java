@@ -10,6 +10,7 @@ import dev.quorate.core.ring.RingState;
 import dev.quorate.core.topology.Change.Step;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 
 /** Creates, changes and drops buckets. Pure functions. */
@@ -20,6 +21,9 @@ final class BucketChanges {
     /** Dropped ids stay in the ring for ever, with two bytes each. */
     static final int MAX_IDS = 10_000;
 
+    /** Of all dictionaries in the ring, which each node writes in one batch at every change. It leaves room in the smallest commit log. */
+    static final int MAX_DICTIONARY_BYTES = 256 << 10;
+
     private final List<Bucket> configured;
 
     BucketChanges(List<Bucket> configured) {
@@ -28,12 +32,17 @@ final class BucketChanges {
 
     /** @param keepsId false takes the next free id instead of the bucket's */
     Change create(Bucket asked, boolean keepsId) {
+        return create(asked, keepsId, BucketCatalog::nextId);
+    }
+
+    /** @param freeId chooses an id that the catalog has never used */
+    Change create(Bucket asked, boolean keepsId, ToIntFunction<BucketCatalog> freeId) {
         return change((ring, catalog) -> {
             if (asked.type() != BucketType.SIBLINGS && !ring.allows(Feature.BUCKET_TYPES)) {
-                return new Step.Not(Rejection.of(Rejection.Reason.LEVEL_TOO_LOW)
-                        .with("feature", "A bucket of the type " + asked.type().text())
-                        .with("needed", Feature.BUCKET_TYPES.level())
-                        .with("level", ring.level()));
+                return tooLow(
+                        ring,
+                        Feature.BUCKET_TYPES,
+                        "A bucket of the type " + asked.type().text());
             }
             Bucket present = catalog.named(asked.name());
             if (present != null) {
@@ -54,7 +63,18 @@ final class BucketChanges {
                 return refused("a cluster has at most " + MAX_BUCKETS + " buckets, and " + MAX_IDS
                         + " with the dropped ones; use key prefixes instead");
             }
-            return to(ring, catalog, catalog.with(keepsId ? asked : asked.withId(catalog.nextId())));
+            if (asked.compresses() && !ring.allows(Feature.DICTIONARIES)) {
+                return tooLow(ring, Feature.DICTIONARIES, "A dictionary");
+            }
+            int taken = catalog.buckets().stream()
+                    .mapToInt(bucket -> bucket.dictionary().length())
+                    .sum();
+            if (taken + asked.dictionary().length() > MAX_DICTIONARY_BYTES) {
+                return refused("all dictionaries together take at most " + MAX_DICTIONARY_BYTES + " bytes; " + taken
+                        + " are in use, and this one has " + asked.dictionary().length()
+                        + ". Use a smaller one, or none");
+            }
+            return to(ring, catalog, catalog.with(keepsId ? asked : asked.withId(freeId.applyAsInt(catalog))));
         });
     }
 
@@ -104,6 +124,9 @@ final class BucketChanges {
     }
 
     private static Step to(RingState ring, BucketCatalog before, BucketCatalog after) {
+        if (!ring.allows(Feature.LINK_CATALOGS) && after.buckets().stream().anyMatch(Bucket::local)) {
+            return tooLow(ring, Feature.LINK_CATALOGS, "A local bucket");
+        }
         if (after.equals(before)) {
             return Step.Done.INSTANCE;
         }
@@ -114,6 +137,13 @@ final class BucketChanges {
         return ring.moves().stream().anyMatch(move -> move.kind() == Move.MoveKind.RECOVER)
                 ? refused("a dead node is being replaced; wait until 'kvctl cluster transfers' shows none")
                 : new Step.To(ring.edit().buckets(after).build());
+    }
+
+    private static Step tooLow(RingState ring, Feature needed, String subject) {
+        return new Step.Not(Rejection.of(Rejection.Reason.LEVEL_TOO_LOW)
+                .with("feature", subject)
+                .with("needed", needed.level())
+                .with("level", ring.level()));
     }
 
     private static Step unknown(String name) {

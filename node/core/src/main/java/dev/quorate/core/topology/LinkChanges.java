@@ -4,6 +4,8 @@ import dev.quorate.core.peer.ClusterGreeting;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
+import dev.quorate.core.ring.UserCatalog;
+import dev.quorate.core.ring.UserSource;
 import dev.quorate.core.topology.Change.Step;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,10 +85,14 @@ final class LinkChanges {
         };
     }
 
+    /** The users stay when the link to their source ends, and can be changed here again. */
     private static Step to(RingState ring, List<ClusterLink> all) {
+        boolean follows =
+                all.stream().filter(ClusterLink::isActive).anyMatch(ring.users().source()::is);
+        UserCatalog users = follows ? ring.users() : ring.users().withSource(UserSource.OWN);
         return all.equals(ring.linksEver())
                 ? Step.Done.INSTANCE
-                : new Step.To(ring.edit().links(all).build());
+                : new Step.To(ring.edit().links(all).users(users).build());
     }
 
     private static Step refused(String because) {

@@ -9,6 +9,7 @@ import dev.quorate.core.peer.MoveReport;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Move;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -319,6 +321,12 @@ public final class Topology {
     /** @param keepsId false takes the next free id instead of the bucket's */
     public void createBucket(Bucket bucket, boolean keepsId, Duration timeout, Consumer<ChangeOutcome> done) {
         proposer.submit(bucketChanges.create(bucket, keepsId), timeout, done);
+    }
+
+    /** @param freeId chooses an id that the catalog has never used, which replaces the bucket's */
+    public void createBucket(
+            Bucket bucket, ToIntFunction<BucketCatalog> freeId, Duration timeout, Consumer<ChangeOutcome> done) {
+        proposer.submit(bucketChanges.create(bucket, false, freeId), timeout, done);
     }
 
     /** @param settings keeps id, n and the longest life; an {@link IllegalArgumentException} refuses the change */

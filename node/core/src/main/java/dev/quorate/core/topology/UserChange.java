@@ -2,6 +2,8 @@ package dev.quorate.core.topology;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
+import dev.quorate.core.peer.ClusterCatalog;
+import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Right;
 import dev.quorate.core.ring.RingState;
@@ -9,9 +11,11 @@ import dev.quorate.core.ring.Security;
 import dev.quorate.core.ring.TokenHash;
 import dev.quorate.core.ring.User;
 import dev.quorate.core.ring.UserCatalog;
+import dev.quorate.core.ring.UserSource;
 import dev.quorate.core.topology.Change.Step;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +27,8 @@ public final class UserChange {
         /** @param proposed whether the voters may have committed this change already, so that what it removes may be missing */
         UserCatalog of(UserCatalog users, boolean proposed);
     }
+
+    private static final int USERS_NAMED = 10;
 
     private final Edit edit;
     private final boolean requiresTls;
@@ -121,6 +127,77 @@ public final class UserChange {
         });
     }
 
+    /**
+     * Takes the users of a linked cluster, and from then on accepts only its changes (rules.md L12).
+     *
+     * @param replace also if users of this cluster are removed or changed by that
+     */
+    public static UserChange follow(ClusterLink link, ClusterCatalog theirs, boolean replace) {
+        return new UserChange((users, proposed) -> {
+            Check.argument(
+                    !theirs.followsUsers(),
+                    "%s takes its users from another cluster itself; follow that one, or run 'kvctl user follow --stop' in %s",
+                    link.name(),
+                    link.name());
+            if (users.source().is(link)) {
+                return refreshed(users, link, theirs);
+            }
+            List<String> lost = users.shareable().stream()
+                    .filter(user -> !user.equals(theirs.users().named(user.name())))
+                    .map(User::name)
+                    .toList();
+            Check.argument(
+                    replace || lost.isEmpty(),
+                    "%s lacks %d users of this cluster, or has other rights or tokens for them: %s. Follow in the other direction, or add --replace to give them up",
+                    link.name(),
+                    lost.size(),
+                    lost.stream().limit(USERS_NAMED).collect(Collectors.joining(", ")));
+            return taken(users, link, theirs);
+        });
+    }
+
+    /** Takes the users again, if this ring still follows that cluster and has them from an earlier ring of it (rules.md L13). */
+    public static UserChange refresh(ClusterLink link, ClusterCatalog theirs) {
+        return new UserChange((users, proposed) -> refreshed(users, link, theirs));
+    }
+
+    /** Keeps the users that the ring has. */
+    public static UserChange stopFollowing() {
+        return new UserChange((users, proposed) -> users.withSource(UserSource.OWN));
+    }
+
+    private static UserCatalog refreshed(UserCatalog users, ClusterLink link, ClusterCatalog theirs) {
+        return users.source().is(link) && theirs.supersedes(users.source()) ? taken(users, link, theirs) : users;
+    }
+
+    private static UserCatalog taken(UserCatalog users, ClusterLink link, ClusterCatalog theirs) {
+        return new UserCatalog(
+                Stream.concat(theirs.users().shareable().stream(), Stream.ofNullable(users.named(User.ANONYMOUS)))
+                        .toList(),
+                new UserSource(link.clusterId(), theirs.ringVersion()));
+    }
+
+    /** A change made here would be undone by the next one of the followed cluster, and a revoked token would work again. */
+    private static void checkSource(RingState ring, UserCatalog next) {
+        if (!next.source().isLinkedCluster()) {
+            return;
+        }
+        Check.argument(
+                ring.allows(Feature.LINK_CATALOGS),
+                "following users needs level %d, and this cluster has level %d; run 'kvctl cluster upgrade'",
+                Feature.LINK_CATALOGS.level(),
+                ring.level());
+        ClusterLink link = ring.links().stream()
+                .filter(next.source()::is)
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("the link was removed; see 'kvctl link status'"));
+        Check.argument(
+                !next.source().equals(ring.users().source())
+                        || next.shareable().equals(ring.users().shareable()),
+                "this cluster takes its users from %s; change them there, or first run 'kvctl user follow --stop'",
+                link.name());
+    }
+
     /** Ends plaintext. If {@code anonymous} is an admin, it keeps only the right to write all keys. */
     public static UserChange secure() {
         return new UserChange(
@@ -171,6 +248,7 @@ public final class UserChange {
         UserCatalog users;
         try {
             users = edit.of(ring.users(), proposed);
+            checkSource(ring, users);
         } catch (IllegalArgumentException invalid) {
             return refused(String.valueOf(invalid.getMessage()));
         }

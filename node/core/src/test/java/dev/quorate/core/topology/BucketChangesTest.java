@@ -3,6 +3,7 @@ package dev.quorate.core.topology;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
@@ -90,6 +91,35 @@ class BucketChangesTest {
         assertThat(refusal(changes.update("none", bucket -> bucket))).contains("BUCKET_UNKNOWN");
         assertThat(refusal(changes.drop("carts", 8))).contains("BUCKET_UNKNOWN");
         assertThat(refusal(changes.drop("default", 1))).contains("default");
+    }
+
+    @Test
+    void dictionaryAndLocalitySurviveBothEncodingsAndOtherChanges() {
+        Bucket compressed = CARTS.withDictionary(Bytes.utf8("words"));
+        commit(changes.create(compressed, true));
+        commit(changes.update("carts", bucket -> bucket.withLocal(true)));
+        commit(changes.update("carts", bucket -> bucket.withQuorums(3, 3, 3)));
+        assertThat(ring.buckets().named("carts"))
+                .isEqualTo(compressed.withQuorums(3, 3, 3).withLocal(true));
+        commit(changes.drop("carts", CARTS.id()));
+
+        commit(changes.create(CARTS, false));
+        commit(changes.update("carts", bucket -> bucket.withLocal(true)));
+        commit(changes.update("carts", bucket -> bucket.withLocal(false)));
+        assertThat(refusal(changes.update("default", bucket -> bucket.withLocal(true))))
+                .contains("cannot be local");
+    }
+
+    @Test
+    void dictionariesAreBoundedAndNeedTheirLevelLikeLocalBuckets() {
+        Bytes large = Bytes.owning(new byte[BucketChanges.MAX_DICTIONARY_BYTES / 2 + 1]);
+        commit(changes.create(CARTS.withDictionary(large), true));
+        Bucket second = new Bucket("orders", 8, 3, 2, 2, Bucket.BlindWrites.SIBLING).withDictionary(large);
+        assertThat(refusal(changes.create(second, true))).contains("131073 are in use");
+
+        ring = first.edit().level(5).build();
+        assertThat(refusal(changes.create(second, true))).contains("LEVEL_TOO_LOW");
+        assertThat(refusal(changes.create(CARTS.withLocal(true), true))).contains("LEVEL_TOO_LOW");
     }
 
     @Test

@@ -49,7 +49,6 @@ final class LoopAdapters {
 
     private LoopAdapters(
             NodeSettings settings,
-            ClusterSettings cluster,
             BootSource boots,
             ServerContext context,
             LoopMetrics metrics,
@@ -59,7 +58,7 @@ final class LoopAdapters {
         this.context = context;
         this.metrics = metrics;
         this.storage = storage;
-        this.compression = new ZstdCompression(cluster.buckets(), metrics);
+        this.compression = new ZstdCompression(metrics);
         // The first loop sends for all to a peer of an earlier release.
         long queueBytes = settings.limits().peerQueueBytes();
         this.peerLimits = PeerLimits.of(
@@ -100,7 +99,7 @@ final class LoopAdapters {
                     security);
             LmdbStorage ofLoop = loop == first ? storage : storage.ofAnotherLoop(loop, own);
             PeerGrpcTransport followed = loop == first ? null : all.get(0).transport;
-            all.add(new LoopAdapters(settings, cluster, boots, context, own, ofLoop, followed));
+            all.add(new LoopAdapters(settings, boots, context, own, ofLoop, followed));
         }
         return List.copyOf(all);
     }

@@ -5,6 +5,7 @@ import dev.quorate.core.Router;
 import dev.quorate.core.Shard;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.Loops;
+import dev.quorate.core.peer.ClusterCatalog;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.NodeStatus;
@@ -108,6 +109,7 @@ final class LoopPeers implements PeerEvents, PeerGrpcService.Greetings {
         if (before.level() != now.level()
                 || !before.links().equals(now.links())
                 || !before.buckets().equals(now.buckets())
+                || ClusterCatalog.usersChanged(before, now)
                 || !now.isActive(identity.self())) {
             service.endStreamsOfClusters();
         }

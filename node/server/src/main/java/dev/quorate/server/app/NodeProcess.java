@@ -4,6 +4,7 @@ import dev.quorate.core.NodeConfig;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeEnvironment;
 import dev.quorate.core.NodeState;
+import dev.quorate.core.UserFollower;
 import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.membership.MembershipConfig;
 import dev.quorate.core.model.NodeId;
@@ -270,6 +271,8 @@ public final class NodeProcess implements AutoCloseable {
         ServerContext context = first.context;
         long transferBytesPerSecond = settings.transfer().bytesPerSecond();
         AfterAllLoops changes = new AfterAllLoops(loop.loops());
+        UserFollower users = new UserFollower(core, security::knowsAdminCertificates);
+        loop.execute(users::start);
         return new ExpectedCluster(cluster.clusterId(), self.toString())
                 .before(
                         changes.around(new ClusterGrpcService(
@@ -282,7 +285,7 @@ public final class NodeProcess implements AutoCloseable {
                                 core.whole().topology(), context.clock(), security::knowsAdminCertificates)),
                         new FoundingGrpcService(cluster, core.whole().ring(), true),
                         changes.around(
-                                new LinkGrpcService(core, servers.get(0).peers().linkPort(), first.links)),
+                                new LinkGrpcService(core, servers.get(0).peers().linkPort(), first.links, users)),
                         changes.around(SecurityGrpcService.of(self, core, first.transport, first.links)),
                         new HintGrpcService(self, core, context.defects()),
                         new NodeGrpcService(

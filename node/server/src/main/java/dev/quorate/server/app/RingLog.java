@@ -83,6 +83,14 @@ final class RingLog {
         if (now.level() != before.level()) {
             LOG.info("ring {}: the cluster was upgraded to level {}", now.version(), now.level());
         }
+        List<String> changedUsers = now.users().differencesTo(before.users());
+        if (now.users().source().isLinkedCluster() && !changedUsers.isEmpty()) {
+            LOG.info(
+                    "ring {}: the users {} changed, while following cluster {}",
+                    now.version(),
+                    changedUsers,
+                    now.users().source().clusterId());
+        }
         if (!now.links().equals(before.links())) {
             LOG.info(
                     "ring {}: the links are {}",

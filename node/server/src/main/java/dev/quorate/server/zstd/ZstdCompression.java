@@ -15,14 +15,22 @@ public final class ZstdCompression implements ValueCompression, AutoCloseable {
     private final Metrics.Counter bytesBefore;
     private final Metrics.Counter bytesAfter;
 
-    public ZstdCompression(List<Bucket> buckets, Metrics metrics) {
+    public ZstdCompression(Metrics metrics) {
+        this.bytesBefore = metrics.counter("compression_bytes_before_total", "Bytes of values before compression");
+        this.bytesAfter = metrics.counter("compression_bytes_after_total", "Bytes of values after compression");
+    }
+
+    /** An id is never used again and its dictionary never changes, so a codec stays valid until its bucket is dropped. */
+    @Override
+    public void follow(List<Bucket> buckets) {
+        Map<Integer, DictionaryCodec> unused = new HashMap<>(codecs);
         for (Bucket bucket : buckets) {
-            if (bucket.compresses()) {
+            if (bucket.compresses() && unused.remove(bucket.id()) == null) {
                 codecs.put(bucket.id(), new DictionaryCodec(bucket.dictionary()));
             }
         }
-        this.bytesBefore = metrics.counter("compression_bytes_before_total", "Bytes of values before compression");
-        this.bytesAfter = metrics.counter("compression_bytes_after_total", "Bytes of values after compression");
+        codecs.keySet().removeAll(unused.keySet());
+        unused.values().forEach(DictionaryCodec::close);
     }
 
     @Override

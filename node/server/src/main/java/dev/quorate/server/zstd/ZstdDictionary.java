@@ -29,6 +29,10 @@ public final class ZstdDictionary {
 
     /** @throws IllegalArgumentException with a message for the operator, if zstd cannot use it */
     public static Bytes checked(Bytes dictionary) {
+        if (dictionary.length() > LARGEST_BYTES) {
+            throw new IllegalArgumentException(
+                    "must have at most " + LARGEST_BYTES + " bytes, not " + dictionary.length());
+        }
         // zstd accepts any bytes as raw content, so without this check a wrong file would not be noticed.
         if (id(dictionary) == 0) {
             throw new IllegalArgumentException(
@@ -36,7 +40,9 @@ public final class ZstdDictionary {
         }
         try {
             new ZstdDictDecompress(dictionary.unsafeArray()).close();
-        } catch (IllegalStateException damaged) {
+            // Compression checks other tables of the dictionary, and every node will load it for both.
+            new DictionaryCodec(dictionary).close();
+        } catch (IllegalStateException | ZstdException damaged) {
             throw new IllegalArgumentException("the zstd dictionary is damaged", damaged);
         }
         return dictionary;

@@ -6,9 +6,14 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.Bytes;
+import dev.quorate.proto.admin.v1.Bucket;
+import dev.quorate.proto.admin.v1.BucketServiceGrpc;
+import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
+import dev.quorate.proto.admin.v1.CreateBucketRequest;
 import dev.quorate.proto.admin.v1.InspectKeyRequest;
 import dev.quorate.proto.admin.v1.InspectKeyResponse;
 import dev.quorate.proto.admin.v1.InspectServiceGrpc;
+import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.Sibling;
@@ -68,6 +73,47 @@ class CompressedBucketTest {
             awaitValues(nodes, 3, FIRST, SECOND);
             assertThat(nodes.fatal).isEmpty();
         }
+    }
+
+    @Test
+    void aBucketThatIsCreatedWithADictionaryIsReadAfterAJoinAndARestart() throws Exception {
+        try (LocalNodes nodes = LocalNodes.start(folder, 1, "joinToken: " + TOKEN + "\n")) {
+            ClusterServiceGrpc.newBlockingStub(nodes.admin(1))
+                    .upgradeCluster(UpgradeClusterRequest.getDefaultInstance());
+            ByteString dictionary = ByteString.copyFrom(Carts.dictionary(1).unsafeArray());
+            for (ByteString unusable : List.of(
+                    ByteString.copyFromUtf8(FIRST),
+                    dictionary.substring(0, 20),
+                    dictionary.concat(ByteString.copyFrom(new byte[112 << 10])))) {
+                assertThatThrownBy(() -> createCarts(nodes, unusable))
+                        .hasMessageContainingAll("INVALID_ARGUMENT", "dictionary");
+            }
+            createCarts(nodes, dictionary);
+            String value = FIRST + "end".repeat(100);
+            nodes.kv(1).put(put(value).toBuilder().setBucket("carts").build());
+
+            nodes.stop(1);
+            assertThat(filesWith("end".repeat(100), folder.resolve("n1/data"))).isEmpty();
+            nodes.startNode(1);
+            nodes.startJoining(2, TOKEN);
+            GetRequest get =
+                    GetRequest.newBuilder().setBucket("carts").setKey(key()).build();
+            for (int node : List.of(1, 2)) {
+                await().atMost(SOON)
+                        .ignoreExceptions()
+                        .untilAsserted(
+                                () -> assertThat(texts(nodes.kv(node).get(get).getSiblingsList()))
+                                        .containsExactly(value));
+            }
+            assertThat(nodes.fatal).isEmpty();
+        }
+    }
+
+    private static void createCarts(LocalNodes nodes, ByteString dictionary) {
+        BucketServiceGrpc.newBlockingStub(nodes.admin(1))
+                .createBucket(CreateBucketRequest.newBuilder()
+                        .setBucket(Bucket.newBuilder().setName("carts").setDictionary(dictionary))
+                        .build());
     }
 
     @Test

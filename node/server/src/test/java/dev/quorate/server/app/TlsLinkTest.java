@@ -20,7 +20,9 @@ import dev.quorate.proto.peer.v1.LinkGreeting;
 import dev.quorate.proto.peer.v1.MembershipServiceGrpc;
 import dev.quorate.proto.peer.v1.PeerGreeting;
 import dev.quorate.proto.peer.v1.ReplicaServiceGrpc;
+import dev.quorate.server.grpc.calls.PeerPortGuard;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -97,6 +99,25 @@ class TlsLinkTest {
         assertThatThrownBy(() -> MembershipServiceGrpc.newBlockingStub(asNode).join(JoinRequest.getDefaultInstance()))
                 .hasMessageContaining("PERMISSION_DENIED");
         assertThatThrownBy(() -> greet(asClient, ofCluster(2))).hasMessageContaining("PERMISSION_DENIED");
+    }
+
+    @Test
+    void onlyTheCertificateOfALinkedClusterGetsTheUsers() throws Exception {
+        secure(east.admin);
+        secure(west.admin);
+        link(east, west, west.authority.publicPem());
+        Channel asNode = toEastsPeerPort(west.authority.issueNode(List.of("w"), now));
+        LinkGreeting toAnotherCluster = greet(asNode, ofCluster(2)).getLink();
+        assertThat(toAnotherCluster.hasCatalog()).isFalse();
+
+        PeerGreeting.Builder ofWest = ofCluster(2).setClusterId("6c3f8a52-0000-4000-8000-000000000002");
+        ofWest.getLinkBuilder().setFamilyDigest(toAnotherCluster.getFamilyDigest());
+        assertThat(greet(asNode, ofWest).getLink().hasCatalog()).isTrue();
+
+        Channel asProbe = ClientInterceptors.intercept(
+                toEastsPeerPort(west.authority.issueClient("shop", now, Duration.ofDays(1))),
+                PeerPortGuard.showing(toAnotherCluster.getFamilyDigest()));
+        assertThat(greet(asProbe, ofWest).getLink().hasCatalog()).isFalse();
     }
 
     private Channel toEastsPeerPort(Credential own) {

@@ -1,5 +1,6 @@
 package dev.quorate.simulation.world;
 
+import dev.quorate.core.peer.ClusterCatalog;
 import dev.quorate.core.peer.ClusterGreeting;
 import dev.quorate.core.peer.LinkTransport;
 import dev.quorate.core.peer.LinkTransport.Contact;
@@ -77,7 +78,10 @@ public final class SimLines {
                 process.core().shards().get(0).replica().keyspace().digests(),
                 process.ring().link(to) != null,
                 process.ring().level(),
-                true);
+                true,
+                process.ring().link(to) == null
+                        ? null
+                        : ClusterCatalog.of(process.ring(), linkTo(to).clusterId()));
     }
 
     private void carry(int line, Runnable arrival) {

@@ -9,7 +9,9 @@ import dev.quorate.core.ring.BucketType;
 import dev.quorate.proto.admin.v1.BlindWrites;
 import dev.quorate.proto.admin.v1.BucketSettings;
 import dev.quorate.proto.admin.v1.ReadRepair;
+import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.kv.KvCodec;
+import dev.quorate.server.zstd.ZstdDictionary;
 import java.util.Objects;
 
 /** Buckets in the administration API. Decoders throw {@link IllegalArgumentException} with a message for the operator. */
@@ -33,11 +35,12 @@ final class BucketCodec {
                 Mode.STRICT,
                 strictWrites ? Mode.STRICT : Mode.SLOPPY,
                 Bucket.Repair.ASYNC,
-                Bytes.EMPTY,
+                dictionary(message),
                 0,
                 seconds("longest_life", message.getLongestLife()),
                 type,
-                message.getFirstVersion());
+                message.getFirstVersion(),
+                false);
         return changed(defaults, message.getSettings());
     }
 
@@ -69,7 +72,8 @@ final class BucketCodec {
                         : bucket.expireAfterSeconds(),
                 bucket.longestLifeSeconds(),
                 bucket.type(),
-                bucket.firstVersion());
+                bucket.firstVersion(),
+                settings.hasLocal() ? settings.getLocal() : bucket.local());
     }
 
     static dev.quorate.proto.admin.v1.Bucket message(Bucket bucket) {
@@ -82,6 +86,9 @@ final class BucketCodec {
                 .setReadRepair(ReadRepair.valueOf("READ_REPAIR_" + bucket.readRepair()));
         if (bucket.expireAfterSeconds() != 0) {
             settings.setExpireAfter(Duration.newBuilder().setSeconds(bucket.expireAfterSeconds()));
+        }
+        if (bucket.local()) {
+            settings.setLocal(true);
         }
         var message = dev.quorate.proto.admin.v1.Bucket.newBuilder()
                 .setName(bucket.name())
@@ -106,6 +113,22 @@ final class BucketCodec {
             case BUCKET_TYPE_SET -> BucketType.SET;
             case UNRECOGNIZED -> throw unknown("type");
         };
+    }
+
+    static dev.quorate.proto.admin.v1.Bucket withDictionary(Bucket bucket) {
+        return message(bucket).toBuilder()
+                .setDictionary(ProtoValues.wrap(bucket.dictionary()))
+                .build();
+    }
+
+    private static Bytes dictionary(dev.quorate.proto.admin.v1.Bucket message) {
+        try {
+            return message.getDictionary().isEmpty()
+                    ? Bytes.EMPTY
+                    : ZstdDictionary.checked(ProtoValues.copyOf(message.getDictionary()));
+        } catch (IllegalArgumentException unusable) {
+            throw new IllegalArgumentException("dictionary: " + unusable.getMessage(), unusable);
+        }
     }
 
     private static Mode mode(dev.quorate.proto.kv.v1.Mode mode, Mode otherwise) {

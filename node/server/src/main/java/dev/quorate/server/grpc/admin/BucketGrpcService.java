@@ -1,8 +1,10 @@
 package dev.quorate.server.grpc.admin;
 
 import dev.quorate.core.NodeCore;
+import dev.quorate.core.link.Links;
 import dev.quorate.core.replica.Keyspace;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.topology.ChangeOutcome;
 import dev.quorate.core.topology.Topology;
 import dev.quorate.proto.admin.v1.BucketServiceGrpc;
 import dev.quorate.proto.admin.v1.CreateBucketRequest;
@@ -16,15 +18,18 @@ import dev.quorate.proto.admin.v1.UpdateBucketResponse;
 import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.kv.KvCodec;
 import io.grpc.stub.StreamObserver;
+import java.util.function.Consumer;
 
 /** Creates, changes, drops and lists buckets. Runs on the event loop. */
 public final class BucketGrpcService extends BucketServiceGrpc.BucketServiceImplBase {
     private final Topology topology;
     private final Keyspace keyspace;
+    private final Links links;
 
     public BucketGrpcService(NodeCore core) {
         this.topology = core.whole().topology();
         this.keyspace = core.shard().replica().keyspace();
+        this.links = core.shard().links();
     }
 
     @Override
@@ -37,15 +42,16 @@ public final class BucketGrpcService extends BucketServiceGrpc.BucketServiceImpl
             Answers.invalid(observer, "bucket", invalid.getMessage());
             return;
         }
-        topology.createBucket(
-                bucket,
-                request.getBucket().getId() != 0,
-                Answers.patience(),
-                Answers.onceCommitted(
-                        observer,
-                        ring -> CreateBucketResponse.newBuilder()
-                                .setBucket(present(bucket.name()))
-                                .build()));
+        Consumer<ChangeOutcome> done = Answers.onceCommitted(
+                observer,
+                ring -> CreateBucketResponse.newBuilder()
+                        .setBucket(present(bucket.name()))
+                        .build());
+        if (request.getBucket().getId() == 0) {
+            topology.createBucket(bucket, catalog -> links.freeIdFor(bucket, catalog), Answers.patience(), done);
+        } else {
+            topology.createBucket(bucket, true, Answers.patience(), done);
+        }
     }
 
     @Override
@@ -86,7 +92,7 @@ public final class BucketGrpcService extends BucketServiceGrpc.BucketServiceImpl
                 observer,
                 ListBucketsResponse.newBuilder()
                         .addAllBuckets(keyspace.buckets().stream()
-                                .map(BucketCodec::message)
+                                .map(request.getWithDictionaries() ? BucketCodec::withDictionary : BucketCodec::message)
                                 .toList())
                         .build());
     }

@@ -57,6 +57,7 @@ import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.kv.KvCodec;
+import dev.quorate.server.grpc.monitoring.ProtectionProblems;
 import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.lmdb.StorageStats;
 import io.grpc.stub.StreamObserver;
@@ -124,6 +125,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
         GetClusterResponse.Builder response = GetClusterResponse.newBuilder()
                 .setClusterId(cluster.clusterId())
                 .setName(cluster.clusterName())
+                .addAllProtectionGaps(ProtectionProblems.of(core))
                 .setEpoch(ring.version().epoch())
                 .setGeneration(ring.version().generation())
                 .setRingVersion(ring.version().packed())

@@ -2,6 +2,7 @@ package dev.quorate.server.grpc.admin;
 
 import dev.quorate.certificates.Pem;
 import dev.quorate.core.NodeCore;
+import dev.quorate.core.UserFollower;
 import dev.quorate.core.link.LinkStatus;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
@@ -14,6 +15,8 @@ import dev.quorate.core.topology.Rejection;
 import dev.quorate.core.topology.Topology;
 import dev.quorate.proto.admin.v1.AddLinkRequest;
 import dev.quorate.proto.admin.v1.AddLinkResponse;
+import dev.quorate.proto.admin.v1.FollowUsersRequest;
+import dev.quorate.proto.admin.v1.FollowUsersResponse;
 import dev.quorate.proto.admin.v1.Link;
 import dev.quorate.proto.admin.v1.LinkServiceGrpc;
 import dev.quorate.proto.admin.v1.ListLinksRequest;
@@ -39,8 +42,10 @@ public final class LinkGrpcService extends LinkServiceGrpc.LinkServiceImplBase {
     private final NodeCore core;
     private final LinkPort port;
     private final LinkGrpcTransport transport;
+    private final UserFollower users;
 
-    public LinkGrpcService(NodeCore core, LinkPort port, LinkGrpcTransport transport) {
+    public LinkGrpcService(NodeCore core, LinkPort port, LinkGrpcTransport transport, UserFollower users) {
+        this.users = users;
         this.core = core;
         this.port = port;
         this.transport = transport;
@@ -125,6 +130,20 @@ public final class LinkGrpcService extends LinkServiceGrpc.LinkServiceImplBase {
     }
 
     @Override
+    public void followUsers(FollowUsersRequest request, StreamObserver<FollowUsersResponse> observer) {
+        Consumer<ChangeOutcome> done = Answers.onceCommitted(
+                observer,
+                ring -> FollowUsersResponse.newBuilder()
+                        .setRingVersion(ring.version().packed())
+                        .build());
+        if (request.getName().isEmpty()) {
+            users.stopFollowing(Answers.patience(), done);
+        } else {
+            users.follow(request.getName(), request.getReplace(), Answers.patience(), done);
+        }
+    }
+
+    @Override
     public void listLinks(ListLinksRequest request, StreamObserver<ListLinksResponse> observer) {
         ListLinksResponse.Builder response =
                 ListLinksResponse.newBuilder().setNode(port.self().toString());
@@ -148,6 +167,10 @@ public final class LinkGrpcService extends LinkServiceGrpc.LinkServiceImplBase {
                 .setWaitingKeys(sending.waitingKeys())
                 .setSentBytesPerSecond(sending.bytesPerSecond())
                 .setDifferedKeys(comparing.differedKeys())
+                .addAllDifferingUsers(status.users().differing())
+                .setFollowsUsers(status.users().follows())
+                .setLeadsUsers(status.users().leads())
+                .setUsersBehind(status.users().isBehind())
                 .setComparing(comparing.active())
                 .setComparedPercent(comparing.percent());
         if (status.roundTrip() != null) {
@@ -157,8 +180,11 @@ public final class LinkGrpcService extends LinkServiceGrpc.LinkServiceImplBase {
             message.setComparedAgo(ProtoValues.duration(comparing.completedAgo().toNanos()));
         }
         status.skippedBuckets()
-                .forEach((name, reason) -> message.addSkippedBuckets(
-                        Link.SkippedBucket.newBuilder().setName(name).setReason(reason)));
+                .forEach(bucket -> message.addSkippedBuckets(Link.SkippedBucket.newBuilder()
+                        .setName(bucket.name())
+                        .setReason(bucket.reason())
+                        .setProblem(bucket.isProblem())
+                        .setCure(bucket.cure())));
         for (LinkStatus.StuckKey key : sending.stuck()) {
             message.addStuckKeys(Link.StuckKey.newBuilder()
                     .setBucket(key.bucket())

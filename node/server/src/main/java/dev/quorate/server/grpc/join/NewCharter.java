@@ -9,6 +9,7 @@ import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingEdit;
@@ -142,7 +143,12 @@ final class NewCharter implements Founder.Charters {
         BucketCatalog catalog = family.map(other -> other.ring().buckets())
                 .orElse(BucketCatalog.NONE)
                 .or(configured);
-        ring.buckets(new BucketCatalog(within(catalog.buckets(), width), catalog.dropped()));
+        int formerWidth = family.map(other -> replicasInUse(other.ring())).orElse(width);
+        List<Bucket> shared = catalog.buckets().stream()
+                .filter(bucket -> !bucket.local())
+                .map(bucket -> bucket.fitted(formerWidth, width))
+                .toList();
+        ring.buckets(new BucketCatalog(shared, catalog.dropped()));
 
         ClusterSettings charter = new ClusterSettings(
                 new NodeId(1),
@@ -155,6 +161,13 @@ final class NewCharter implements Founder.Charters {
                 configured,
                 replication);
         return new Founder.Draft(Bytes.owning(charter.encode()), "");
+    }
+
+    /** While added replicas copy, the buckets still have the N of the narrower ring. */
+    private static int replicasInUse(RingState ring) {
+        return ring.growth().phase() == Growth.GrowthPhase.COPYING
+                ? ring.growth().formerWidth()
+                : ring.table().width();
     }
 
     private RingEdit firstRing() {

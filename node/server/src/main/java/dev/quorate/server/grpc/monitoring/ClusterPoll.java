@@ -147,6 +147,7 @@ public final class ClusterPoll {
                 .toList();
         GetLoadResponse.Builder picture =
                 new Overview(self, ring, active, reports, gossip).toMessage().setName(clusterName);
+        ProtectionProblems.addTo(picture, core);
         if (ring.scaling().isOn()) {
             picture.addAllAutoscaling(core.whole().autoscaling().decision().explanation());
         }

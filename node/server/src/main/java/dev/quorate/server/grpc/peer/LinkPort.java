@@ -4,6 +4,7 @@ import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeState;
 import dev.quorate.core.Shard;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.ClusterCatalog;
 import dev.quorate.core.peer.ClusterGreeting;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
@@ -108,6 +109,16 @@ public final class LinkPort {
                 .build();
     }
 
+    /** @param proven whether the connection shows that the caller is of the cluster that it names. Only then does it learn the users */
+    PeerGreeting answer(ClusterGreeting own, ClusterGreeting theirs, boolean proven) {
+        PeerGreeting.Builder answer = encode(own).toBuilder();
+        ClusterCatalog catalog = proven && isLinkedWith(theirs) ? ClusterCatalog.of(ring(), theirs.clusterId()) : null;
+        if (catalog != null) {
+            answer.getLinkBuilder().setCatalog(LinkCatalogCodec.message(catalog));
+        }
+        return answer.build();
+    }
+
     static ClusterGreeting decode(PeerGreeting greeting) {
         LinkGreeting link = greeting.getLink();
         return new ClusterGreeting(
@@ -117,6 +128,7 @@ public final class LinkPort {
                 new TreeMap<>(link.getBucketDigestsMap()),
                 link.getLinksToYou(),
                 link.getRingLevel(),
-                greeting.getHoldsRecords());
+                greeting.getHoldsRecords(),
+                link.hasCatalog() ? LinkCatalogCodec.catalog(link.getCatalog()) : null);
     }
 }

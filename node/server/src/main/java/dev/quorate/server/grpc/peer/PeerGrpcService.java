@@ -145,7 +145,8 @@ public final class PeerGrpcService extends ReplicaServiceGrpc.ReplicaServiceImpl
         open.stream()
                 .filter(PeerStream::isOfAnotherCluster)
                 .toList()
-                .forEach(stream -> stream.end("The links, the buckets or the level of that cluster have changed."));
+                .forEach(stream ->
+                        stream.end("The links, the buckets, the users or the level of that cluster have changed."));
     }
 
     /** Ends all streams. Call on the loop. */

@@ -216,7 +216,7 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
         largestOperation = PeerLimits.largestOperation(greeting);
         port.ofAllLoops(port.isLinkedWith(theirs), own -> {
             if (!closed) {
-                answerGreeting(port.encode(own));
+                answerGreeting(port.answer(own, theirs, vouchedFor));
                 scheduleDrain();
                 sendSignsOfLife();
             }

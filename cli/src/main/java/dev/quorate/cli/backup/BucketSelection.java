@@ -1,0 +1,85 @@
+package dev.quorate.cli.backup;
+
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.admin.v1.Bucket;
+import dev.quorate.proto.backup.v1.Manifest;
+import dev.quorate.proto.kv.v1.ScanRequest;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/** The options that choose the buckets of a backup, and the scans that follow from them. */
+final class BucketSelection {
+    @Option(names = "--bucket", paramLabel = "NAME", split = ",", description = "Only these buckets. Default: all.")
+    private List<String> included = List.of();
+
+    @Option(
+            names = "--exclude",
+            paramLabel = "NAME",
+            split = ",",
+            description = "Leave these buckets out, for example a cache with N=1.")
+    private List<String> excluded = List.of();
+
+    /** A misspelt name is refused, since it would leave a bucket without a backup. */
+    List<Bucket> of(List<Bucket> all) {
+        List<String> names = names(all);
+        for (String name : Stream.concat(included.stream(), excluded.stream()).toList()) {
+            if (!names.contains(name)) {
+                throw new CommandFailure(
+                        ExitCode.NOT_FOUND,
+                        "there is no bucket " + name + ", only " + String.join(", ", names) + "; nothing was written",
+                        null);
+            }
+        }
+        List<Bucket> chosen = all.stream()
+                .filter(bucket -> (included.isEmpty() || included.contains(bucket.getName()))
+                        && !excluded.contains(bucket.getName()))
+                .toList();
+        CommandFailure.require(!chosen.isEmpty(), "--exclude leaves no bucket; nothing was written");
+        return chosen;
+    }
+
+    static List<String> names(List<Bucket> buckets) {
+        return buckets.stream().map(Bucket::getName).toList();
+    }
+
+    /** The buckets that are scanned one by one; empty if one scan reads all. */
+    static List<String> scannedAlone(Manifest manifest) {
+        return manifest.getOmittedBucketsCount() == 0 ? List.of() : names(manifest.getBucketsList());
+    }
+
+    /** A scan of all buckets needs the quorum of each, so it is of no use if some are omitted. */
+    static List<ScanRequest.Builder> scans(Manifest begun, HashRange range) {
+        List<String> names = scannedAlone(begun);
+        return names.isEmpty()
+                ? List.of(range.scan())
+                : names.stream()
+                        .map(name -> range.scan().clearAllBuckets().setBucket(name))
+                        .toList();
+    }
+
+    /** The positions of an unfinished backup are valid only for its own scans. */
+    static void requireSame(Manifest begun, Manifest fresh) {
+        List<String> first = scannedAlone(begun);
+        if (!first.equals(scannedAlone(fresh))) {
+            throw CommandFailure.precondition(
+                    "this backup began with "
+                            + (first.isEmpty() ? "all buckets" : "--bucket " + String.join(",", first))
+                            + "; nothing was written",
+                    "continue it with the same buckets, or name a new folder");
+        }
+    }
+
+    /** How to get a backup of the other buckets while a node is down; empty if leaving buckets out would not help. */
+    static String adviceWithoutANode(Manifest begun) {
+        List<String> fragile = names(begun.getBucketsList().stream()
+                .filter(bucket -> bucket.getSettings().getR() == bucket.getN())
+                .toList());
+        return fragile.isEmpty() || fragile.size() == begun.getBucketsCount()
+                ? ""
+                : ". Reads of " + String.join(", ", fragile)
+                        + " need every replica; to back up the other buckets while a node is down, name a new folder and add --exclude "
+                        + String.join(",", fragile);
+    }
+}

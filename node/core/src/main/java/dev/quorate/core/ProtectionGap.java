@@ -1,0 +1,74 @@
+package dev.quorate.core;
+
+import dev.quorate.core.link.LinkStatus;
+import dev.quorate.core.link.SkippedBucket;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.NodeStatus;
+import dev.quorate.core.ring.RingState;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A way in which data is less protected than an operator would assume, although all nodes and links are up.
+ *
+ * @param next the command to run next
+ */
+public record ProtectionGap(String text, String next) {
+    /** With fewer, a majority is lost with one node. More are the operator's choice. */
+    private static final int ADVISED_REPLICAS = 3;
+
+    /** As this node sees them. Call it on the first event loop. */
+    public static List<ProtectionGap> of(NodeCore core) {
+        Shard first = core.shards().get(0);
+        List<ProtectionGap> gaps = new ArrayList<>(ofReplicas(
+                core.whole().ring().state(), first.replica().keyspace().buckets()));
+        for (LinkStatus link : first.links().status()) {
+            String name = link.link().name();
+            link.skippedBuckets().stream()
+                    .filter(SkippedBucket::isProblem)
+                    .forEach(bucket -> gaps.add(new ProtectionGap(
+                            "The link to " + name + " does not carry the bucket " + bucket.name() + ": "
+                                    + bucket.reason() + ".",
+                            "kvctl link status")));
+            if (link.users().isBehind()) {
+                gaps.add(new ProtectionGap(
+                        "The users differ from those of " + name + ", although one cluster follows the other.",
+                        "kvctl link status"));
+            }
+        }
+        return gaps;
+    }
+
+    static List<ProtectionGap> ofReplicas(RingState ring, List<Bucket> buckets) {
+        List<ProtectionGap> gaps = new ArrayList<>();
+        int width = ring.table().width();
+        long hosts = ring.active().stream()
+                .filter(member -> member.status() == NodeStatus.NORMAL)
+                .map(member -> member.placement().host())
+                .distinct()
+                .count();
+        long possible = Math.min(hosts, Math.max(ADVISED_REPLICAS, ring.replicas()));
+        if (width < possible) {
+            gaps.add(new ProtectionGap(
+                    "No bucket has more than N=" + width + ", although the cluster has " + hosts + " hosts. "
+                            + risk(width),
+                    "kvctl cluster replicas " + possible));
+        }
+        for (Bucket bucket : buckets) {
+            if (bucket.n() < width && ring.growth().raiseOf(bucket.id()) == null) {
+                gaps.add(new ProtectionGap(
+                        "The bucket " + bucket.name() + " has N=" + bucket.n() + ", although the cluster has " + width
+                                + " replicas. " + risk(bucket.n()),
+                        bucket.type() == BucketType.LINEARIZABLE
+                                ? "kvctl bucket copy --help"
+                                : "kvctl bucket set " + bucket.name() + " --n " + width));
+            }
+        }
+        return gaps;
+    }
+
+    private static String risk(int replicas) {
+        return "Keys are lost if " + (replicas == 1 ? "one disk fails." : replicas + " disks fail.");
+    }
+}

@@ -1,0 +1,106 @@
+package dev.quorate.core;
+
+import dev.quorate.core.link.Links;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.peer.ClusterCatalog;
+import dev.quorate.core.ring.ClusterLink;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.RingState;
+import dev.quorate.core.topology.ChangeOutcome;
+import dev.quorate.core.topology.Rejection;
+import dev.quorate.core.topology.Topology;
+import dev.quorate.core.topology.UserChange;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Keeps the users of the ring equal to those of the linked cluster that it follows. Every voter proposes what its own stream reports, since one stream
+ * may lead to a node with an old ring. Confined to the first event loop.
+ */
+public final class UserFollower {
+    private static final Duration INTERVAL = Duration.ofMillis(500);
+    /** For the voters, and the pause after a failure. */
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    private final NodeContext node;
+    private final Topology topology;
+    private final Links links;
+    private final BooleanSupplier adminCertificates;
+    private boolean looking;
+
+    /** @param adminCertificates whether an authority can issue one; if not, users without an admin are not taken */
+    public UserFollower(NodeCore core, BooleanSupplier adminCertificates) {
+        Shard first = core.shards().get(0);
+        this.node = first.replica().node();
+        this.links = first.links();
+        this.topology = core.whole().topology();
+        this.adminCertificates = adminCertificates;
+    }
+
+    /** No timer runs while the cluster manages its users itself. */
+    public void start() {
+        node.ring().onChange((before, now) -> lookAfter(INTERVAL));
+        lookAfter(INTERVAL);
+    }
+
+    /** @param replace also if users of this cluster are removed or changed by that */
+    public void follow(String linkName, boolean replace, Duration timeout, Consumer<ChangeOutcome> done) {
+        ClusterLink link = topology.state().links().stream()
+                .filter(each -> each.name().equals(linkName))
+                .findFirst()
+                .orElse(null);
+        ClusterCatalog theirs = link == null ? null : links.catalogOf(link.number());
+        if (link != null && theirs != null) {
+            submit(UserChange.follow(link, theirs, replace), timeout, done);
+            return;
+        }
+        String because = link == null
+                ? "there is no link of this name"
+                : "the users of " + linkName
+                        + " are known only while it is reachable, has a link to this cluster, and has level "
+                        + Feature.LINK_CATALOGS.level();
+        done.accept(new ChangeOutcome.Rejected(
+                Rejection.of(Rejection.Reason.USER_REFUSED).with("because", because + "; see 'kvctl link status'")));
+    }
+
+    public void stopFollowing(Duration timeout, Consumer<ChangeOutcome> done) {
+        submit(UserChange.stopFollowing(), timeout, done);
+    }
+
+    private void lookAfter(Duration pause) {
+        if (!looking && topology.state().users().source().isLinkedCluster()) {
+            looking = true;
+            node.timers().after(pause, this::look);
+        }
+    }
+
+    private void look() {
+        RingState ring = topology.state();
+        ClusterLink link = ring.links().stream()
+                .filter(ring.users().source()::is)
+                .findFirst()
+                .orElse(null);
+        ClusterCatalog theirs = link == null ? null : links.catalogOf(link.number());
+        if (link != null
+                && theirs != null
+                && theirs.supersedes(ring.users().source())
+                && ring.voters().contains(node.self())) {
+            submit(
+                    UserChange.refresh(link, theirs),
+                    PATIENCE,
+                    outcome -> looked(outcome instanceof ChangeOutcome.Committed ? INTERVAL : PATIENCE));
+        } else {
+            looked(INTERVAL);
+        }
+    }
+
+    private void looked(Duration pause) {
+        looking = false;
+        lookAfter(pause);
+    }
+
+    private void submit(UserChange change, Duration timeout, Consumer<ChangeOutcome> done) {
+        topology.changeUsers(change, adminCertificates.getAsBoolean(), timeout, done);
+    }
+}
