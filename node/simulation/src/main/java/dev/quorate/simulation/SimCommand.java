@@ -5,6 +5,7 @@ import dev.quorate.simulation.plan.LifecyclePlans;
 import dev.quorate.simulation.plan.LinkPlans;
 import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.PlanGenerator;
+import dev.quorate.simulation.plan.TypePlans;
 import dev.quorate.simulation.world.SimLoops;
 import java.util.List;
 import picocli.CommandLine;
@@ -18,7 +19,8 @@ import picocli.CommandLine.Command;
             GossipCommand.class,
             SimCommand.OfLinks.class,
             SimCommand.OfLifecycle.class,
-            SimCommand.OfGrowth.class
+            SimCommand.OfGrowth.class,
+            SimCommand.OfTypes.class
         },
         sortOptions = false,
         description = {
@@ -103,6 +105,28 @@ public final class SimCommand extends SweepCommand {
         @Override
         Plan plan(long seed, int mostLoops) {
             return LinkPlans.plan(seed, mostLoops);
+        }
+    }
+
+    /** {@code kvctl sim types}. */
+    @Command(
+            name = "types",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "Run clusters with faults and links, and check the guarantees of the bucket types.")
+    static final class OfTypes extends SweepCommand {
+        OfTypes() {
+            super("sim types", List.of("counter", "removals_", "sim_", "tombstones_"));
+        }
+
+        @Override
+        Plan plan(long seed) {
+            return TypePlans.plan(seed);
+        }
+
+        @Override
+        Plan plan(long seed, int mostLoops) {
+            return TypePlans.plan(seed, mostLoops);
         }
     }
 

@@ -37,6 +37,9 @@ public abstract class CoreNode extends TestNode {
     /** The ring that it adopted last, with which its next process starts. */
     RingState ring;
 
+    /** If set, its next process has these rules in place of all others. */
+    SafetyRules plantedRules;
+
     private final RingState firstRing;
     private final TransferRules transferRules;
     private NodeCore core;
@@ -79,7 +82,12 @@ public abstract class CoreNode extends TestNode {
         capacity = ports.capacity();
         core = new NodeCore(
                 config(),
-                NodeAssembly.of(config(), List.of(ports), rules, VOTERS_THAT_NEED_NOT_BE_REMINDED, this::register));
+                NodeAssembly.of(
+                        config(),
+                        List.of(ports),
+                        plantedRules == null ? rules : plantedRules,
+                        VOTERS_THAT_NEED_NOT_BE_REMINDED,
+                        this::register));
         core.whole().ring().onChange((before, now) -> ring = now);
         started = core.start().toCompletableFuture();
         return Receiver.of(core.router());

@@ -38,7 +38,7 @@ import java.util.function.UnaryOperator;
  * Four members and a node that may join, at level 3, with collection in seconds. The test raises the floor. Hints wait until it lets them go, so an owner
  * that misses a write stays behind.
  */
-final class LifecycleWorld {
+class LifecycleWorld {
     static final String KEY = "k";
     static final String SESSIONS = "sessions";
     static final Duration LONGEST_LIFE = Duration.ofMinutes(1);
@@ -64,12 +64,17 @@ final class LifecycleWorld {
     }
 
     LifecycleWorld(String bucket, LifecycleConfig times, LifecycleRules rules) {
+        this(bucket, times, rules, bucket(SESSIONS, 3, 3, (int) LONGEST_LIFE.toSeconds()));
+    }
+
+    /** @param third the bucket with the id 3 */
+    LifecycleWorld(String bucket, LifecycleConfig times, LifecycleRules rules, Bucket third) {
         List<Member> members = CoreNode.members(5);
         this.bucket = bucket;
         this.cluster = new ManualCluster(RingState.of(
                 SlotAllocator.initial(members.subList(0, 4), 3, 3), members.subList(4, 5), Feature.LATEST_LEVEL));
         cluster.restartWith(times, rules);
-        changeBuckets(catalog -> catalog.with(bucket(SESSIONS, 3, 3, (int) LONGEST_LIFE.toSeconds())));
+        changeBuckets(catalog -> catalog.with(third));
         List<NodeId> owners = replica(new NodeId(1)).ownership().owners(key(), hash());
         this.a = owners.get(0);
         this.b = owners.get(1);

@@ -44,15 +44,15 @@ final class ExchangeProblems {
         return refusedBytes > MOST_REFUSED_BYTES;
     }
 
-    boolean peerWouldRefuse(VersionedObject object) {
-        return peerTakesNothing || peerIsFull && !object.isDeleted();
+    boolean peerWouldRefuse(boolean deletion) {
+        return peerTakesNothing || peerIsFull && !deletion;
     }
 
-    void refusedThere(VersionedObject object, PeerReply.Refusal why) {
+    void refusedThere(boolean deletion, PeerReply.Refusal why) {
         boolean full = why == PeerReply.Refusal.STORAGE_FULL;
         peerIsFull |= full;
         // A peer that refuses even deletions accepts nothing.
-        peerTakesNothing |= full ? object.isDeleted() : concernsAll(why);
+        peerTakesNothing |= full ? deletion : concernsAll(why);
         if (why == PeerReply.Refusal.RECORD_TOO_LARGE) {
             tooLarge();
         } else {

@@ -115,7 +115,8 @@ final class PageSync {
     }
 
     private void push(Key key, VersionedObject object) {
-        if (exchange.problems.peerWouldRefuse(object)) {
+        boolean deletion = local.lifetimes().isDeletion(key, object);
+        if (exchange.problems.peerWouldRefuse(deletion)) {
             exchange.progress().refused();
             return;
         }
@@ -131,7 +132,7 @@ final class PageSync {
             public void answered(PeerReply reply) {
                 // A peer that refuses records now is compared again later; this does not stop merges here.
                 if (reply instanceof PeerReply.Refused refused) {
-                    exchange.problems.refusedThere(object, refused.refusal());
+                    exchange.problems.refusedThere(deletion, refused.refusal());
                 }
                 settle();
             }

@@ -28,12 +28,13 @@ final class AnsweredWrites {
     private static final int USUAL_DETAIL_BYTES = PAGE_ENTRIES * 32;
 
     /** One answered write. {@code RequestLedger} defines {@code content} and {@code sinceNanos}. */
-    record AnsweredWrite(Dot dot, CausalContext effective, long content, Report report, long sinceNanos) {}
+    record AnsweredWrite(Dot dot, CausalContext effective, long content, Report report, long sinceNanos, long number) {}
 
     private static final class Block {
         private final long[] high = new long[PAGE_ENTRIES];
         private final long[] low = new long[PAGE_ENTRIES];
         private final long[] content = new long[PAGE_ENTRIES];
+        private final long[] numbers = new long[PAGE_ENTRIES];
         private final long[] sinceNanos = new long[PAGE_ENTRIES];
         private final @Nullable Actor[] actors = new Actor[PAGE_ENTRIES];
         private final long[] sequences = new long[PAGE_ENTRIES];
@@ -102,6 +103,7 @@ final class AnsweredWrites {
         page.high[entry] = id.high();
         page.low[entry] = id.low();
         page.content[entry] = write.content();
+        page.numbers[entry] = write.number();
         page.sinceNanos[entry] = write.sinceNanos();
         page.newestNanos = Math.max(page.newestNanos, write.sinceNanos());
         page.actors[entry] = write.dot().actor();
@@ -189,7 +191,8 @@ final class AnsweredWrites {
                 CausalContext.decode(Bytes.copyOf(details)),
                 page.content[entry],
                 report,
-                page.sinceNanos[entry]);
+                page.sinceNanos[entry],
+                page.numbers[entry]);
     }
 
     void remove(KeyHash id) {

@@ -21,6 +21,7 @@ import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.replica.ValueCompression;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.RingState;
@@ -308,17 +309,19 @@ final class ClientGate {
             // replace what others have written since.
             return Result.of(new ClientAnswer(List.of(), tokens.seal(key, hash, CausalContext.EMPTY), answer.report()));
         }
-        List<Sibling> values = local.lifetimes().shown(object);
+        List<Sibling> values = local.lifetimes().shown(key, object);
         if (!PlainValues.restore(values, key, compression)) {
             return Result.failed(Failure.of(Failure.Kind.RECORD_CORRUPT).with("cause", PlainValues.UNREADABLE));
         }
-        Bytes context = tokens.seal(key, hash, versions.readContext(object));
+        // No write to a set uses a context, and that of a thousand items may be too long for a token.
+        Bytes context = tokens.seal(
+                key, hash, keyspace.typeOf(key) == BucketType.SET ? CausalContext.EMPTY : versions.readContext(object));
         return Result.of(new ClientAnswer(values, context, answer.report(), answer.partial()));
     }
 
     Result<ClientAnswer> answer(Key key, KeyHash hash, WriteAnswer answer) {
         VersionedObject object = answer.object();
-        List<Sibling> values = object == null ? List.of() : local.lifetimes().shown(object);
+        List<Sibling> values = object == null ? List.of() : local.lifetimes().shown(key, object);
         // The write is done, so this failure must not be one that means that nothing was written.
         return PlainValues.restore(values, key, compression)
                 ? Result.of(new ClientAnswer(

@@ -123,7 +123,8 @@ final class KeyInspector {
                 if (behind && tooLarge) {
                     problem = Optional.of(TOO_LARGE);
                 }
-                VersionedObject plain = object == null ? null : PlainValues.of(object, key, compression);
+                VersionedObject plain =
+                        object == null ? null : PlainValues.of(local.lifetimes().readable(object), key, compression);
                 inspections.add(new Inspection(
                         each,
                         owner,

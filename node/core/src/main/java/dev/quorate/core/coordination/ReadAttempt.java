@@ -14,6 +14,7 @@ import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionedObject;
@@ -340,6 +341,7 @@ final class ReadAttempt {
         merged = all;
         if (all != null
                 && all.siblingCount() > 1
+                && local.keyspace().typeOf(key) != BucketType.SET
                 && local.lifetimes().shown(all).size() > 1) {
             coordinator.conflicting.increment();
         }

@@ -155,7 +155,7 @@ final class RequestLedger {
         entry.overwrite = known.report().overwrite();
         // This also covers what the write superseded: an owner that has not received the write may still hold that.
         CausalContext context = versions.answerContext(known.effective(), known.dot(), nowSeconds);
-        entry.answer = new WriteAnswer(context, null, known.report());
+        entry.answer = new WriteAnswer(context, null, known.report(), 0, known.number());
         return entry;
     }
 
@@ -189,7 +189,7 @@ final class RequestLedger {
             int forgotten = answered.add(
                     entry.id,
                     new AnsweredWrites.AnsweredWrite(
-                            dot, entry.effective, entry.content, answer.report(), entry.sinceNanos));
+                            dot, entry.effective, entry.content, answer.report(), entry.sinceNanos, answer.number()));
             evictions.add(forgotten);
         } else if (dot == null) {
             open.remove(entry.id, entry);

@@ -1,6 +1,5 @@
 package dev.quorate.core.coordination;
 
-import dev.quorate.core.model.Check;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
@@ -14,6 +13,7 @@ import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.DeadlineWheel;
@@ -22,6 +22,7 @@ import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Storage.WriteKind;
 import dev.quorate.core.version.CausalContext;
+import dev.quorate.core.version.CounterRules;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
@@ -57,6 +58,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
     private @Nullable ReplicaTimes times;
     private DeadlineWheel.Handle timer;
     private final Bucket.BlindWrites policy;
+    private final BucketType type;
     private final boolean plain;
     private long asOf;
     // Null unless the owners judge the write.
@@ -67,6 +69,9 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
     private @Nullable Dot ownDot;
     private int expirySeconds;
     private CausalContext alsoSuperseded = CausalContext.EMPTY;
+    // What other owners held before a removal in a set or counter.
+    private MergingWrites.@Nullable Observed observed;
+    private long number;
     private boolean quorumMet;
     private @Nullable CausalContext answerContext;
     private @Nullable VersionedObject answerObject;
@@ -94,7 +99,10 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         this.asOf = ring.version().packed();
         Bucket bucket = local.keyspace().bucketOf(key);
         this.policy = bucket == null ? Bucket.BlindWrites.SIBLING : bucket.blindWrites();
-        this.plain = local.rules().plainWrites().isPlain(command, policy);
+        this.type = bucket == null ? BucketType.SIBLINGS : bucket.type();
+        this.plain = type == BucketType.SIBLINGS
+                ? local.rules().plainWrites().isPlain(command, policy)
+                : type == BucketType.LATEST;
         this.fanOut = new WriteFanOut(
                 coordinator,
                 key,
@@ -125,12 +133,15 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
 
     /** Makes the checks that need no record, then writes. */
     void begin(boolean retryOfUnknown) {
-        Failure early = refuseEarly();
+        boolean mayCountTwice = retryOfUnknown && type == BucketType.COUNTER && !command.isDelete();
+        Failure early = mayCountTwice ? coordinator.merging.unknownRetry() : refuseEarly();
         if (early != null) {
             finish(Result.failed(early));
         } else if (plain) {
             tally = plainTally();
             write(retryOfUnknown);
+        } else if (MergingWrites.readsFirst(type, command)) {
+            observeAndWrite();
         } else if (tally == null) {
             write(retryOfUnknown);
         } else {
@@ -146,12 +157,26 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         }
     }
 
+    private void observeAndWrite() {
+        List<NodeId> readable = local.ownership().owners(key, hash);
+        coordinator.merging.observe(
+                command,
+                hash,
+                command.localQuorum() ? coordinator.datacenter.near(readable) : readable,
+                node.timeUntil(deadlineNanos).dividedBy(2),
+                read -> {
+                    observed = read;
+                    overwrite = read.overwrite();
+                    write(false);
+                });
+    }
+
     /** Null if the owners do not judge this plain write. With W below a majority, its client does not want to wait for one. */
     private @Nullable ContestTally plainTally() {
         int counting = countingOwners().size();
         int majority = local.rules().lifecycle().ownersForAlone(counting);
         boolean judged = command.w() >= majority
-                && local.rules().plainWrites().mayRewrite(command.attempt())
+                && (type == BucketType.LATEST || local.rules().plainWrites().mayRewrite(command.attempt()))
                 && local.rules().allows(ring, Feature.CONDITIONS);
         return judged ? ContestTally.ofPlain(counting, majority).within(fanOut.quorum()) : null;
     }
@@ -170,6 +195,13 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         } else {
             write(false);
         }
+    }
+
+    /** Makes a new write in a bucket of the type latest, with a time above that of the earlier attempt. */
+    void beginAgain(RequestLedger.KnownWrite earlier) {
+        ownDot = earlier.dot();
+        alsoSuperseded = earlier.effective();
+        begin(true);
     }
 
     private void write(boolean retryOfUnknown) {
@@ -192,7 +224,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
             }
             Dot dot = known.dot();
             StoredRecord held = lookup instanceof Lookup.Found found ? found.record() : null;
-            if (dot == null || held == null || !held.object().context().covers(dot) || !fanOut.hasOwnPosition()) {
+            if (dot == null || held == null || !includes(held, dot) || !fanOut.hasOwnPosition()) {
                 // The record was damaged and perhaps replaced by those of others, or was delivered to its owner.
                 // Replicating it would acknowledge a write that is stored nowhere.
                 finish(unknown(
@@ -206,6 +238,12 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         if (!accepted) {
             finish(neverBegan(TOO_MANY_WRITES));
         }
+    }
+
+    private boolean includes(StoredRecord held, Dot dot) {
+        return type == BucketType.COUNTER
+                ? local.rules().versions().counters().stillHolds(held, dot)
+                : held.object().context().covers(dot);
     }
 
     private List<NodeId> countingOwners() {
@@ -246,7 +284,8 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
     }
 
     private @Nullable Failure refusedByStorage() {
-        return coordinator.refusedByStorage(command.isDelete() ? WriteKind.CLIENT_DELETE : WriteKind.CLIENT_PUT);
+        return coordinator.refusedByStorage(
+                MergingWrites.onlyRemoves(command) ? WriteKind.CLIENT_DELETE : WriteKind.CLIENT_PUT);
     }
 
     private void apply(Lookup lookup, boolean retryOfUnknown, boolean bootRenewed) {
@@ -254,7 +293,8 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
             // The deadline passed while the write waited for its turn. No dot was minted, so nothing was written.
             return;
         }
-        if ((plain || overwrite == Overwrite.REWRITTEN) && node.clock().nanos() >= deadlineNanos) {
+        if ((plain || type != BucketType.SIBLINGS || overwrite == Overwrite.REWRITTEN)
+                && node.clock().nanos() >= deadlineNanos) {
             // The timer is late, as after a pause. The client has given up, and may have written the key again.
             expire();
             return;
@@ -300,7 +340,39 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
             renewBoot(retryOfUnknown, bootRenewed);
             return;
         }
-        Dot dot = mint.peek();
+        expirySeconds = local.lifetimes().expiryOf(command);
+        if (type == BucketType.SIBLINGS) {
+            putSibling(held, effective);
+        } else {
+            putMerging(held, effective);
+        }
+    }
+
+    private void putMerging(@Nullable StoredRecord held, CausalContext seen) {
+        if (observed == null && coordinator.merging.dropsExpired(type, held)) {
+            observeAndWrite();
+            return;
+        }
+        VersionedObject read = observed == null ? null : observed.object();
+        if (read != null && local.refusesAsOld(asOf)) {
+            finish(neverBegan("the ring's floor rose while the owners were read"));
+            return;
+        }
+        StoredRecord known = read == null ? held : local.rules().versions().merge(held, key, read);
+        Result<MergingWrites.BuiltWrite> result = coordinator.merging.build(type, command, known, seen, expirySeconds);
+        if (result instanceof Result.Answered<MergingWrites.BuiltWrite> built) {
+            store(
+                    held,
+                    built.answer().record(),
+                    built.answer().dot(),
+                    built.answer().context());
+        } else if (result instanceof Result.Failed<MergingWrites.BuiltWrite> refused) {
+            finish(Result.failed(refused.failure()));
+        }
+    }
+
+    private void putSibling(@Nullable StoredRecord held, CausalContext effective) {
+        Dot dot = coordinator.mint.mint();
         StoredRecord record = local.rules()
                 .versions()
                 .put(
@@ -312,20 +384,22 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
                         command.kind(),
                         command.value(),
                         local.nowSeconds());
-        expirySeconds = local.lifetimes().expiryOf(command);
+
         if (expirySeconds != 0) {
             VersionedObject expiring = record.object()
                     .map(sibling -> sibling.dot().equals(dot) ? sibling.withExpiry(expirySeconds) : sibling);
             record = new StoredRecord(key, expiring, record.own(), record.hints());
         }
-        if (!local.fits(record)) {
-            finish(Result.failed(tooLarge(record.size(), local.largestRecordBytes())));
+        store(held, record, dot, effective);
+    }
+
+    private void store(@Nullable StoredRecord held, StoredRecord built, Dot dot, CausalContext effective) {
+        if (!local.fits(built)) {
+            finish(Result.failed(tooLarge(built.size(), local.largestRecordBytes())));
             return;
         }
-        Dot minted = mint.mint();
-        Check.state(minted.equals(dot), "another write took the dot of this one");
         ownDot = dot;
-        record = fanOut.plan(record);
+        StoredRecord record = fanOut.plan(built);
         if (entry != null) {
             entry.minted(dot, effective, overwrite);
         }
@@ -359,6 +433,10 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
     /** What the write supersedes; null if the bucket requires a context and there is none. */
     private @Nullable CausalContext effectiveContext(@Nullable StoredRecord held, boolean retryOfUnknown) {
         CausalContext seen = command.seen();
+        if (type != BucketType.SIBLINGS) {
+            // No context removes anything here. That of the type latest carries a time.
+            return seen == null ? CausalContext.EMPTY : seen;
+        }
         if (seen != null && !plain && local.rules().tellsWhatWasSeen(seen)) {
             return seen;
         }
@@ -389,7 +467,7 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
             return Failure.of(Failure.Kind.CONTEXT_INVALID)
                     .with("cause", "it covers writes of " + node.self() + " that do not exist");
         }
-        if (held == null) {
+        if (held == null || type != BucketType.SIBLINGS) {
             return null;
         }
         Failure violation = command.isConditional() && local.rules().lifecycle().checksAtMint()
@@ -452,6 +530,9 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
     private void replicate(
             StoredRecord record, Dot dot, CausalContext effective, CompletionStage<Storage.Durable> durable) {
         VersionedObject object = record.object();
+        if (type == BucketType.COUNTER) {
+            number = CounterRules.stateOf(record, local.nowSeconds()).value();
+        }
         if (command.returnSiblings() && coordinator.sizes.fits(object, key)) {
             answerContext = local.rules().versions().readContext(object);
             answerObject = object;
@@ -520,8 +601,8 @@ final class WriteAttempt implements WriteFanOut.QuorumListener {
         Report report = plain
                 ? fanOut.report(command.w(), Contest.UNKNOWN, contest == Contest.ALONE ? Overwrite.AT_ONCE : overwrite)
                 : fanOut.report(command.w(), contest, overwrite);
-        WriteAnswer answer =
-                new WriteAnswer(context, answerObject, times == null ? report : report.withTimes(timesIfSlow()));
+        WriteAnswer answer = new WriteAnswer(
+                context, answerObject, times == null ? report : report.withTimes(timesIfSlow()), 0, number);
         if (plain && tally != null && contest != Contest.ALONE) {
             end();
             coordinator.rewrites.complete(

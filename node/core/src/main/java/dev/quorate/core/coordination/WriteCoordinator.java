@@ -10,6 +10,7 @@ import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.operation.WriteCommand.WriteAnswer;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicaSide;
+import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Watched;
@@ -38,6 +39,7 @@ final class WriteCoordinator {
     final QuorumSizes quorums;
     final FallbackTimer fallbackTimer;
     final Rewrites rewrites;
+    final MergingWrites merging;
     final WriteCondition conditions;
     final Metrics.Counter siblingsRefused;
 
@@ -74,6 +76,7 @@ final class WriteCoordinator {
         this.retriesRefused = metrics.counter("retries_refused_total", "Retries refused: too many");
         this.siblingsRefused = metrics.counter("siblings_refused_total", "Writes refused: too many siblings");
         this.rewrites = new Rewrites(this, local, reads);
+        this.merging = new MergingWrites(local, mint, reads);
     }
 
     /** {@code done} is called exactly once, at the latest when {@code timeout} has passed. */
@@ -117,7 +120,13 @@ final class WriteCoordinator {
         } else {
             retriesDriven.increment();
             ledger.reopen(known);
-            new WriteAttempt(this, command, hash, timeout, known, closing(known, done)).replicateAgain(known);
+            if (local.keyspace().typeOf(command.key()) == BucketType.LATEST) {
+                // The first attempt may have lost to an earlier write from a fast clock (rules.md T2).
+                RequestLedger.KnownWrite entry = ledger.open(command, hash);
+                new WriteAttempt(this, command, hash, timeout, entry, closing(entry, done)).beginAgain(known);
+            } else {
+                new WriteAttempt(this, command, hash, timeout, known, closing(known, done)).replicateAgain(known);
+            }
         }
     }
 

@@ -276,7 +276,8 @@ final class HintPass {
             return;
         }
         VersionedObject sent = record.object();
-        if (ownerIsFull && !sent.isDeleted()) {
+        boolean deletion = local.lifetimes().isDeletion(record.key(), sent);
+        if (ownerIsFull && !deletion) {
             ended();
             return;
         }
@@ -294,7 +295,7 @@ final class HintPass {
                 counters.failed().increment();
                 if (reply.refusal() == PeerReply.Refusal.RECORD_TOO_LARGE) {
                     unmergeable.add(hash, record.size());
-                } else if (reply.refusal() == PeerReply.Refusal.STORAGE_FULL && !sent.isDeleted()) {
+                } else if (reply.refusal() == PeerReply.Refusal.STORAGE_FULL && !deletion) {
                     // The owner still accepts deletions, which free space.
                     ownerIsFull = true;
                 } else if (!concernsThisKeyOnly(reply)) {

@@ -4,6 +4,7 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.peer.Compared.KeyDigest;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.storage.DueTable;
+import dev.quorate.core.version.Tally;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -20,6 +21,8 @@ final class Candidates {
 
     /** Keys that one shard of any node has together. */
     static final class KeyBatch {
+        // By position, for the few keys that are counters to fold.
+        private final SortedMap<Integer, Tally.Cut> cuts = new TreeMap<>();
         private long[] words = new long[WORDS * 4];
         private int size;
         private int oldestSeconds = DueTable.NEVER;
@@ -36,8 +39,8 @@ final class Candidates {
         /** Those at the given positions. */
         List<KeyDigest> keys(BitSet positions) {
             return positions.stream()
-                    .mapToObj(i ->
-                            new KeyDigest(new KeyHash(words[WORDS * i], words[WORDS * i + 1]), words[WORDS * i + 2]))
+                    .mapToObj(i -> new KeyDigest(
+                            new KeyHash(words[WORDS * i], words[WORDS * i + 1]), words[WORDS * i + 2], cuts.get(i)))
                     .toList();
         }
 
@@ -52,7 +55,7 @@ final class Candidates {
     private final SortedMap<Integer, KeyBatch> open = new TreeMap<>();
     private int size;
 
-    void add(DueTable.Reminder reminder, long digest) {
+    void add(DueTable.Reminder reminder, KeyDigest key) {
         KeyHash hash = reminder.hash();
         int part = hash.slot(ShardRange.MAX_BITS);
         KeyBatch batch = open.get(part);
@@ -61,13 +64,16 @@ final class Candidates {
             open.put(part, batch);
             batches.add(batch);
         }
+        if (key.cut() != null) {
+            batch.cuts.put(batch.size, key.cut());
+        }
         int at = WORDS * batch.size++;
         if (at == batch.words.length) {
             batch.words = Arrays.copyOf(batch.words, 2 * at);
         }
         batch.words[at] = hash.high();
         batch.words[at + 1] = hash.low();
-        batch.words[at + 2] = digest;
+        batch.words[at + 2] = key.digest();
         batch.oldestSeconds = Math.min(batch.oldestSeconds, reminder.seconds());
         size++;
     }

@@ -58,6 +58,7 @@ public final class Collector {
     private final LifecycleConfig config;
     private final int ownCluster;
     private final Links links;
+    private final Folding folding;
     private final Vouching vouching;
     private final MemberPoll members;
     private final BackgroundThrottle throttle;
@@ -76,7 +77,8 @@ public final class Collector {
         this.config = local.lifetimes().config();
         this.ownCluster = ownCluster;
         this.links = links;
-        this.vouching = new Vouching(local);
+        this.folding = new Folding(local, ownCluster);
+        this.vouching = new Vouching(local, folding);
         this.members = new MemberPoll(local, own);
         this.throttle = throttle;
         limit(BackgroundActivity.SWEEP, MINIMUM_SHARE);
@@ -130,7 +132,7 @@ public final class Collector {
                         .stream()
                         .allMatch(links::isOpen);
         limitCollection();
-        DueWalk walk = new DueWalk(local, vouching, throttle, gathers, gathers ? null : walked);
+        DueWalk walk = new DueWalk(local, vouching, folding, throttle, gathers, gathers ? null : walked);
         walk.run(() -> {
             walked = walk.position();
             behind = walk.isFull();

@@ -1,6 +1,8 @@
 package dev.quorate.core.lifecycle;
 
 import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.peer.Compared.KeyDigest;
+import dev.quorate.core.peer.MoveReport;
 import dev.quorate.core.replica.Lifetimes;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One walk through the reminders that are due. It drops or moves those that no longer hold, forgets what this node may forget alone, and gathers the
- * ended keys for which it leads. Confined to the event loop.
+ * ended keys and the counters to fold for which it leads. Confined to the event loop.
  */
 final class DueWalk {
     /** Of a node: with runs of up to ten minutes, enough for 2500 deletes a second. */
@@ -30,12 +32,14 @@ final class DueWalk {
     private final NodeContext node;
     private final Lifetimes lifetimes;
     private final Vouching vouching;
+    private final Folding folding;
     private final BackgroundThrottle throttle;
     private final boolean gathers;
     private final int ripeSeconds;
     private final Candidates candidates = new Candidates();
     private DueTable.@Nullable Reminder position;
     private int keysOfOthers;
+    private boolean askedForFloor;
     private int oldestLeftSeconds = DueTable.NEVER;
 
     /**
@@ -45,6 +49,7 @@ final class DueWalk {
     DueWalk(
             LocalReplica local,
             Vouching vouching,
+            Folding folding,
             BackgroundThrottle throttle,
             boolean gathers,
             DueTable.@Nullable Reminder after) {
@@ -52,6 +57,7 @@ final class DueWalk {
         this.node = local.node();
         this.lifetimes = local.lifetimes();
         this.vouching = vouching;
+        this.folding = folding;
         this.throttle = throttle;
         this.gathers = gathers;
         this.position = after;
@@ -116,10 +122,26 @@ final class DueWalk {
             if (vouching.erase(reminder.hash(), record)) {
                 replace(reminder, null);
             }
-        } else if (record == null || record.object().endSeconds() >= ripeSeconds || isForgottenLater(record)) {
+        } else if (record != null && lifetimes.endSeconds(record.object()) < ripeSeconds && !isForgottenLater(record)) {
+            if (takes(reminder)) {
+                candidates.add(
+                        reminder,
+                        new KeyDigest(reminder.hash(), local.tree().digest(reminder.hash(), record.object())));
+            }
+        } else if (record == null || !folding.isNeeded(record)) {
             replace(reminder, record);
-        } else {
-            gather(reminder, record);
+        } else if (takes(reminder)) {
+            gatherForFolding(reminder, record);
+        }
+    }
+
+    private void gatherForFolding(DueTable.Reminder reminder, StoredRecord record) {
+        KeyDigest proposal = folding.propose(reminder.hash(), record);
+        if (proposal != null) {
+            candidates.add(reminder, proposal);
+        } else if (!askedForFloor) {
+            askedForFloor = true;
+            local.whole().report(new MoveReport.FloorWanted(node.asOf()), outcome -> {});
         }
     }
 
@@ -140,7 +162,8 @@ final class DueWalk {
         }
     }
 
-    private void gather(DueTable.Reminder reminder, StoredRecord record) {
+    /** Whether this walk gathers the key. If it should but cannot, it notes how long the key has waited. */
+    private boolean takes(DueTable.Reminder reminder) {
         boolean own = node.table()
                 .owners(local.ownership().slot(reminder.hash()))
                 .get(0)
@@ -148,12 +171,12 @@ final class DueWalk {
         if (!own
                 && reminder.seconds()
                         >= ripeSeconds - lifetimes.config().takeOver().toSeconds()) {
-            return;
+            return false;
         }
         if (gathers && (own || keysOfOthers++ < local.range().share(MAX_KEYS_OF_OTHERS))) {
-            candidates.add(reminder, local.tree().digest(reminder.hash(), record.object()));
-        } else {
-            oldestLeftSeconds = Math.min(oldestLeftSeconds, reminder.seconds());
+            return true;
         }
+        oldestLeftSeconds = Math.min(oldestLeftSeconds, reminder.seconds());
+        return false;
     }
 }

@@ -13,6 +13,7 @@ import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.version.StoredRecord;
+import dev.quorate.core.version.Tally;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
@@ -22,9 +23,11 @@ final class Vouching {
     private final LocalReplica local;
     private final NodeContext node;
     private final LifecycleRules rules;
+    private final Folding folding;
     private final Metrics.Counter collected;
 
-    Vouching(LocalReplica local) {
+    Vouching(LocalReplica local, Folding folding) {
+        this.folding = folding;
         this.local = local;
         this.node = local.node();
         this.rules = local.rules().lifecycle();
@@ -51,8 +54,10 @@ final class Vouching {
                 (index, lookup) -> {
                     if (!(lookup instanceof Lookup.Absent)) {
                         boolean same = lookup instanceof Lookup.Found found
-                                && is(found.record(), request.keys().get(index))
-                                && local.lifetimes().hasEnded(found.record().object());
+                                && agrees(
+                                        found.record(),
+                                        request.keys().get(index),
+                                        !request.since().isEmpty());
                         (same ? holding : objecting).set(index);
                     }
                 },
@@ -69,6 +74,13 @@ final class Vouching {
                 });
     }
 
+    private boolean agrees(StoredRecord held, KeyDigest key, boolean secondQuestion) {
+        Tally.Cut cut = key.cut();
+        return cut != null
+                ? folding.vouch(key, cut, held, secondQuestion)
+                : is(held, key) && local.lifetimes().hasEnded(held.object());
+    }
+
     /** A record that stays here returns to the others by anti-entropy, and the next run removes it everywhere. */
     void collect(PeerRequest.Collect request, Consumer<PeerReply> answer) {
         List<KeyHash> hashes = hashes(request.keys());
@@ -76,13 +88,20 @@ final class Vouching {
                 local,
                 hashes,
                 (index, lookup) -> {
-                    if (lookup instanceof Lookup.Found found
-                            && is(found.record(), request.keys().get(index))
-                            && erase(hashes.get(index), found.record())) {
-                        collected.increment();
+                    if (lookup instanceof Lookup.Found found) {
+                        collect(request.keys().get(index), found.record());
                     }
                 },
                 () -> answer.accept(PeerReply.Pong.INSTANCE));
+    }
+
+    private void collect(KeyDigest key, StoredRecord held) {
+        Tally.Cut cut = key.cut();
+        if (cut != null) {
+            folding.fold(key, cut, held);
+        } else if (is(held, key) && erase(key.hash(), held)) {
+            collected.increment();
+        }
     }
 
     /** Removes a record with its hints, also on a full disk. Returns false if storage takes nothing now. */

@@ -12,6 +12,7 @@ import java.time.Duration;
  * @param floorDelay how long all members have had a ring before it becomes the floor; far longer than any request lives
  * @param floorInterval the floor rises this often even if nothing is deleted, so that old copies of disks are noticed
  * @param grace after a bucket's longest life, before nodes forget alone; twice the difference between clocks that is tolerated (rules.md E6)
+ * @param unfoldedShares a cluster folds a counter that has more of its shares than this (rules.md N4)
  */
 public record LifecycleConfig(
         Duration ripening,
@@ -19,7 +20,8 @@ public record LifecycleConfig(
         Duration interval,
         Duration floorDelay,
         Duration floorInterval,
-        Duration grace) {
+        Duration grace,
+        int unfoldedShares) {
     public static final LifecycleConfig DEFAULTS = new LifecycleConfig(
             Duration.ofMinutes(10),
             Duration.ofMinutes(30),
@@ -34,6 +36,21 @@ public record LifecycleConfig(
                 "a record must be forgettable when it is looked at: grace %s exceeds %s",
                 grace,
                 ripening);
+    }
+
+    /** With the usual number of shares. */
+    public LifecycleConfig(
+            Duration ripening,
+            Duration takeOver,
+            Duration interval,
+            Duration floorDelay,
+            Duration floorInterval,
+            Duration grace) {
+        this(ripening, takeOver, interval, floorDelay, floorInterval, grace, 16);
+    }
+
+    public LifecycleConfig withUnfoldedShares(int most) {
+        return new LifecycleConfig(ripening, takeOver, interval, floorDelay, floorInterval, grace, most);
     }
 
     /** Between two looks at the floor, by those who wait for it and by the voter that raises it. */

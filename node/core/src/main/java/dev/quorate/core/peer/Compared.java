@@ -2,7 +2,9 @@ package dev.quorate.core.peer;
 
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.version.Tally;
 import dev.quorate.core.version.VersionedObject;
+import org.jspecify.annotations.Nullable;
 
 /** What replicas show each other in an exchange, from the coarsest to the finest. */
 public final class Compared {
@@ -13,8 +15,16 @@ public final class Compared {
     /** What a node holds under one leaf of the hash tree. */
     public record LeafHash(int leaf, long xor, int count) {}
 
-    /** The hash of a key and a digest of its record. */
-    public record KeyDigest(KeyHash hash, long digest) {}
+    /**
+     * The hash of a key and a digest of its record.
+     *
+     * @param cut null unless a collection folds a counter; the digest then covers only the part below the cut
+     */
+    public record KeyDigest(KeyHash hash, long digest, Tally.@Nullable Cut cut) {
+        public KeyDigest(KeyHash hash, long digest) {
+            this(hash, digest, null);
+        }
+    }
 
     /** A record as replicas exchange it. */
     public record KeyedObject(Key key, VersionedObject object) {}

@@ -116,4 +116,10 @@ public final class Keyspace {
         }
         return smallest;
     }
+
+    /** The keys of an unknown or dropped bucket count as ordinary ones. */
+    public BucketType typeOf(Key key) {
+        Bucket bucket = bucketOf(key);
+        return bucket == null ? BucketType.SIBLINGS : bucket.type();
+    }
 }

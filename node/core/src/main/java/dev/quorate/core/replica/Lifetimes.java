@@ -1,15 +1,21 @@
 package dev.quorate.core.replica;
 
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Decimal;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.storage.DueTable;
+import dev.quorate.core.version.CounterState;
+import dev.quorate.core.version.SetRules;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
+import dev.quorate.core.version.VersionRules;
 import dev.quorate.core.version.VersionedObject;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -24,12 +30,21 @@ public final class Lifetimes {
     private final Keyspace keyspace;
     private final LifecycleConfig config;
     private final LifecycleRules rules;
+    private final VersionRules versions;
+    // No share has this number.
+    private int foldingCluster = -1;
 
-    Lifetimes(NodeContext node, Keyspace keyspace, LifecycleConfig config, LifecycleRules rules) {
+    Lifetimes(NodeContext node, Keyspace keyspace, LifecycleConfig config, SafetyRules rules) {
         this.node = node;
         this.keyspace = keyspace;
         this.config = config;
-        this.rules = rules;
+        this.rules = rules.lifecycle();
+        this.versions = rules.versions();
+    }
+
+    /** From now on, counters with many shares of that cluster are due. Call it before the first write. */
+    public void foldSharesOf(int ownCluster) {
+        foldingCluster = ownCluster;
     }
 
     public LifecycleConfig config() {
@@ -43,6 +58,11 @@ public final class Lifetimes {
 
     private static int secondsOf(long unixMillis) {
         return (int) Math.max(0, Math.min(unixMillis / 1000 - Sibling.EPOCH_SECONDS, Sibling.NO_EXPIRY - 1));
+    }
+
+    /** The hybrid time of a sibling, in seconds since 2020. */
+    public static int writtenSeconds(Sibling sibling) {
+        return secondsOf(HybridClock.millisOf(sibling.hybridTime()));
     }
 
     /** Rounded up, so that no value expires early. */
@@ -72,9 +92,59 @@ public final class Lifetimes {
         return values;
     }
 
-    /** Whether each sibling is a tombstone or has expired. */
+    /** The same as clients get them: a counter as a decimal number, and each item of a set once. */
+    public List<Sibling> shown(Key key, VersionedObject object) {
+        List<Sibling> values = shown(readable(object));
+        return values.size() > 1 && keyspace.typeOf(key) == BucketType.SET ? SetRules.distinct(values) : values;
+    }
+
+    /** A counter as a decimal value with the second of its last write, or as a tombstone; any other object itself. Never store it. */
+    public VersionedObject readable(VersionedObject object) {
+        CounterState counter = object.counter();
+        if (counter == null) {
+            return object;
+        }
+        Sibling stored = object.siblings().get(0);
+        long time = HybridClock.ofMillis(1000 * (Sibling.EPOCH_SECONDS + object.secondsOf(stored)));
+        Sibling readable = object.isDeleted()
+                ? new Sibling(stored.dot(), time, Sibling.Content.TOMBSTONE, Bytes.EMPTY)
+                : new Sibling(
+                        stored.dot(),
+                        time,
+                        Sibling.Content.VALUE,
+                        Decimal.text(counter.at(nowSeconds()).value()),
+                        stored.expirySeconds());
+        return VersionedObject.of(object.context(), List.of(readable));
+    }
+
+    /** A merged record without the expired shares of a counter; {@code held} itself if the merge then changes nothing (rules.md N5). */
+    public StoredRecord toStore(@Nullable StoredRecord held, StoredRecord merged) {
+        if (merged.object().counter() == null) {
+            return merged;
+        }
+        StoredRecord living = versions.counters().withoutExpired(merged, nowSeconds());
+        return held != null && living.object().equals(held.object()) ? held : living;
+    }
+
+    /** Whether a full disk takes the object as a delete. A set has a tombstone from a removal until its next add. */
+    public boolean isDeletion(Key key, VersionedObject object) {
+        return object.isDeleted()
+                || object.siblingCount() > 1
+                        && keyspace.typeOf(key) == BucketType.SET
+                        && object.values().size() < object.siblingCount();
+    }
+
+    /** When the last value expires; in a bucket of the type latest, not before the time of the write. */
+    public int endSeconds(VersionedObject object) {
+        Sibling latest = object.latest();
+        return latest == null
+                ? object.endSeconds()
+                : versions.latest().endSeconds(object.endSeconds(), writtenSeconds(latest));
+    }
+
+    /** Whether {@link #endSeconds} has passed. */
     public boolean hasEnded(VersionedObject object) {
-        return object.endSeconds() <= nowSeconds();
+        return endSeconds(object) <= nowSeconds();
     }
 
     /** Whether it has a value that will expire. */
@@ -92,7 +162,7 @@ public final class Lifetimes {
             }
             // Each of the two may be later than the write, and the lower one keeps the expiry within what a later
             // context says.
-            int written = Math.min(secondsOf(HybridClock.millisOf(sibling.hybridTime())), object.secondsOf(sibling));
+            int written = Math.min(writtenSeconds(sibling), object.secondsOf(sibling));
             int expiry = bucket.longestLifeSeconds() == 0
                     ? wanted
                     : (int) Math.min(wanted, rules.latestExpiry(bucket, written));
@@ -128,9 +198,17 @@ public final class Lifetimes {
         return isForgettable(key, object) && !rules.exchangesForgettable();
     }
 
-    /** When the record ends; in a bucket with a longest life, when its past does too. Not before now: a tombstone ends when it is stored. */
+    /** The epoch below which this cluster should fold its shares of a counter; 0 if the record needs no folding. */
+    public long wantedCut(StoredRecord record) {
+        return versions.counters().wantedCut(record.object(), foldingCluster, config.unfoldedShares());
+    }
+
+    /** When the record ends; in a bucket with a longest life, when its past does too. Not before now: a tombstone ends when it is stored. A counter that needs folding is due at once. */
     public int dueSeconds(StoredRecord record) {
-        int end = record.object().endSeconds();
+        if (wantedCut(record) != 0) {
+            return nowSeconds();
+        }
+        int end = endSeconds(record.object());
         if (end == Sibling.NO_EXPIRY || !node.ring().state().allows(Feature.COLLECTING)) {
             return DueTable.NEVER;
         }

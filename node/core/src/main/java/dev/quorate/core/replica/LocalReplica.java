@@ -75,7 +75,7 @@ public final class LocalReplica {
         this.rules = rules;
         RecordCodec codec = rules.recordCodec();
         this.hybridClock = new HybridClock(node.clock(), node.metrics());
-        this.lifetimes = new Lifetimes(node, keyspace, lifecycle, rules.lifecycle());
+        this.lifetimes = new Lifetimes(node, keyspace, lifecycle, rules);
         this.refusedOld = node.metrics().counter("objects_refused_old_total", "Objects refused: read below the floor");
         this.tree = new MerkleTree(node.storage(), rules.objectDigest(keyspace.hashSeed()));
         this.rebuild = new LeafRebuild(node.storage(), tree, codec, node.loop(), node.metrics());

@@ -105,8 +105,8 @@ public final class ReplicaSide {
     }
 
     /** A full disk accepts deletes longest, also from background repairs, since they free space. */
-    private static WriteKind kindOf(PeerRequest.Replicate request) {
-        boolean deletion = request.object().isDeleted();
+    private WriteKind kindOf(PeerRequest.Replicate request) {
+        boolean deletion = local.lifetimes().isDeletion(request.key(), request.object());
         if (request.cause() == PeerRequest.Cause.CLIENT) {
             return deletion ? WriteKind.REPLICA_MERGE : WriteKind.REPLICA_PUT;
         }
@@ -171,7 +171,8 @@ public final class ReplicaSide {
                 return;
             }
             StoredRecord held = lookup instanceof Lookup.Found found ? found.record() : null;
-            StoredRecord merged = local.rules().versions().merge(held, key, incoming);
+            StoredRecord merged =
+                    local.lifetimes().toStore(held, local.rules().versions().merge(held, key, incoming));
             local.marks().merged(request, hash, held);
             if (fallbackFor != null) {
                 if (!keeper.takes(merged, fallbackFor)) {

@@ -159,6 +159,6 @@ public final class ScanPages {
     }
 
     private static Sibling withoutValue(Sibling sibling) {
-        return sibling.withValue(sibling.kind(), Bytes.EMPTY);
+        return sibling.kind().isState() ? sibling : sibling.withValue(sibling.kind(), Bytes.EMPTY);
     }
 }

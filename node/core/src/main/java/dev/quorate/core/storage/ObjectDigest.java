@@ -29,6 +29,11 @@ public class ObjectDigest {
 
     public long of(KeyHash key, VersionedObject object) {
         List<Sibling> siblings = inOrder(object);
+        if (object.counter() != null) {
+            // Its dot never changes, so 32 bits of checksum alone would decide repair and collection.
+            return hash.hash(key.toBytes().concat(siblings.get(0).value()).unsafeArray())
+                    .high();
+        }
         int length = KeyHash.LENGTH;
         for (int i = 0; i < siblings.size(); i++) {
             length += SIBLING_LENGTH + (siblings.get(i).expires() ? Integer.BYTES : 0);

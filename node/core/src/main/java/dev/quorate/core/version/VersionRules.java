@@ -7,6 +7,8 @@ import dev.quorate.core.version.CausalContext.Relation;
 import dev.quorate.core.version.StoredRecord.OwnInterval;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,20 +22,57 @@ public class VersionRules {
     public static final int CONTEXT_ENTRIES_KEPT = 192;
 
     private final DotConflicts conflicts;
+    private final LatestRules latest;
+    private final CounterRules counters;
+    private final SetRules sets;
 
     public VersionRules(DotConflicts conflicts) {
+        this(conflicts, new LatestRules(), new CounterRules(), new SetRules());
+    }
+
+    public VersionRules(DotConflicts conflicts, LatestRules latest, CounterRules counters, SetRules sets) {
         this.conflicts = conflicts;
+        this.latest = latest;
+        this.counters = counters;
+        this.sets = sets;
+    }
+
+    public LatestRules latest() {
+        return latest;
+    }
+
+    public CounterRules counters() {
+        return counters;
     }
 
     /**
      * The union of both: a sibling stays unless the other side has seen it and no longer has it. Commutative,
      * associative and idempotent. Returns {@code a}, or else {@code b}, itself if that one contains everything already.
+     * Counters merge their contents, and of the type latest only one sibling stays.
      */
     public VersionedObject merge(VersionedObject a, VersionedObject b) {
         if (a == b || a.knownEqual(b)) {
             return a;
         }
+        if (a.counter() != null && b.counter() != null) {
+            return counters.merge(a, b);
+        }
         CausalContext context = a.context().union(b.context());
+        if (areRivals(a, b)) {
+            VersionedObject winner = latest.beats(a.siblingArray()[0], b.siblingArray()[0]) ? a : b;
+            return winner.context().includes(context) ? winner : new VersionedObject(context, winner.siblingArray());
+        }
+        return mergeSiblings(a, b, context);
+    }
+
+    /** Whether they are two writes of which only the later one stays. */
+    private static boolean areRivals(VersionedObject a, VersionedObject b) {
+        Sibling left = a.latest();
+        Sibling right = b.latest();
+        return left != null && right != null && !left.dot().equals(right.dot());
+    }
+
+    private VersionedObject mergeSiblings(VersionedObject a, VersionedObject b, CausalContext context) {
         Sibling[] left = a.siblingArray();
         Sibling[] right = b.siblingArray();
         Sibling[] kept = new Sibling[left.length + right.length];
@@ -124,9 +163,33 @@ public class VersionRules {
             siblings = with(written, local.object().siblingArray(), seen);
             context = local.object().context().union(seen);
         }
+        return recordOf(local, key, context, siblings, dot, nowSeconds);
+    }
+
+    /**
+     * The record to store for a client's write in a bucket of the type latest.
+     *
+     * @param written with the time from {@link LatestRules#timeOfWrite}
+     * @param writtenSeconds that time since 2020, so that a longest life outlasts every write that this one beats
+     */
+    public StoredRecord putLatest(@Nullable StoredRecord local, Key key, Sibling written, int writtenSeconds) {
+        CausalContext context =
+                local == null ? CausalContext.EMPTY : local.object().context();
+        return recordOf(local, key, context, new Sibling[] {written}, written.dot(), writtenSeconds);
+    }
+
+    /** The record to store for a client's write to a set; see {@link SetRules#write}. */
+    public StoredRecord updateSet(
+            @Nullable StoredRecord local, Key key, List<Sibling> written, Predicate<Bytes> superseded, int nowSeconds) {
+        return sets.write(
+                local, key, written, superseded, ownFrom(local, written.get(0).dot()), nowSeconds);
+    }
+
+    private StoredRecord recordOf(
+            @Nullable StoredRecord local, Key key, CausalContext past, Sibling[] siblings, Dot dot, int nowSeconds) {
         long from = ownFrom(local, dot);
         Check.state(from <= dot.sequence(), "dot %s is older than the record's own interval from %s", dot, from);
-        context = context.withInterval(dot.actor(), from, dot.sequence(), nowSeconds);
+        CausalContext context = past.withInterval(dot.actor(), from, dot.sequence(), nowSeconds);
         VersionedObject object = new VersionedObject(context, siblings);
         if (context.entryCount() > CONTEXT_ENTRIES_KEPT) {
             object = new VersionedObject(prune(context, object.dots()), siblings);
@@ -152,7 +215,9 @@ public class VersionRules {
      */
     public CausalContext readContext(VersionedObject object) {
         CausalContext context = object.context();
-        return context.entryCount() > CONTEXT_ENTRIES_KEPT ? prune(context, object.dots()) : context;
+        CausalContext kept = context.entryCount() > CONTEXT_ENTRIES_KEPT ? prune(context, object.dots()) : context;
+        Sibling only = object.latest();
+        return only == null ? kept : LatestRules.withTime(kept, only);
     }
 
     /**
@@ -235,6 +300,10 @@ public class VersionRules {
      * counts only where it decides about a sibling.
      */
     public Relation relation(VersionedObject a, VersionedObject b) {
+        if (a.counter() != null || areRivals(a, b)) {
+            VersionedObject merged = merge(a, b);
+            return relation(!sameDots(b, merged), !sameDots(a, merged));
+        }
         Sibling[] left = a.siblingArray();
         Sibling[] right = b.siblingArray();
         boolean leftKnowsMore = false;
@@ -260,6 +329,10 @@ public class VersionRules {
                 j++;
             }
         }
+        return relation(leftKnowsMore, rightKnowsMore);
+    }
+
+    private static Relation relation(boolean leftKnowsMore, boolean rightKnowsMore) {
         if (leftKnowsMore) {
             return rightKnowsMore ? Relation.CONCURRENT : Relation.AFTER;
         }
@@ -281,7 +354,7 @@ public class VersionRules {
                 return false;
             }
         }
-        return true;
+        return Objects.equals(a.counter(), b.counter());
     }
 
     /** The siblings that {@code seen} does not cover, with the written one inserted in order. */

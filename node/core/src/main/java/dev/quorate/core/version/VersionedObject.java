@@ -37,6 +37,7 @@ public final class VersionedObject {
     private final int sourceStart;
     private final int sourceLength;
     private @Nullable Bytes encoded;
+    private @Nullable CounterState counter;
 
     /** Takes the array, which must ascend by dot. The encoding checks that the context covers each dot. */
     VersionedObject(CausalContext context, Sibling[] siblings) {
@@ -67,6 +68,28 @@ public final class VersionedObject {
         return new VersionedObject(context, sorted);
     }
 
+    /** Keeps the state from which the sibling was encoded. */
+    static VersionedObject ofCounter(CausalContext context, Sibling sibling, CounterState state) {
+        VersionedObject object = new VersionedObject(context, new Sibling[] {sibling});
+        object.counter = state;
+        return object;
+    }
+
+    /** Null unless this is a counter. It is decoded once. */
+    public @Nullable CounterState counter() {
+        CounterState known = counter;
+        if (known == null && siblings.length == 1 && siblings[0].kind() == Sibling.Content.COUNTER) {
+            known = CounterState.decode(siblings[0].value());
+            counter = known;
+        }
+        return known;
+    }
+
+    /** The only sibling of a key in a bucket of the type latest; null for the other types. */
+    public @Nullable Sibling latest() {
+        return siblings.length == 1 && siblings[0].latestWins() ? siblings[0] : null;
+    }
+
     public CausalContext context() {
         return context;
     }
@@ -88,12 +111,12 @@ public final class VersionedObject {
     }
 
     /**
-     * Whether all siblings are tombstones. Reads do not find the key, but its context still matters to the next write.
+     * Whether all siblings are tombstones, or this is a deleted counter. Reads do not find the key, but its context still matters to the next write.
      */
     public boolean isDeleted() {
         for (Sibling sibling : siblings) {
             if (sibling.isValue()) {
-                return false;
+                return sibling.kind() == Sibling.Content.COUNTER && sibling.expirySeconds() == CounterState.ENDED;
             }
         }
         return true;
@@ -167,7 +190,12 @@ public final class VersionedObject {
         CausalContext context = CausalContext.read(reader);
         Sibling[] siblings = readSiblings(reader, context);
         reader.end();
-        return new VersionedObject(context, siblings, array, start, reader.position() - start);
+        VersionedObject object = new VersionedObject(context, siblings, array, start, reader.position() - start);
+        CounterState state = object.counter();
+        if (state != null && state.endSeconds() != siblings[0].expirySeconds()) {
+            throw reader.malformed("a counter whose expiry is not that of its shares");
+        }
+        return object;
     }
 
     int encodedLength() {

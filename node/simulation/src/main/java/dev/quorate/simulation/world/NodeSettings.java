@@ -147,6 +147,11 @@ public final class NodeSettings {
         return genesis;
     }
 
+    /** A counter with more shares of this cluster is folded. */
+    public int unfoldedShares() {
+        return lifecycle.unfoldedShares();
+    }
+
     AntiEntropyConfig antiEntropy() {
         return antiEntropy;
     }
@@ -199,7 +204,7 @@ public final class NodeSettings {
                 Duration.ofMillis(random.betweenByMagnitude(1_000, 100_000)));
     }
 
-    /** Collection takes seconds instead of minutes. */
+    /** Collection takes seconds instead of minutes, and folds counters with few shares. */
     private LifecycleConfig quickCollection() {
         SimRandom random = setup.random("collection", 0);
         return new LifecycleConfig(
@@ -208,7 +213,8 @@ public final class NodeSettings {
                 Duration.ofMillis(random.between(100, 500)),
                 Duration.ofMillis(random.between(300, 1000)),
                 spec.tuning().floorInterval(),
-                Duration.ofSeconds(2));
+                Duration.ofSeconds(2),
+                random.nextInt(4));
     }
 
     /** Sometimes so slow that clients write during the whole transfer. Old data stays only for a moment. */

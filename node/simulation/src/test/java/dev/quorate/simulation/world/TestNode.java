@@ -6,6 +6,7 @@ import dev.quorate.core.membership.MemberView.Verdict;
 import dev.quorate.core.membership.MembershipListener;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.runtime.Clock;
 import dev.quorate.core.runtime.RandomSource;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,9 @@ public abstract class TestNode {
     public final TestStorage storage;
     /** The decisions of the present process's failure detector. */
     public final List<String> said = new ArrayList<>();
+
+    /** By how much its wall clock is ahead of the testbed's. */
+    public Duration clockAhead = Duration.ZERO;
 
     private final Testbed<?> testbed;
     private final SimRandom random;
@@ -64,7 +68,7 @@ public abstract class TestNode {
         testbed.nodes().forEach(other -> testbed.network.close(number, other.id.number()));
         reconnect();
         receiver = run(new NodeEnvironment(
-                testbed.clock,
+                clock,
                 loop,
                 random(),
                 storage,
@@ -157,6 +161,18 @@ public abstract class TestNode {
         @Override
         public void sent(PeerRequest request) {
             TestNode.this.sent(request);
+        }
+    };
+
+    private final Clock clock = new Clock() {
+        @Override
+        public long nanos() {
+            return testbed.clock.nanos();
+        }
+
+        @Override
+        public long wallMillis() {
+            return testbed.clock.wallMillis() + clockAhead.toMillis();
         }
     };
 

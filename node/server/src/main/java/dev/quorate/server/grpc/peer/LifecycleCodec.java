@@ -9,7 +9,9 @@ import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.Testimony;
 import dev.quorate.core.ring.ShardRange;
+import dev.quorate.core.version.Tally;
 import dev.quorate.proto.peer.v1.Collect;
+import dev.quorate.proto.peer.v1.CounterCut;
 import dev.quorate.proto.peer.v1.FloorWatched;
 import dev.quorate.proto.peer.v1.KeyDigests;
 import dev.quorate.proto.peer.v1.PageScanned;
@@ -21,6 +23,7 @@ import dev.quorate.proto.peer.v1.Vouch;
 import dev.quorate.proto.peer.v1.VouchMoment;
 import dev.quorate.proto.peer.v1.Vouched;
 import dev.quorate.server.grpc.ProtoValues;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
@@ -31,11 +34,11 @@ final class LifecycleCodec {
     static void put(PeerRequest.OfCollection step, PeerOperation.Builder operation) {
         if (step instanceof PeerRequest.Vouch vouch) {
             operation.setVouch(Vouch.newBuilder()
-                    .setKeys(AntiEntropyCodec.message(vouch.keys()))
+                    .setKeys(withCuts(vouch.keys()))
                     .addAllSince(
                             vouch.since().stream().map(LifecycleCodec::message).toList()));
         } else if (step instanceof PeerRequest.Collect collect) {
-            operation.setCollect(Collect.newBuilder().setKeys(AntiEntropyCodec.message(collect.keys())));
+            operation.setCollect(Collect.newBuilder().setKeys(withCuts(collect.keys())));
         } else if (step instanceof PeerRequest.RaiseFloor raise) {
             operation.setRaiseFloor(RaiseFloor.newBuilder().setAbove(raise.above()));
         }
@@ -51,8 +54,34 @@ final class LifecycleCodec {
         return new PeerRequest.Collect(keys(message.getKeys()));
     }
 
+    private static KeyDigests withCuts(List<KeyDigest> keys) {
+        KeyDigests.Builder message = AntiEntropyCodec.message(keys).toBuilder();
+        for (int i = 0; i < keys.size(); i++) {
+            Tally.Cut cut = keys.get(i).cut();
+            if (cut != null) {
+                message.putCuts(
+                        i,
+                        CounterCut.newBuilder()
+                                .setCluster(cut.cluster())
+                                .setEpoch(cut.epoch())
+                                .build());
+            }
+        }
+        return message.build();
+    }
+
     private static List<KeyDigest> keys(KeyDigests message) {
-        List<KeyDigest> keys = AntiEntropyCodec.digests(message.getHashes(), message.getDigestsList());
+        List<KeyDigest> keys = new ArrayList<>(AntiEntropyCodec.digests(message.getHashes(), message.getDigestsList()));
+        message.getCutsMap().forEach((position, cut) -> {
+            Check.argument(
+                    position >= 0 && position < keys.size() && cut.getCluster() >= 0 && cut.getEpoch() > 0,
+                    "an invalid cut at position %s of %s keys",
+                    position,
+                    keys.size());
+            KeyDigest key = keys.get(position);
+            keys.set(
+                    position, new KeyDigest(key.hash(), key.digest(), new Tally.Cut(cut.getCluster(), cut.getEpoch())));
+        });
         Check.argument(
                 keys.stream()
                                 .map(key -> key.hash().slot(ShardRange.MAX_BITS))

@@ -51,6 +51,7 @@ import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.MalformedException;
 import dev.quorate.core.version.Sibling;
+import dev.quorate.core.version.Tally;
 import dev.quorate.core.version.VersionedObject;
 import dev.quorate.proto.peer.v1.Forwarded;
 import dev.quorate.proto.peer.v1.ForwardedFailure;
@@ -278,7 +279,9 @@ class PeerCodecLawTest {
     private static PeerRequest anySmallRequest(Random random) {
         KeyHash first = new KeyHash(1, random.nextLong());
         KeyHash last = new KeyHash(2, random.nextLong());
-        List<KeyDigest> keys = List.of(new KeyDigest(first, random.nextLong()), new KeyDigest(last, random.nextLong()));
+        List<KeyDigest> keys = List.of(
+                new KeyDigest(first, random.nextLong()),
+                new KeyDigest(last, random.nextLong(), new Tally.Cut(random.nextInt(9), 1 + random.nextInt(99))));
         return switch (random.nextInt(6)) {
             case 0 -> new PeerRequest.Vouch(keys, random.nextBoolean() ? List.of() : List.of(anyMoment(random)));
             case 1 -> new PeerRequest.Collect(keys);

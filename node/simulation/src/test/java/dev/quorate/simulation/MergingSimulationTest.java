@@ -1,0 +1,71 @@
+package dev.quorate.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.Seeds;
+import dev.quorate.core.ring.BucketType;
+import dev.quorate.simulation.plan.TypePlans;
+import dev.quorate.simulation.world.Subject;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The types latest, counter and set under faults. The mistakes that chance hardly ever reveals are in {@code MergingTracesTest}. */
+class MergingSimulationTest {
+    @Test
+    void noSeedBreaksAnInvariant() {
+        Sweep sweep = new Sweep();
+        for (long seed : Seeds.seeds(30)) {
+            RunReport report = Simulation.run(TypePlans.plan(seed), new Subject());
+            assertThat(report.violations())
+                    .as(new SimCommand.OfTypes().replay(report.plan()))
+                    .isEmpty();
+            sweep.add(report);
+        }
+        if (Seeds.runsAllSeeds()) {
+            assertThat(List.of(
+                            "counters_folded_total",
+                            "counter_retries_unknown_total",
+                            "sim_counter_retries_total",
+                            "sim_counter_scans_total",
+                            "sim_latest_retries_total",
+                            "sim_latest_scans_total",
+                            "sim_latest_touches_total",
+                            "sim_set_touches_total"))
+                    .allSatisfy(counter ->
+                            assertThat(sweep.counter(counter)).as(counter).isPositive());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"LATEST, 30", "SET, 300"})
+    void linkedClustersConvergeThroughRestartsAndPartitions(BucketType type, int restarts) {
+        RunReport report = Simulation.run(TypePlans.restarts(1, type, restarts), new Subject());
+        assertThat(report.violations()).isEmpty();
+        assertThat(report.counters().get("sim_" + type.text() + "_writes_total"))
+                .isGreaterThan(2L * restarts);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "T1_A_VALUE_BEATS_A_TOMBSTONE, I30",
+        "T2_THE_OWN_CLOCK_DECIDES, I30",
+        "N2_OPEN_AFTER_A_RESTART, I31",
+        "N3_A_DELETE_SUBTRACTS, I31",
+        "N4_A_MERGE_KEEPS_FOLDED_SHARES, I31",
+        "N4_NOTHING_IS_FOLDED, I31"
+    })
+    @PlantedMistake
+    void aPlantedMistakeIsCaught(MergingMistake mistake, String invariant) {
+        long caught = CatchingSeeds.of(MergingSimulationTest.class)
+                .find(
+                        mistake.name(),
+                        seed -> Simulation.run(TypePlans.plan(seed), mistake.subject())
+                                .invariants()
+                                .contains(invariant));
+        assertThat(Simulation.run(TypePlans.plan(caught), new Subject()).violations())
+                .as("seed %d without the mistake", caught)
+                .isEmpty();
+    }
+}
