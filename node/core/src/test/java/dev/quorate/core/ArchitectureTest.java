@@ -44,11 +44,12 @@ class ArchitectureTest {
             Map.entry("replica", 5),
             Map.entry("membership", 5),
             Map.entry("topology", 5),
-            Map.entry("coordination", 6),
+            Map.entry("consensus", 6),
             Map.entry("hints", 6),
             Map.entry("antientropy", 6),
             Map.entry("link", 6),
             Map.entry("founding", 6),
+            Map.entry("coordination", 7),
             Map.entry("transfer", 7),
             Map.entry("lifecycle", 7),
             Map.entry("", 8));
@@ -137,7 +138,14 @@ class ArchitectureTest {
     void whatBelongsToKeysKnowsNeitherGossipNorVoters() {
         noClasses()
                 .that()
-                .resideInAnyPackage("..coordination", "..hints", "..antientropy", "..link", "..transfer", "..lifecycle")
+                .resideInAnyPackage(
+                        "..consensus",
+                        "..coordination",
+                        "..hints",
+                        "..antientropy",
+                        "..link",
+                        "..transfer",
+                        "..lifecycle")
                 .or()
                 .haveSimpleName("Shard")
                 .should()

@@ -29,6 +29,7 @@ import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.ContextToken;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.InvalidContextException;
+import dev.quorate.core.version.RegisterState;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionRules;
 import dev.quorate.core.version.VersionedObject;
@@ -316,7 +317,8 @@ final class ClientGate {
         // No write to a set uses a context, and that of a thousand items may be too long for a token.
         Bytes context = tokens.seal(
                 key, hash, keyspace.typeOf(key) == BucketType.SET ? CausalContext.EMPTY : versions.readContext(object));
-        return Result.of(new ClientAnswer(values, context, answer.report(), answer.partial()));
+        return Result.of(new ClientAnswer(
+                values, context, answer.report(), answer.partial(), RegisterState.versionIn(object.context()), 0));
     }
 
     Result<ClientAnswer> answer(Key key, KeyHash hash, WriteAnswer answer) {

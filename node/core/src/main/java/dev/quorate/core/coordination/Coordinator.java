@@ -48,6 +48,7 @@ public final class Coordinator {
     private final ReplicaSide replicaSide;
     private final ReadCoordinator reads;
     private final WriteCoordinator writes;
+    private final RegisterCoordinator registers;
     private final ScanCoordinator scans;
     private final Forwarder forwarder;
     private final ValueCompression compression;
@@ -75,11 +76,13 @@ public final class Coordinator {
         this.gate = new ClientGate(local, new ContextToken(clusterKey), compression, sizes, datacenter);
         this.reads = new ReadCoordinator(local, capacity, replicaSide, sizes, fallbacks, datacenter);
         this.writes = new WriteCoordinator(local, replicaSide, mint, sizes, fallbacks, datacenter, reads);
-        this.scans = new ScanCoordinator(local, gate, datacenter, capacity, throttle, new ScanToken(clusterKey));
+        this.forwarder = new Forwarder(local, datacenter);
+        this.registers = new RegisterCoordinator(local, reads, compression, forwarder, writes.ledger);
+        this.scans =
+                new ScanCoordinator(local, gate, registers, datacenter, capacity, throttle, new ScanToken(clusterKey));
         this.asFallback =
                 node.metrics().counter("coordinated_for_owners_total", "Operations coordinated for unreachable owners");
         this.staleRing = node.metrics().counter("stale_ring_total", "Requests refused: outdated ring");
-        this.forwarder = new Forwarder(local, datacenter);
         this.forwardedIdPrefix = node.self() + "." + Long.toHexString(mint.boot()) + ".";
     }
 
@@ -99,7 +102,9 @@ public final class Coordinator {
         Consumer<Result<GetAnswer>> answer = result ->
                 done.accept(result.match(answered -> gate.answer(key, hash, answered), Result::<ClientAnswer>failed));
         List<NodeId> owners = ownership.owners(key, hash);
-        if (owners.contains(node.self())) {
+        if (registers.serves(key)) {
+            registers.get(command, hash, timeout, answer);
+        } else if (owners.contains(node.self())) {
             read(command, hash, timeout, answer);
         } else if (command.mode() == Mode.STRICT) {
             forwarder.get(command, owners, timeout, answer);
@@ -117,6 +122,10 @@ public final class Coordinator {
     }
 
     private void read(GetCommand command, KeyHash hash, Duration timeout, Consumer<Result<GetAnswer>> done) {
+        if (registers.serves(command.key())) {
+            registers.getHere(command, hash, timeout, done);
+            return;
+        }
         reads.read(
                 command,
                 hash,
@@ -166,6 +175,10 @@ public final class Coordinator {
         Key key = command.key();
         Consumer<Result<WriteAnswer>> answer = result ->
                 done.accept(result.match(answered -> gate.answer(key, hash, answered), Result::<ClientAnswer>failed));
+        if (registers.serves(key)) {
+            registers.write(command, hash, timeout, answer);
+            return;
+        }
         List<NodeId> owners = ownership.owners(key, hash);
         long begunNanos = node.clock().nanos();
         if (!owners.contains(node.self())) {
@@ -269,8 +282,8 @@ public final class Coordinator {
         return request.rowEpoch() > ownership.rowEpoch(hash)
                 || local.keyspace().bucketOf(request.key()) == null
                         && !local.keyspace().isDropped(request.key())
-                || request instanceof PeerRequest.Replicate sent
-                        && sent.asOf() > node.asOf()
+                || (request instanceof PeerRequest.Replicate sent && sent.asOf() > node.asOf()
+                                || request instanceof PeerRequest.Vote vote && vote.asOf() > node.asOf())
                         && node.ring().state().version().isFirst();
     }
 
@@ -279,6 +292,8 @@ public final class Coordinator {
             replicaSide.replicate(replicate, hash, answer);
         } else if (request instanceof PeerRequest.Read read) {
             replicaSide.read(read, hash, answer);
+        } else if (request instanceof PeerRequest.Vote vote) {
+            registers.vote(vote, hash, answer);
         } else if (request instanceof PeerRequest.Inspect inspect) {
             replicaSide.inspect(inspect.key(), answer);
         } else if (request instanceof PeerRequest.ForwardGet get) {
@@ -298,7 +313,12 @@ public final class Coordinator {
                 answer.accept(new PeerReply.Refused(PeerReply.Refusal.NOT_READY));
                 return;
             }
-            writes.write(write.command(), hash, timeout, result -> answer.accept(new PeerReply.ForwardedWrite(result)));
+            Consumer<Result<WriteAnswer>> done = result -> answer.accept(new PeerReply.ForwardedWrite(result));
+            if (registers.serves(write.key())) {
+                registers.writeHere(write.command(), hash, timeout, done);
+            } else {
+                writes.write(write.command(), hash, timeout, done);
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quorate.core.coordination;
 
+import dev.quorate.core.consensus.Registers;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
@@ -33,6 +34,11 @@ import org.jspecify.annotations.Nullable;
  * Confined to the event loop.
  */
 final class Forwarder {
+    /** Coordinates an operation on this node, when its turn among the owners has come. */
+    interface OwnTurn<A> {
+        void coordinate(Duration timeout, Consumer<Result<A>> done);
+    }
+
     private final LocalReplica local;
     private final NodeContext node;
     private final Ownership ownership;
@@ -62,7 +68,7 @@ final class Forwarder {
                         timeout,
                         done,
                         reply -> reply instanceof PeerReply.ForwardedGet get ? get.result() : null)
-                .next();
+                .begin(null);
     }
 
     void write(WriteCommand command, List<NodeId> owners, Duration timeout, Consumer<Result<WriteAnswer>> done) {
@@ -76,7 +82,43 @@ final class Forwarder {
                         timeout,
                         done,
                         reply -> reply instanceof PeerReply.ForwardedWrite write ? write.result() : null)
-                .next();
+                .begin(null);
+    }
+
+    /** For a linearizable key: all nodes try the owners in the order of the row, so that its requests meet at one (consensus.md P7). */
+    void getInOrder(
+            GetCommand command,
+            List<NodeId> owners,
+            Duration timeout,
+            OwnTurn<GetAnswer> here,
+            Consumer<Result<GetAnswer>> done) {
+        new Hop<>(
+                        epoch -> new PeerRequest.ForwardGet(command, epoch),
+                        owners,
+                        false,
+                        0,
+                        timeout,
+                        done,
+                        reply -> reply instanceof PeerReply.ForwardedGet get ? get.result() : null)
+                .begin(here);
+    }
+
+    /** Like {@link #getInOrder}. */
+    void writeInOrder(
+            WriteCommand command,
+            List<NodeId> owners,
+            Duration timeout,
+            OwnTurn<WriteAnswer> here,
+            Consumer<Result<WriteAnswer>> done) {
+        new Hop<>(
+                        epoch -> new PeerRequest.ForwardWrite(command, epoch),
+                        owners,
+                        false,
+                        0,
+                        timeout,
+                        done,
+                        reply -> reply instanceof PeerReply.ForwardedWrite write ? write.result() : null)
+                .begin(here);
     }
 
     private final class Hop<A> implements PeerCalls.Waiter {
@@ -94,6 +136,8 @@ final class Forwarder {
         private boolean asksUnderNewRow;
         private int tried;
         private @Nullable Failure lastFailure;
+        // Null unless the owners are tried in the order of the row, this node among them.
+        private @Nullable OwnTurn<A> ownTurn;
 
         Hop(
                 LongFunction<PeerRequest.Keyed> request,
@@ -114,12 +158,21 @@ final class Forwarder {
             this.reader = reader;
             this.owners = owners;
             this.rowEpoch = ownership.rowEpoch(local.keyspace().hash(key));
+        }
+
+        void begin(@Nullable OwnTurn<A> here) {
+            ownTurn = here;
             findCandidates();
+            next();
         }
 
         private void findCandidates() {
             candidates.clear();
             tried = 0;
+            if (ownTurn != null) {
+                addCandidates(owners);
+                return;
+            }
             addCandidates(datacenter.near(owners));
             if (!nearOnly) {
                 addCandidates(datacenter.far(owners));
@@ -129,14 +182,16 @@ final class Forwarder {
         private void addCandidates(List<NodeId> group) {
             for (int i = 0; i < group.size(); i++) {
                 NodeId owner = group.get(Math.floorMod((long) start + i, group.size()));
-                if (!owner.equals(node.self()) && node.peers().reachable(owner)) {
+                if (owner.equals(node.self()) ? ownTurn != null : node.peers().reachable(owner)) {
                     candidates.add(owner);
                 }
             }
         }
 
         void next() {
-            if (tried == candidates.size()) {
+            boolean late =
+                    ownTurn != null && lastFailure != null && node.clock().nanos() >= deadlineNanos;
+            if (tried == candidates.size() || late) {
                 done.accept(Result.failed(
                         lastFailure != null
                                 ? lastFailure
@@ -154,6 +209,13 @@ final class Forwarder {
             // whole time.
             long shareNanos = repeatable ? leftNanos / (candidates.size() - tried) : leftNanos;
             NodeId owner = candidates.get(tried++);
+            if (ownTurn != null) {
+                if (owner.equals(node.self())) {
+                    ownTurn.coordinate(Duration.ofNanos(leftNanos), this::coordinated);
+                    return;
+                }
+                forwarded.increment();
+            }
             node.peers().call(owner, request.apply(rowEpoch), Duration.ofNanos(shareNanos), this);
         }
 
@@ -169,8 +231,15 @@ final class Forwarder {
                 next();
                 return;
             }
+            coordinated(result);
+        }
+
+        private void coordinated(Result<A> result) {
             Failure failure = result.match(answer -> null, failed -> failed);
-            if (failure != null && anotherOwnerMayDo(failure.kind())) {
+            // At a busy linearizable key, another owner would be a rival, and slow the first one down further.
+            if (failure != null
+                    && anotherOwnerMayDo(failure.kind())
+                    && !failure.details().containsKey(Registers.WAITING)) {
                 lastFailure = failure;
                 next();
                 return;
@@ -233,7 +302,8 @@ final class Forwarder {
                         STORAGE_FULL,
                         RECORD_CORRUPT,
                         NOT_ENOUGH_REPLICAS_ALIVE -> true;
-                case QUORUM_NOT_MET -> false;
+                // The owner had only its share of the time.
+                case QUORUM_NOT_MET -> repeatable && ownTurn != null;
                 case BUCKET_NOT_FOUND,
                         KEY_EMPTY,
                         KEY_TOO_LARGE,

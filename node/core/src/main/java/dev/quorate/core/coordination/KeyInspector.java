@@ -11,6 +11,7 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicaSide;
 import dev.quorate.core.replica.ValueCompression;
+import dev.quorate.core.version.RegisterState;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
@@ -123,8 +124,9 @@ final class KeyInspector {
                 if (behind && tooLarge) {
                     problem = Optional.of(TOO_LARGE);
                 }
-                VersionedObject plain =
-                        object == null ? null : PlainValues.of(local.lifetimes().readable(object), key, compression);
+                VersionedObject plain = object == null
+                        ? null
+                        : PlainValues.of(local.lifetimes().readable(RegisterState.inspected(object)), key, compression);
                 inspections.add(new Inspection(
                         each,
                         owner,

@@ -43,7 +43,7 @@ final class ReadTargets {
         this.reachableOwners = nodes.size();
     }
 
-    private static List<NodeId> reachableInOrder(NodeView view, List<NodeId> owners) {
+    static List<NodeId> reachableInOrder(NodeView view, List<NodeId> owners) {
         NodeId self = view.self();
         List<NodeId> ordered = new ArrayList<>(owners.size());
         if (owners.contains(self)) {

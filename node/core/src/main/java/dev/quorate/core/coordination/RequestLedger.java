@@ -51,6 +51,7 @@ final class RequestLedger {
         private @Nullable WriteAnswer answer;
         private Overwrite overwrite = Overwrite.UNKNOWN;
         private boolean underWay = true;
+        private boolean inDoubt;
 
         private KnownWrite(KeyHash id, long content, long sinceNanos) {
             this.id = id;
@@ -97,6 +98,16 @@ final class RequestLedger {
             this.overwrite = achieved;
             this.dot = minted;
             this.effective = superseded;
+        }
+
+        /** The same number for every attempt of this write, on every node; never 0. */
+        long fingerprint() {
+            return (id.high() + content * 2) | 1;
+        }
+
+        /** An attempt without a dot may still take effect, so the entry stays. */
+        void leftInDoubt() {
+            inDoubt = true;
         }
 
         /** Whether the latest attempt is unfinished. */
@@ -191,7 +202,7 @@ final class RequestLedger {
                     new AnsweredWrites.AnsweredWrite(
                             dot, entry.effective, entry.content, answer.report(), entry.sinceNanos, answer.number()));
             evictions.add(forgotten);
-        } else if (dot == null) {
+        } else if (dot == null && !entry.inDoubt) {
             open.remove(entry.id, entry);
         }
         List<Consumer<Result<WriteAnswer>>> waiting = List.copyOf(entry.followers);

@@ -20,6 +20,7 @@ import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.runtime.BackgroundThrottle;
@@ -67,6 +68,7 @@ final class ScanCoordinator {
     private final LocalReplica local;
     private final NodeContext node;
     private final ClientGate gate;
+    private final RegisterCoordinator registers;
     private final LocalDatacenter datacenter;
     private final Capacity capacity;
     private final ScanToken tokens;
@@ -76,6 +78,7 @@ final class ScanCoordinator {
     ScanCoordinator(
             LocalReplica local,
             ClientGate gate,
+            RegisterCoordinator registers,
             LocalDatacenter datacenter,
             Capacity capacity,
             BackgroundThrottle throttle,
@@ -83,6 +86,7 @@ final class ScanCoordinator {
         this.local = local;
         this.node = local.node();
         this.gate = gate;
+        this.registers = registers;
         this.datacenter = datacenter;
         this.capacity = capacity;
         this.tokens = tokens;
@@ -110,10 +114,15 @@ final class ScanCoordinator {
         }
         SortedMap<Integer, Integer> byReplicas = new TreeMap<>();
         for (Bucket bucket : buckets) {
-            byReplicas.merge(
-                    bucket.n(),
-                    ClientGate.quorum("r", scan.r(), scan.consistency(), bucket.r(), bucket.n()),
-                    Math::max);
+            int r = ClientGate.quorum("r", scan.r(), scan.consistency(), bucket.r(), bucket.n());
+            if (bucket.type() == BucketType.LINEARIZABLE && r < bucket.r()) {
+                // A scan of all buckets is not refused because of one, but reads it with its majority.
+                if (scan.bucket() != null) {
+                    TypeChecks.checkQuorum(bucket, scan.r(), scan.consistency(), null);
+                }
+                r = bucket.r();
+            }
+            byReplicas.merge(bucket.n(), r, Math::max);
         }
         return byReplicas.entrySet().stream()
                 .map(quorum -> new ScanQuorum(quorum.getKey(), quorum.getValue()))
@@ -223,7 +232,7 @@ final class ScanCoordinator {
             }
             SortedMap<KeyHash, Result<SlotPage>> results = new TreeMap<>();
             for (PeerRequest.ScanPage request : requests) {
-                new SlotScan(local, datacenter, own, request, quorums, deadlineNanos, result -> {
+                new SlotScan(local, registers, datacenter, own, request, quorums, deadlineNanos, result -> {
                             capacity.hold(bytesOf(result));
                             results.put(request.first(), result);
                             if (results.size() == requests.size()) {

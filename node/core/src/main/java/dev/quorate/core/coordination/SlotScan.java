@@ -10,9 +10,13 @@ import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.version.Ballots;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
@@ -32,6 +36,7 @@ final class SlotScan {
 
     private final LocalReplica local;
     private final NodeContext node;
+    private final RegisterCoordinator registers;
     private final OwnNode own;
     private final PeerRequest.ScanPage request;
     private final List<ScanQuorum> quorums;
@@ -41,13 +46,14 @@ final class SlotScan {
     private final List<NodeId> spare;
     // Those that have answered or still may.
     private final List<NodeId> counted = new ArrayList<>();
-    private final List<PeerReply.PageScanned> pages = new ArrayList<>();
+    private final Map<NodeId, PeerReply.PageScanned> pages = new LinkedHashMap<>();
     private boolean overloaded;
     private boolean finished;
 
     /** @param quorums ascending by n, so that the owners of a narrow bucket count for the wide ones too */
     SlotScan(
             LocalReplica local,
+            RegisterCoordinator registers,
             LocalDatacenter datacenter,
             OwnNode own,
             PeerRequest.ScanPage request,
@@ -56,6 +62,7 @@ final class SlotScan {
             Consumer<Result<SlotPage>> done) {
         this.local = local;
         this.node = local.node();
+        this.registers = registers;
         this.own = own;
         this.request = request;
         this.quorums = quorums;
@@ -109,7 +116,7 @@ final class SlotScan {
             return;
         }
         if (reply instanceof PeerReply.PageScanned page && page.coveredTo().compareTo(request.first()) >= 0) {
-            pages.add(page);
+            pages.put(owner, page);
         } else {
             counted.remove(owner);
             overloaded |= reply != null && reply.refusal() == PeerReply.Refusal.OVERLOADED;
@@ -118,19 +125,40 @@ final class SlotScan {
             }
         }
         ask();
-        if (!finished && pages.size() == counted.size()) {
-            finish(Result.of(merged()));
+        if (finished || pages.size() < counted.size()) {
+            return;
+        }
+        if (!spare.isEmpty() && pages.values().stream().anyMatch(SlotScan::hasRegisters)) {
+            askTheRest();
+        } else {
+            merge();
         }
     }
 
-    private SlotPage merged() {
-        KeyHash coveredTo = pages.stream()
+    private static boolean hasRegisters(PeerReply.PageScanned page) {
+        return page.records().stream().anyMatch(record -> Ballots.areIn(record.object()));
+    }
+
+    /** A linearizable key needs no read of its own if all owners confirm it. Most of the time is left for the reads of the others. */
+    private void askTheRest() {
+        List<NodeId> rest = List.copyOf(spare);
+        spare.clear();
+        counted.addAll(rest);
+        Duration patience = node.timeUntil(deadlineNanos).dividedBy(4);
+        rest.forEach(owner -> node.ask(owner, own, request, patience, reply -> answered(owner, reply)));
+    }
+
+    private void merge() {
+        finished = true;
+        KeyHash coveredTo = pages.values().stream()
                 .map(PeerReply.PageScanned::coveredTo)
                 .reduce(request.last(), BinaryOperator.minBy(KeyHash::compareTo));
         SortedMap<KeyHash, KeyedObject> records = new TreeMap<>();
         long bytes = 0;
-        for (PeerReply.PageScanned page : pages) {
-            for (KeyedObject record : page.records()) {
+        RegisterScan votes = new RegisterScan(local, records, coveredTo);
+        for (Map.Entry<NodeId, PeerReply.PageScanned> page : pages.entrySet()) {
+            int position = row.indexOf(page.getKey());
+            for (KeyedObject record : page.getValue().records()) {
                 KeyHash hash = local.keyspace().hash(record.key());
                 if (hash.compareTo(coveredTo) <= 0) {
                     records.merge(
@@ -139,10 +167,15 @@ final class SlotScan {
                             (a, b) -> new KeyedObject(
                                     a.key(), local.rules().versions().merge(a.object(), b.object())));
                     bytes += record.object().valueBytes();
+                    votes.heldAt(position, record);
                 }
             }
         }
-        return new SlotPage(records, coveredTo, bytes);
+        long allBytes = bytes;
+        votes.settle(
+                (key, then) -> registers.getForScan(key, own, node.timeUntil(deadlineNanos), then),
+                settled -> done.accept(settled.match(
+                        last -> Result.of(new SlotPage(records, last, allBytes)), Result::<SlotPage>failed)));
     }
 
     private void finish(Result<SlotPage> result) {

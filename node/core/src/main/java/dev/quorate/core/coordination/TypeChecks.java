@@ -77,7 +77,7 @@ final class TypeChecks {
     }
 
     /** A linearizable operation always ends with a majority, so a larger quorum would be a false promise, too. */
-    private static void checkQuorum(Bucket bucket, OptionalInt given, Consistency level, @Nullable Mode mode)
+    static void checkQuorum(Bucket bucket, OptionalInt given, Consistency level, @Nullable Mode mode)
             throws RefusedException {
         if (bucket.type() != BucketType.LINEARIZABLE) {
             return;

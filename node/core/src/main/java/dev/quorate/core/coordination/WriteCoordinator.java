@@ -33,6 +33,7 @@ final class WriteCoordinator {
     final LocalReplica local;
     final ReplicaSide replicaSide;
     final DotMint mint;
+    final RequestLedger ledger;
     final AnswerSize sizes;
     final Fallbacks fallbacks;
     final LocalDatacenter datacenter;
@@ -44,7 +45,6 @@ final class WriteCoordinator {
     final Metrics.Counter siblingsRefused;
 
     private final NodeContext node;
-    private final RequestLedger ledger;
     private final Metrics.Counter retriesAttached;
     private final Metrics.Counter retriesDriven;
     private final Metrics.Counter retriesAnswered;

@@ -23,9 +23,19 @@ final class Candidates {
     static final class KeyBatch {
         // By position, for the few keys that are counters to fold.
         private final SortedMap<Integer, Tally.Cut> cuts = new TreeMap<>();
+        private final boolean linked;
         private long[] words = new long[WORDS * 4];
         private int size;
         private int oldestSeconds = DueTable.NEVER;
+
+        private KeyBatch(boolean linked) {
+            this.linked = linked;
+        }
+
+        /** False for linearizable keys, of which linked clusters have their own (consensus.md P12). */
+        boolean concernsLinks() {
+            return linked;
+        }
 
         int size() {
             return size;
@@ -55,12 +65,12 @@ final class Candidates {
     private final SortedMap<Integer, KeyBatch> open = new TreeMap<>();
     private int size;
 
-    void add(DueTable.Reminder reminder, KeyDigest key) {
+    void add(DueTable.Reminder reminder, KeyDigest key, boolean linked) {
         KeyHash hash = reminder.hash();
-        int part = hash.slot(ShardRange.MAX_BITS);
+        int part = 2 * hash.slot(ShardRange.MAX_BITS) + (linked ? 0 : 1);
         KeyBatch batch = open.get(part);
         if (batch == null || batch.size == BATCH_KEYS) {
-            batch = new KeyBatch();
+            batch = new KeyBatch(linked);
             open.put(part, batch);
             batches.add(batch);
         }

@@ -108,7 +108,7 @@ final class CollectionRun {
         }
         KeyBatch batch = batches.next();
         PeerRequest.Vouch question = new PeerRequest.Vouch(batch.keys(batch.all()), List.of());
-        askAll(cluster -> question, PeerReply.Vouched.class, answers -> {
+        ask(clustersOf(batch), cluster -> question, PeerReply.Vouched.class, answers -> {
             if (answers == null || !areAllAsked(answers)) {
                 postpone(batch, batch.size());
                 batches.forEachRemaining(rest -> postpone(rest, rest.size()));
@@ -142,14 +142,19 @@ final class CollectionRun {
             giveUp();
             return;
         }
-        askAll(cluster -> new PeerRequest.RaiseFloor(ringsToPass[cluster]), PeerReply.FloorWatched.class, answers -> {
-            for (int i = 0; answers != null && i < answers.size(); i++) {
-                ringsToPass[i] = answers.get(i).above();
-            }
-            boolean passed = answers != null && answers.stream().allMatch(answer -> answer.floor() > answer.above());
-            // Also after it has passed, so that all members have that ring.
-            node.timers().after(floorTick, passed ? this::askAgain : () -> watchFloors(looks + 1));
-        });
+        ask(
+                clusters.size(),
+                cluster -> new PeerRequest.RaiseFloor(ringsToPass[cluster]),
+                PeerReply.FloorWatched.class,
+                answers -> {
+                    for (int i = 0; answers != null && i < answers.size(); i++) {
+                        ringsToPass[i] = answers.get(i).above();
+                    }
+                    boolean passed =
+                            answers != null && answers.stream().allMatch(answer -> answer.floor() > answer.above());
+                    // Also after it has passed, so that all members have that ring.
+                    node.timers().after(floorTick, passed ? this::askAgain : () -> watchFloors(looks + 1));
+                });
     }
 
     private void askAgain() {
@@ -168,7 +173,7 @@ final class CollectionRun {
                 first.byCluster.get(cluster).testimonies().stream()
                         .map(Testimony::moment)
                         .toList());
-        askAll(question, PeerReply.Vouched.class, answers -> {
+        ask(clustersOf(first.batch), question, PeerReply.Vouched.class, answers -> {
             if (answers == null || !areAllAsked(answers)) {
                 giveUp();
                 return;
@@ -205,15 +210,22 @@ final class CollectionRun {
             next.run();
         } else {
             PeerRequest.Collect request = new PeerRequest.Collect(first.batch.keys(confirmed));
-            askAll(cluster -> request, PeerReply.Pong.class, answers -> next.run());
+            ask(clustersOf(first.batch), cluster -> request, PeerReply.Pong.class, answers -> next.run());
         }
     }
 
-    /** @param then receives the answers by position in {@link #clusters}; null if one is missing */
-    private <R extends PeerReply> void askAll(
-            IntFunction<PeerRequest.OfCollection> step, Class<R> expected, Consumer<@Nullable List<R>> then) {
+    private int clustersOf(KeyBatch batch) {
+        return batch.concernsLinks() ? clusters.size() : 1;
+    }
+
+    /** Asks the first so many {@link #clusters}. {@code then} receives their answers in that order; null if one is missing. */
+    private <R extends PeerReply> void ask(
+            int asked,
+            IntFunction<PeerRequest.OfCollection> step,
+            Class<R> expected,
+            Consumer<@Nullable List<R>> then) {
         SortedMap<Integer, Optional<R>> answers = new TreeMap<>();
-        for (int i = 0; i < clusters.size(); i++) {
+        for (int i = 0; i < asked; i++) {
             int position = i;
             calls.take(clusters.get(i), step.apply(i), reply -> {
                 answers.put(
@@ -222,10 +234,10 @@ final class CollectionRun {
                 if (!expected.isInstance(reply)) {
                     inTheWay.add(clusters.get(position));
                 }
-                if (answers.size() == clusters.size()) {
+                if (answers.size() == asked) {
                     List<R> given =
                             answers.values().stream().flatMap(Optional::stream).toList();
-                    then.accept(given.size() == clusters.size() ? given : null);
+                    then.accept(given.size() == asked ? given : null);
                 }
             });
         }

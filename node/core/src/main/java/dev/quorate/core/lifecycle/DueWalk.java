@@ -13,6 +13,7 @@ import dev.quorate.core.storage.DueTable;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.StoredRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -126,7 +127,8 @@ final class DueWalk {
             if (takes(reminder)) {
                 candidates.add(
                         reminder,
-                        new KeyDigest(reminder.hash(), local.tree().digest(reminder.hash(), record.object())));
+                        new KeyDigest(reminder.hash(), local.tree().digest(reminder.hash(), record.object())),
+                        !Ballots.areIn(record.object()));
             }
         } else if (record == null || !folding.isNeeded(record)) {
             replace(reminder, record);
@@ -138,7 +140,7 @@ final class DueWalk {
     private void gatherForFolding(DueTable.Reminder reminder, StoredRecord record) {
         KeyDigest proposal = folding.propose(reminder.hash(), record);
         if (proposal != null) {
-            candidates.add(reminder, proposal);
+            candidates.add(reminder, proposal, true);
         } else if (!askedForFloor) {
             askedForFloor = true;
             local.whole().report(new MoveReport.FloorWanted(node.asOf()), outcome -> {});

@@ -8,10 +8,12 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.Testimony;
 import dev.quorate.core.replica.LifecycleRules;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.Storage;
+import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.Tally;
 import java.util.BitSet;
@@ -78,7 +80,20 @@ final class Vouching {
         Tally.Cut cut = key.cut();
         return cut != null
                 ? folding.vouch(key, cut, held, secondQuestion)
-                : is(held, key) && local.lifetimes().hasEnded(held.object());
+                : is(held, key) && local.lifetimes().hasEnded(held.object()) && (!secondQuestion || isBelowBase(held));
+    }
+
+    /** Whether the versions of a linearizable key go on growing without its record (consensus.md P11). True for other keys. */
+    private boolean isBelowBase(StoredRecord held) {
+        Bucket bucket = local.keyspace().bucketOf(held.key());
+        return !Ballots.areIn(held.object())
+                || bucket != null
+                        && local.rules()
+                                .consensus()
+                                .mayCollect(
+                                        Ballots.of(held.object()),
+                                        bucket,
+                                        node.ring().state().floor());
     }
 
     /** A record that stays here returns to the others by anti-entropy, and the next run removes it everywhere. */

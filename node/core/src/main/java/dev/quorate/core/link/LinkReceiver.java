@@ -11,10 +11,12 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicaSide;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Growth;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.MerkleTree;
+import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,6 +54,11 @@ public final class LinkReceiver {
         Bucket bucket = local.keyspace().bucketOf(key);
         KeyHash hash = local.keyspace().hash(key);
         List<NodeId> owners = local.ownership().writeOwners(key, hash);
+        if (Ballots.areIn(object) || local.keyspace().typeOf(key) == BucketType.LINEARIZABLE) {
+            // No node sends this, and merging it would decide the key without a vote (consensus.md P12).
+            answer.accept(new PeerReply.Refused(PeerReply.Refusal.MALFORMED));
+            return;
+        }
         if (bucket == null
                 || !owners.contains(node.self())
                 || owners.stream().filter(node::reachable).count() < bucket.w()) {

@@ -12,6 +12,7 @@ import dev.quorate.core.peer.Compared.LeafHash;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingUpdate;
 import dev.quorate.core.ring.RingVersion;
+import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
 import java.util.List;
@@ -58,6 +59,9 @@ public sealed interface PeerReply {
      * To {@link PeerRequest.Inspect}: the content of {@link ReadReply}, and the owners for which the node keeps hints.
      */
     record Inspected(@Nullable VersionedObject object, List<NodeId> hintedFor) implements PeerReply {}
+
+    /** To {@link PeerRequest.Vote}; {@code object} is null unless the coordinator lacks its state. */
+    record VoteCast(Ballots before, @Nullable VersionedObject object) implements PeerReply {}
 
     /** To {@link PeerRequest.ForwardGet}. */
     record ForwardedGet(Result<GetAnswer> result) implements PeerReply {}

@@ -158,6 +158,24 @@ public sealed interface PeerRequest {
      */
     record Inspect(Key key) implements Keyed {}
 
+    /**
+     * As an owner of a linearizable key, merge the object, and tell what the record held before (consensus.md P2). A refusal may come after the merge.
+     *
+     * @param object a promise for a prepare, a state for an accept, null for a read
+     * @param knownBallot the receiver sends its state only if that has a higher ballot
+     * @param addsValue whether a full disk refuses it
+     */
+    record Vote(
+            Key key, @Nullable VersionedObject object, long rowEpoch, long asOf, long knownBallot, boolean addsValue)
+            implements Keyed {
+        public static final long BALLOTS_ONLY = Long.MAX_VALUE;
+
+        @Override
+        public long valueBytes() {
+            return object == null ? 0 : object.valueBytes();
+        }
+    }
+
     /** Coordinate this read: the sender does not own the key. */
     record ForwardGet(GetCommand command, long rowEpoch) implements Keyed {
         @Override

@@ -12,6 +12,7 @@ import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.storage.DueTable;
 import dev.quorate.core.version.CounterState;
+import dev.quorate.core.version.RegisterState;
 import dev.quorate.core.version.SetRules;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
@@ -85,7 +86,9 @@ public final class Lifetimes {
         List<Sibling> values = object.values();
         for (int i = values.size() - 1; i >= 0; i--) {
             // Most values do not expire, and need no look at the clock.
-            if (values.get(i).expires() && !rules.isShown(values.get(i), nowSeconds())) {
+            if (values.get(i).expires()
+                    && !RegisterState.isChosenValue(values.get(i))
+                    && !rules.isShown(values.get(i), nowSeconds())) {
                 values.remove(i);
             }
         }

@@ -30,6 +30,7 @@ public class SafetyRules {
     private final VersionRules versions;
     private final HintRules hints;
     private final TransferRules transfers;
+    private final ConsensusRules consensus = new ConsensusRules();
     private final LoopRules loops = new LoopRules();
     private final LinkRules links = new LinkRules();
     private final GrowthRules growth = new GrowthRules();
@@ -71,6 +72,10 @@ public class SafetyRules {
 
     public GrowthRules growth() {
         return growth;
+    }
+
+    public ConsensusRules consensus() {
+        return consensus;
     }
 
     public LoopRules loops() {

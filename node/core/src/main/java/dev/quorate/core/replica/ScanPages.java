@@ -16,6 +16,8 @@ import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
+import dev.quorate.core.version.Ballots;
+import dev.quorate.core.version.RegisterState;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionedObject;
@@ -101,7 +103,22 @@ public final class ScanPages {
                 lastRecords = page.entries().size();
                 recordsRead.add(lastRecords);
                 throttle.charge(BackgroundActivity.SCAN_READ, lastRecords, 0);
-                answer.accept(matching(request, page));
+                answerWhenDurable(request, matching(request, page), answer);
+            }
+        });
+    }
+
+    /** The records of linearizable keys count as votes, so no crash may undo them (consensus.md P3). */
+    private void answerWhenDurable(PeerRequest.ScanPage request, PeerReply reply, Consumer<PeerReply> answer) {
+        boolean votes = reply instanceof PeerReply.PageScanned page
+                && page.records().stream().anyMatch(record -> Ballots.areIn(record.object()));
+        if (!votes || !local.rules().consensus().waitsForDisk()) {
+            answer.accept(reply);
+            return;
+        }
+        Watched.whenComplete(node.storage().barrier(), node.loop(), (durable, failure) -> {
+            if (failure == null && !refuses(request, answer)) {
+                answer.accept(reply);
             }
         });
     }
@@ -159,6 +176,9 @@ public final class ScanPages {
     }
 
     private static Sibling withoutValue(Sibling sibling) {
+        if (sibling.kind() == Sibling.Content.REGISTER) {
+            return RegisterState.withoutValue(sibling);
+        }
         return sibling.kind().isState() ? sibling : sibling.withValue(sibling.kind(), Bytes.EMPTY);
     }
 }

@@ -34,6 +34,8 @@ public final class ReplicaTable {
     private final HintTable hints;
     private final DueTable due;
     private final RemovalLog removals = new RemovalLog();
+    private final UnsyncedRegisters unsynced = new UnsyncedRegisters();
+    private final RemovalLog damages = new RemovalLog();
     private final RecordCodec codec;
     private final MerkleTree tree;
     private final LeafRebuild rebuild;
@@ -96,6 +98,16 @@ public final class ReplicaTable {
         return forwarder == null ? durable : forwarder.unchanged(hash, durable);
     }
 
+    /** Whether the present record of a linearizable key needs no {@link #barrier}. */
+    public boolean isRegisterSynced(KeyHash hash) {
+        return forwarder == null && !unsynced.mayContain(hash);
+    }
+
+    /** The keys whose records were found damaged. */
+    public RemovalLog damages() {
+        return damages;
+    }
+
     /** Looks up the record with this hash, whatever its key is. */
     public void read(KeyHash hash, Consumer<Lookup> reader) {
         new Update(null, hash, reader, false).start();
@@ -155,6 +167,7 @@ public final class ReplicaTable {
         due.index(batch, hash, held, record);
         addToLeaf(batch, hash, held, record);
         CompletionStage<Storage.Durable> durable = storage.commit(batch);
+        unsynced.committed(hash, record, durable);
         boolean sameObject = held != null && held.object() == record.object();
         return forwarder == null || sameObject ? durable : forwarder.changed(hash, record, durable);
     }
@@ -189,6 +202,7 @@ public final class ReplicaTable {
         addToLeaf(batch, hash, null, record);
         rebuild.mark(batch, MerkleTree.leafOf(hash));
         CompletionStage<Storage.Durable> durable = storage.commit(batch);
+        unsynced.committed(hash, record, durable);
         return forwarder == null || record == null ? durable : forwarder.changed(hash, record, durable);
     }
 
@@ -207,6 +221,7 @@ public final class ReplicaTable {
         try {
             return codec.decode(entry.value());
         } catch (CorruptRecordException unreadable) {
+            damages.add(KeyHash.fromBytes(entry.key()));
             return null;
         }
     }
@@ -280,7 +295,12 @@ public final class ReplicaTable {
             finished = true;
             boolean later = !starting;
             try {
-                body.accept(decode(key, bytes, failure));
+                Lookup lookup = decode(key, bytes, failure);
+                if (lookup instanceof Lookup.Damaged) {
+                    // The record is lost from now on, long before it is replaced (consensus.md P4).
+                    damages.add(hash);
+                }
+                body.accept(lookup);
             } finally {
                 // Runs also after a defect in the body, which would otherwise block the key until the process ends.
                 if (later && exclusive) {

@@ -111,12 +111,14 @@ public final class VersionedObject {
     }
 
     /**
-     * Whether all siblings are tombstones, or this is a deleted counter. Reads do not find the key, but its context still matters to the next write.
+     * Whether all siblings are tombstones, or this is a deleted counter or register. Reads do not find the key, but its context still matters to the next write.
      */
     public boolean isDeleted() {
         for (Sibling sibling : siblings) {
             if (sibling.isValue()) {
-                return sibling.kind() == Sibling.Content.COUNTER && sibling.expirySeconds() == CounterState.ENDED;
+                return sibling.kind() == Sibling.Content.COUNTER && sibling.expirySeconds() == CounterState.ENDED
+                        || sibling.kind() == Sibling.Content.REGISTER
+                                && sibling.expirySeconds() == RegisterState.DELETED;
             }
         }
         return true;

@@ -5,6 +5,7 @@ import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.storage.ReplicaTable;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
@@ -87,6 +88,10 @@ final class LifecycleWitness {
     }
 
     private void check(SimCluster cluster, int machine, Bytes hash, StoredRecord record) {
+        if (clusters.size() > 1 && Ballots.areIn(record.object())) {
+            // Each cluster has its own linearizable keys, whose ballots say nothing about those of another.
+            return;
+        }
         for (Sibling value : record.object().values()) {
             boolean superseded = erased.getOrDefault(hash, List.of()).stream()
                     .anyMatch(gone ->

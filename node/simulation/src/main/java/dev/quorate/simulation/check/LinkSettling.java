@@ -4,6 +4,7 @@ import dev.quorate.core.link.LinkStatus;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.simulation.world.Fleet;
@@ -111,7 +112,7 @@ final class LinkSettling {
     private boolean isCarried(int bucketId) {
         List<Bytes> dictionaries = clusters.stream()
                 .flatMap(cluster -> cluster.settings().buckets().stream())
-                .filter(bucket -> bucket.id() == bucketId)
+                .filter(bucket -> bucket.id() == bucketId && bucket.type() != BucketType.LINEARIZABLE)
                 .map(Bucket::dictionary)
                 .toList();
         return dictionaries.size() == clusters.size()

@@ -86,6 +86,8 @@ final class PeerCodec {
                 message.setHandover(handover(handover));
             }
             operation.setRead(message);
+        } else if (request instanceof PeerRequest.Vote vote) {
+            operation.setVote(VoteCodec.message(vote));
         } else if (request instanceof PeerRequest.Inspect inspect) {
             operation.setInspect(Inspect.newBuilder().setKey(key(inspect.key())));
         } else if (request instanceof PeerRequest.ForwardGet forward) {
@@ -147,6 +149,7 @@ final class PeerCodec {
                                 ? handover(operation.getRead().getHandover())
                                 : null,
                         operation.getRead().getForTouch());
+            case VOTE -> VoteCodec.request(operation.getVote());
             case INSPECT -> new PeerRequest.Inspect(key(operation.getInspect().getKey()));
             case FORWARD_GET -> {
                 ForwardGet get = operation.getForwardGet();
@@ -221,6 +224,8 @@ final class PeerCodec {
                 message.setObject(ProtoValues.wrap(read.object().encoded()));
             }
             answer.setRead(message);
+        } else if (reply instanceof PeerReply.VoteCast vote) {
+            answer.setVoted(VoteCodec.message(vote));
         } else if (reply instanceof PeerReply.Inspected inspected) {
             Inspected.Builder message = Inspected.newBuilder();
             if (inspected.object() != null) {
@@ -282,6 +287,7 @@ final class PeerCodec {
             case READ ->
                 new PeerReply.ReadReply(
                         answer.getRead().hasObject() ? object(answer.getRead().getObject()) : null);
+            case VOTED -> VoteCodec.reply(answer.getVoted());
             case INSPECTED ->
                 new PeerReply.Inspected(
                         answer.getInspected().hasObject()

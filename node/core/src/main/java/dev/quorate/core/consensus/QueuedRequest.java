@@ -1,0 +1,79 @@
+package dev.quorate.core.consensus;
+
+import dev.quorate.core.model.Key;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.runtime.DeadlineWheel;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/** An operation from its arrival to its one answer, which comes at its deadline at the latest. Confined to the event loop. */
+final class QueuedRequest {
+    private final Registers registers;
+    private final RegisterOperation operation;
+    private final Consumer<Result<Chosen>> done;
+    private final DeadlineWheel.Handle timer;
+    private boolean proposed;
+    private boolean answered;
+
+    QueuedRequest(
+            Registers registers,
+            RegisterOperation operation,
+            Key key,
+            KeyHash hash,
+            Duration timeout,
+            Consumer<Result<Chosen>> done) {
+        this.registers = registers;
+        this.operation = operation;
+        this.done = done;
+        this.timer = registers.local.node().timers().after(timeout, () -> timeOut(key, hash));
+    }
+
+    RegisterOperation operation() {
+        return operation;
+    }
+
+    boolean isAnswered() {
+        return answered;
+    }
+
+    /** Whether an owner may hold a state that includes this write. From then on, no failure may say that nothing was written. */
+    boolean isProposed() {
+        return proposed;
+    }
+
+    /** A touch may be repeated, so only writes count. */
+    void changedState() {
+        proposed = operation instanceof RegisterOperation.WriteValue;
+    }
+
+    private void timeOut(Key key, KeyHash hash) {
+        boolean reads = operation instanceof RegisterOperation.ReadValue;
+        fail(registers
+                .withoutMajority(reads ? Failure.Kind.QUORUM_NOT_MET : Failure.Kind.OVERLOADED, key, hash)
+                .with("cause", "no majority of the key's owners agreed before the deadline"));
+    }
+
+    /** Ends the request without a chosen state. */
+    void fail(Failure failure) {
+        answer(Result.failed(
+                proposed && failure.kind().nothingWritten()
+                        ? new Failure(Failure.Kind.QUORUM_NOT_MET, failure.details())
+                        : failure));
+    }
+
+    void answer(Result<Chosen> result) {
+        if (answered) {
+            return;
+        }
+        answered = true;
+        timer.cancel();
+        if (operation instanceof RegisterOperation.WriteValue
+                && result instanceof Result.Failed<Chosen> failed
+                && !failed.failure().kind().nothingWritten()) {
+            registers.metrics.unknownOutcomes.increment();
+        }
+        done.accept(result);
+    }
+}

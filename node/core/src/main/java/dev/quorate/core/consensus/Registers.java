@@ -1,0 +1,225 @@
+package dev.quorate.core.consensus;
+
+import dev.quorate.core.model.Key;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.replica.RecordRescue;
+import dev.quorate.core.replica.ValueCompression;
+import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.runtime.DeadlineWheel;
+import dev.quorate.core.runtime.Watched;
+import dev.quorate.core.storage.Storage;
+import dev.quorate.core.storage.Storage.WriteKind;
+import dev.quorate.core.version.Ballots;
+import dev.quorate.core.version.RegisterState;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The linearizable keys of one shard. The requests for a key wait in a queue, and one {@link RequestBatch} at a time decides those that arrived before it
+ * began (consensus.md P7). Confined to the event loop.
+ */
+public final class Registers {
+    /** The detail of a refusal because of a key's full queue. */
+    public static final String WAITING = "waiting";
+
+    /** For one key. */
+    static final int MAX_WAITING = 4096;
+
+    static final int MAX_BATCH = 256;
+
+    // Used by all batches and rounds.
+    final LocalReplica local;
+    final Capacity capacity;
+    final UnaryOperator<List<NodeId>> reachableInOrder;
+    final Voter voter;
+    final Transitions transitions;
+    final Terms terms;
+    final ConsensusMetrics metrics;
+
+    private final NodeContext node;
+    // Only used for look-ups: its order is never visible. Has a key only while a batch of it is under way.
+    private final Map<KeyHash, ArrayDeque<QueuedRequest>> queues = new HashMap<>();
+
+    /** @param reachableInOrder gives the reachable ones among some owners: this node first, then those that probably answer soonest */
+    public Registers(
+            LocalReplica local,
+            RecordRescue rescue,
+            Capacity capacity,
+            ValueCompression compression,
+            UnaryOperator<List<NodeId>> reachableInOrder) {
+        this.local = local;
+        this.node = local.node();
+        this.capacity = capacity;
+        this.reachableInOrder = reachableInOrder;
+        this.voter = new Voter(local, rescue);
+        this.transitions = new Transitions(local, compression);
+        this.terms = new Terms(node.metrics());
+        this.metrics = new ConsensusMetrics(node.metrics());
+    }
+
+    /** Answers the round of another coordinator. */
+    public void vote(PeerRequest.Vote request, KeyHash hash, Consumer<PeerReply> answer) {
+        voter.vote(request, hash, answer);
+    }
+
+    /** Coordinates an operation. {@code done} is called exactly once, at the latest when {@code timeout} has passed. */
+    public void submit(
+            RegisterOperation operation, Key key, KeyHash hash, Duration timeout, Consumer<Result<Chosen>> done) {
+        ArrayDeque<QueuedRequest> queue = queues.get(hash);
+        Failure refusal = operation.addsValue() ? refusedByStorage(WriteKind.CLIENT_PUT) : null;
+        if (queue != null && queue.size() >= MAX_WAITING) {
+            metrics.refusedRequests.increment();
+            refusal = Failure.of(Failure.Kind.OVERLOADED)
+                    .with("node", node.self())
+                    .with(WAITING, MAX_WAITING)
+                    .with("cause", MAX_WAITING + " operations wait for this key");
+        }
+        if (refusal != null) {
+            done.accept(Result.failed(refusal));
+            return;
+        }
+        metrics.requests.increment();
+        QueuedRequest request = new QueuedRequest(this, operation, key, hash, timeout, done);
+        if (queue != null) {
+            queue.add(request);
+            return;
+        }
+        ArrayDeque<QueuedRequest> opened = new ArrayDeque<>(1);
+        opened.add(request);
+        queues.put(hash, opened);
+        serve(key, hash, opened);
+    }
+
+    private void serve(Key key, KeyHash hash, ArrayDeque<QueuedRequest> queue) {
+        if (queue.isEmpty()) {
+            queues.remove(hash);
+            return;
+        }
+        List<QueuedRequest> requests = new ArrayList<>(Math.min(queue.size(), MAX_BATCH));
+        while (!queue.isEmpty() && requests.size() < MAX_BATCH) {
+            requests.add(queue.remove());
+        }
+        new RequestBatch(this, key, hash, requests, () -> serve(key, hash, queue)).begin();
+    }
+
+    /**
+     * Tries a read in one round that stores nothing. It disturbs no term, so every owner may do this.
+     *
+     * @param done is called once within {@code timeout}: with null if the read has to be submitted at the key's first owner
+     */
+    public void tryRead(
+            RegisterOperation.ReadValue read,
+            Key key,
+            KeyHash hash,
+            Duration timeout,
+            Consumer<@Nullable Result<Chosen>> done) {
+        if (queues.containsKey(hash)) {
+            done.accept(null);
+            return;
+        }
+        CompletableFuture<@Nullable Result<Chosen>> first = new CompletableFuture<>();
+        DeadlineWheel.Handle timer = node.timers().after(timeout, () -> first.complete(null));
+        Watched.whenComplete(first, node.loop(), (result, never) -> {
+            timer.cancel();
+            metrics.requests.add(result == null ? 0 : 1);
+            done.accept(result);
+        });
+        confirm(key, hash, timeout, confirmed -> first.complete(answerOf(read, key, confirmed)));
+    }
+
+    /** Asks whether a majority has voted for this node's state (consensus.md P6). {@code done} receives null if not. */
+    void confirm(Key key, KeyHash hash, Duration patience, Consumer<@Nullable Result<Chosen>> done) {
+        long asOf = node.asOf();
+        voter.withRecord(key, hash, refusal -> done.accept(null), held -> {
+            long bytes = held == null ? 0 : held.object().valueBytes();
+            if (bytes > 0 && !capacity.hasRoomFor(bytes, 0)) {
+                done.accept(Result.failed(Failure.of(Failure.Kind.OVERLOADED)
+                        .with("node", node.self())
+                        .with("cause", capacity.account())
+                        .with(Failure.VALUE_BYTES, bytes)));
+                return;
+            }
+            long accepted = held == null ? 0 : Ballots.of(held.object()).accepted();
+            PeerRequest.Vote question = new PeerRequest.Vote(
+                    key, null, local.ownership().rowEpoch(hash), asOf, PeerRequest.Vote.BALLOTS_ONLY, false);
+            Consumer<Round> ended = round ->
+                    done.accept(round.isWon() ? Result.of(new Chosen(round.latestState(), round.report())) : null);
+            new Round(this, Round.RoundKind.READ, accepted, question, hash, patience, ended).start(held);
+        });
+    }
+
+    /** The answer to a read after {@link #confirm}; null if it needs an accept. */
+    @Nullable
+    Result<Chosen> answerOf(RegisterOperation.ReadValue read, Key key, @Nullable Result<Chosen> confirmed) {
+        if (!(confirmed instanceof Result.Answered<Chosen> chosen)) {
+            return confirmed;
+        }
+        RegisterState state = transitions.unchangedBy(read, key, chosen.answer().state());
+        return state == null
+                ? null
+                : Result.of(new Chosen(state, chosen.answer().report()));
+    }
+
+    /** Why this node cannot begin a prepare or an accept now; null if it can. */
+    @Nullable
+    Failure obstacle(Key key, KeyHash hash) {
+        List<NodeId> owners = local.ownership().owners(key, hash);
+        if (owners.isEmpty()) {
+            return Failure.of(Failure.Kind.BUCKET_NOT_FOUND)
+                    .with("buckets", local.keyspace().names());
+        }
+        if (!voter.mayVote(key, hash, local.ownership().rowEpoch(hash))) {
+            return Failure.of(Failure.Kind.NODE_STARTING)
+                    .with("node", node.self())
+                    .with("cause", "it is recovering the key's slot, or handing it over");
+        }
+        int alive = 0;
+        for (NodeId owner : owners) {
+            alive += node.reachable(owner) ? 1 : 0;
+        }
+        if (alive < local.rules().consensus().majority(owners.size())) {
+            return withoutMajority(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE, key, hash)
+                    .with("alive", alive)
+                    .with(
+                            "unreachable",
+                            owners.stream()
+                                    .filter(owner -> !node.reachable(owner))
+                                    .toList())
+                    .with("cause", "a linearizable bucket always needs a majority");
+        }
+        return refusedByStorage(WriteKind.CLIENT_DELETE);
+    }
+
+    Failure withoutMajority(Failure.Kind kind, Key key, KeyHash hash) {
+        List<NodeId> owners = local.ownership().owners(key, hash);
+        return Failure.of(kind)
+                .with("node", node.self())
+                .with("required", local.rules().consensus().majority(owners.size()))
+                .with("replicas", owners);
+    }
+
+    private @Nullable Failure refusedByStorage(WriteKind kind) {
+        Storage.Pressure pressure = node.storage().refusal(kind);
+        if (pressure == null) {
+            return null;
+        }
+        return Failure.of(
+                        pressure == Storage.Pressure.STORAGE_FULL ? Failure.Kind.STORAGE_FULL : Failure.Kind.OVERLOADED)
+                .with("node", node.self());
+    }
+}

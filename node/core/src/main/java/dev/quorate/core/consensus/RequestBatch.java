@@ -1,0 +1,305 @@
+package dev.quorate.core.consensus;
+
+import dev.quorate.core.model.Key;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Report;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.ConsensusRules;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.version.Ballots;
+import dev.quorate.core.version.RegisterState;
+import dev.quorate.core.version.StoredRecord;
+import dev.quorate.core.version.VersionedObject;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides requests of one key together: it prepares a term unless it has one, applies the requests to the latest state, and has the result accepted. After
+ * a failed round it pauses and begins again, until each request has its answer or has reached its deadline. Confined to the event loop.
+ */
+final class RequestBatch {
+    private static final long SHORTEST_PAUSE_NANOS = 1_000_000;
+    private static final long LONGEST_PAUSE_NANOS = 250_000_000;
+
+    /** The answer that a request gets if its proposal is chosen. */
+    private record PlannedAnswer(QueuedRequest request, Result<RegisterState> result) {}
+
+    /** A changed state that was sent to the owners. */
+    private record SentChange(long ballot, List<PlannedAnswer> answers) {}
+
+    private final Registers registers;
+    private final LocalReplica local;
+    private final NodeContext node;
+    private final ConsensusRules rules;
+    private final Key key;
+    private final KeyHash hash;
+    private final List<QueuedRequest> requests;
+    private final Runnable ended;
+    // Ascending by ballot.
+    private final List<SentChange> changes = new ArrayList<>(1);
+    private Duration patience;
+    private long asOf;
+    private long highestHeard;
+    private long attemptBeganNanos;
+    private long pauseNanos;
+
+    RequestBatch(Registers registers, Key key, KeyHash hash, List<QueuedRequest> requests, Runnable ended) {
+        this.registers = registers;
+        this.local = registers.local;
+        this.node = local.node();
+        this.rules = local.rules().consensus();
+        this.key = key;
+        this.hash = hash;
+        this.requests = requests;
+        this.ended = ended;
+        this.patience = local.config().defaultTimeout().dividedBy(2);
+    }
+
+    /** Reads alone need no accept if the state is chosen already (consensus.md P6). */
+    void begin() {
+        for (QueuedRequest request : requests) {
+            if (request.operation() instanceof RegisterOperation.WriteValue) {
+                attempt();
+                return;
+            }
+        }
+        registers.confirm(key, hash, patience, confirmed -> {
+            for (QueuedRequest request : requests) {
+                Result<Chosen> result =
+                        registers.answerOf((RegisterOperation.ReadValue) request.operation(), key, confirmed);
+                if (result != null) {
+                    request.answer(result);
+                }
+            }
+            attempt();
+        });
+    }
+
+    private void attempt() {
+        attemptBeganNanos = node.clock().nanos();
+        if (!changes.isEmpty() && rules.keepsAsOf() && local.refusesAsOld(asOf)) {
+            abandonChanges("the coordinator was held up for so long that the key may have been collected");
+        }
+        if (changes.isEmpty() || !rules.keepsAsOf()) {
+            asOf = node.asOf();
+        }
+        withRecord(held -> {
+            VersionedObject object = held == null ? null : held.object();
+            Ballots own = Ballots.of(object);
+            long last = registers.terms.take(hash);
+            boolean hasNumbers = last != 0 && last % Ballots.TERM_LENGTH + requests.size() < Ballots.TERM_LENGTH;
+            if (hasNumbers && rules.keepsTerm(own, last)) {
+                propose(held, RegisterState.of(object), last);
+            } else {
+                prepare(held, own);
+            }
+        });
+    }
+
+    /** Runs the next step if a request is left, and this node can coordinate it. */
+    private void withRecord(Consumer<@Nullable StoredRecord> step) {
+        if (endIfAnswered()) {
+            return;
+        }
+        registers.voter.withRecord(key, hash, this::unreadable, held -> {
+            Failure obstacle = registers.obstacle(key, hash);
+            if (obstacle != null) {
+                standBack(obstacle);
+            } else if (!endIfAnswered()) {
+                step.accept(held);
+            }
+        });
+    }
+
+    private boolean endIfAnswered() {
+        requests.removeIf(QueuedRequest::isAnswered);
+        if (requests.isEmpty()) {
+            ended.run();
+        }
+        return requests.isEmpty();
+    }
+
+    private void unreadable(PeerReply.Refusal refusal) {
+        standBack(
+                Failure.of(refusal == PeerReply.Refusal.CORRUPT ? Failure.Kind.RECORD_CORRUPT : Failure.Kind.OVERLOADED)
+                        .with("node", node.self()));
+    }
+
+    /** Leaves the requests to another owner. Proposed writes stay while this node is an owner, since only it can find out their outcome. */
+    private void standBack(Failure obstacle) {
+        registers.terms.take(hash);
+        boolean owns = local.ownership().owners(key, hash).contains(node.self());
+        for (QueuedRequest request : requests) {
+            if (!request.isProposed() || !owns) {
+                request.fail(obstacle);
+            }
+        }
+        pause();
+    }
+
+    private void prepare(@Nullable StoredRecord held, Ballots own) {
+        Bucket bucket = Objects.requireNonNull(local.keyspace().bucketOf(key));
+        long base = rules.termsAbove(bucket, node.ring().state().floor());
+        long below = Ballots.termOf(Math.max(Math.max(own.highest(), highestHeard), base));
+        if (below == Ballots.termOf(Long.MAX_VALUE)) {
+            failAll(Failure.of(Failure.Kind.REQUEST_INVALID)
+                    .with("field", "bucket")
+                    .with(
+                            "cause",
+                            "the versions of bucket " + bucket.name()
+                                    + " have used up their 63 bits: use a new bucket"));
+            return;
+        }
+        long term = below + Ballots.TERM_LENGTH;
+        PeerRequest.Vote vote = vote(Ballots.promise(term), own.accepted());
+        run(Round.RoundKind.PREPARE, term, vote, held, round -> {
+            RegisterState latest = round.latestState();
+            withRecord(now -> {
+                if (Ballots.of(now == null ? null : now.object()).highest() > term) {
+                    pause();
+                } else {
+                    propose(now, latest, term);
+                }
+            });
+        });
+    }
+
+    /** Applies the requests, unless the state includes them already (consensus.md P8). They take the numbers after {@code last}. */
+    private void propose(@Nullable StoredRecord held, RegisterState latest, long last) {
+        long ballot = last + requests.size();
+        for (SentChange change : changes) {
+            if (rules.descendsFrom(latest, change.ballot)) {
+                registers.metrics.completedBatches.increment();
+                accept(held, latest, ballot, change.answers);
+                return;
+            }
+        }
+        if (!changes.isEmpty() && !rules.reachesBackTo(latest, changes.get(0).ballot)) {
+            abandonChanges("other coordinators have changed the key too often since");
+        }
+        List<PlannedAnswer> answers = new ArrayList<>(requests.size());
+        RegisterState next = apply(latest, last, answers);
+        if (next != latest) {
+            changes.add(new SentChange(ballot, answers));
+            accept(held, next.changedAt(ballot), ballot, answers);
+        } else if (rules.acceptsUnchanged()) {
+            accept(held, latest, ballot, answers);
+        } else {
+            answer(answers, new Report(node.self(), List.of(), 0, 0, List.of()));
+        }
+    }
+
+    private RegisterState apply(RegisterState latest, long last, List<PlannedAnswer> answers) {
+        RegisterState state = latest;
+        for (QueuedRequest request : requests) {
+            if (request.isAnswered()) {
+                continue;
+            }
+            state = registers.transitions.afterExpiry(state);
+            Result<RegisterState> result =
+                    registers.transitions.apply(request.operation(), key, state, last + answers.size() + 1);
+            answers.add(new PlannedAnswer(request, result));
+            if (result instanceof Result.Answered<RegisterState> applied && applied.answer() != state) {
+                request.changedState();
+                state = applied.answer();
+            }
+        }
+        return state;
+    }
+
+    private void accept(@Nullable StoredRecord held, RegisterState state, long ballot, List<PlannedAnswer> answers) {
+        run(
+                Round.RoundKind.ACCEPT,
+                ballot,
+                vote(state.acceptedAt(ballot), PeerRequest.Vote.BALLOTS_ONLY),
+                held,
+                round -> {
+                    registers.terms.keep(hash, ballot);
+                    answer(answers, round.report());
+                });
+    }
+
+    private void answer(List<PlannedAnswer> answers, Report report) {
+        for (PlannedAnswer planned : answers) {
+            planned.request.answer(
+                    planned.result.match(state -> Result.of(new Chosen(state, report)), Result::<Chosen>failed));
+        }
+        ended.run();
+    }
+
+    /** Full disks refuse puts at their prepare, when it is still certain that nothing was written. They never hold up a read or a delete. */
+    private PeerRequest.Vote vote(VersionedObject object, long knownBallot) {
+        boolean onlyPuts = true;
+        for (QueuedRequest request : requests) {
+            onlyPuts &= request.operation().addsValue();
+        }
+        return new PeerRequest.Vote(key, object, local.ownership().rowEpoch(hash), asOf, knownBallot, onlyPuts);
+    }
+
+    private void run(
+            Round.RoundKind kind,
+            long ballot,
+            PeerRequest.Vote vote,
+            @Nullable StoredRecord held,
+            Consumer<Round> won) {
+        // The own record may lose this ballot by damage, and the next term must still be higher.
+        highestHeard = Math.max(highestHeard, ballot);
+        Consumer<Round> decided = round -> {
+            if (round.isWon()) {
+                won.accept(round);
+            } else {
+                lost(round);
+            }
+        };
+        new Round(registers, kind, ballot, vote, hash, patience, decided).start(held);
+    }
+
+    private void lost(Round round) {
+        if (round.lacksSpace()) {
+            failAll(registers
+                    .withoutMajority(Failure.Kind.STORAGE_FULL, key, hash)
+                    .without("node")
+                    .with("cause", "too many of the key's owners have a full disk"));
+            return;
+        }
+        highestHeard = Math.max(highestHeard, round.highestHeard());
+        if (round.hasTimedOut()) {
+            patience = patience.multipliedBy(2);
+        }
+        pause();
+    }
+
+    /** A rival needs about as long as this attempt took, so the random pause begins there, and doubles (consensus.md P7). */
+    private void pause() {
+        if (!endIfAnswered()) {
+            long tookNanos = Math.max(SHORTEST_PAUSE_NANOS, node.clock().nanos() - attemptBeganNanos);
+            pauseNanos = Math.min(LONGEST_PAUSE_NANOS, 2 * Math.max(pauseNanos, tookNanos));
+            node.loop()
+                    .after(Duration.ofNanos((long) (pauseNanos * node.random().nextDouble())), this::attempt);
+        }
+    }
+
+    /** The other requests had no part in those changes, and go on. */
+    private void abandonChanges(String cause) {
+        changes.clear();
+        for (QueuedRequest request : requests) {
+            if (request.isProposed()) {
+                request.fail(Failure.of(Failure.Kind.OUTCOME_UNKNOWN).with("cause", cause));
+            }
+        }
+    }
+
+    private void failAll(Failure failure) {
+        requests.forEach(request -> request.fail(failure));
+        ended.run();
+    }
+}

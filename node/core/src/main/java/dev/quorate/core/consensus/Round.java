@@ -1,0 +1,244 @@
+package dev.quorate.core.consensus;
+
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.operation.Report;
+import dev.quorate.core.peer.PeerCalls;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.ConsensusRules;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.runtime.DeadlineWheel;
+import dev.quorate.core.storage.RemovalLog;
+import dev.quorate.core.storage.Storage.WriteKind;
+import dev.quorate.core.version.Ballots;
+import dev.quorate.core.version.RegisterState;
+import dev.quorate.core.version.StoredRecord;
+import dev.quorate.core.version.VersionedObject;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One exchange of votes. The coordinator votes first, and asks the others while its log syncs. The round is won with a majority that includes the
+ * coordinator (consensus.md P4). An accept goes to all owners; a read or prepare goes to a majority, and to the rest if one of those is slow or does
+ * not agree. Confined to the event loop.
+ */
+final class Round {
+    enum RoundKind {
+        READ,
+        PREPARE,
+        ACCEPT
+    }
+
+    private final Registers registers;
+    private final LocalReplica local;
+    private final NodeContext node;
+    private final ConsensusRules rules;
+    private final RoundKind kind;
+    private final long ballot;
+    private final PeerRequest.Vote request;
+    private final KeyHash hash;
+    private final Duration patience;
+    private final Consumer<Round> ended;
+    private final int majority;
+    // This node comes first.
+    private final List<NodeId> voters;
+    private final List<NodeId> agreeing;
+    private final long damagesBefore;
+    private DeadlineWheel.Handle timer = DeadlineWheel.Handle.NONE;
+    private @Nullable VersionedObject latest;
+    private long latestBallot;
+    private long highestHeard;
+    private long heldBytes;
+    private int asked = 1;
+    private int missing;
+    private int full;
+    private boolean awaitsOwnVote = true;
+    private boolean outbid;
+    private boolean timedOut;
+    private boolean over;
+    private boolean won;
+
+    /** @param ballot the accepted ballot that a read confirms, the term of a prepare, or the ballot of an accept */
+    Round(
+            Registers registers,
+            RoundKind kind,
+            long ballot,
+            PeerRequest.Vote request,
+            KeyHash hash,
+            Duration patience,
+            Consumer<Round> ended) {
+        this.registers = registers;
+        this.local = registers.local;
+        this.node = local.node();
+        this.rules = local.rules().consensus();
+        this.kind = kind;
+        this.ballot = ballot;
+        this.request = request;
+        this.hash = hash;
+        this.patience = patience;
+        this.ended = ended;
+        List<NodeId> row = local.ownership().owners(request.key(), hash);
+        this.majority = rules.majority(row.size());
+        this.voters = registers.reachableInOrder.apply(row);
+        this.agreeing = new ArrayList<>(majority);
+        this.damagesBefore = local.records().damages().count();
+    }
+
+    /** Call within {@link Voter#withRecord}. */
+    void start(@Nullable StoredRecord held) {
+        registers.metrics.began(kind);
+        latest = held == null ? null : held.object();
+        latestBallot = Ballots.of(latest).accepted();
+        heldBytes = latest == null ? 0 : latest.valueBytes();
+        registers.capacity.hold(heldBytes);
+        if (voters.size() < majority) {
+            end(false);
+            return;
+        }
+        int first = kind == RoundKind.ACCEPT ? voters.size() : majority;
+        timer = first < voters.size()
+                ? node.timers().after(local.config().hedgeAfter(), this::askRest)
+                : node.timers().after(patience, this::timeOut);
+        if (kind != RoundKind.ACCEPT || rules.acceptsFirst()) {
+            // Each put has passed the stricter check for new values already.
+            registers.voter.cast(request, hash, held, WriteKind.CLIENT_DELETE, reply -> heard(node.self(), reply));
+        } else {
+            awaitsOwnVote = false;
+        }
+        askUpTo(first);
+    }
+
+    private void askRest() {
+        timer.cancel();
+        timer = node.timers().after(patience, this::timeOut);
+        askUpTo(voters.size());
+    }
+
+    private void askUpTo(int count) {
+        while (!over && asked < count) {
+            NodeId voter = voters.get(asked++);
+            node.peers().call(voter, request, patience, reply -> heard(voter, reply), failure -> {
+                timedOut |= failure == PeerCalls.CallFailure.TIMEOUT;
+                missed(voter);
+            });
+        }
+    }
+
+    private void heard(NodeId voter, PeerReply reply) {
+        if (over) {
+            return;
+        }
+        if (!(reply instanceof PeerReply.VoteCast vote)) {
+            refused(voter, reply.refusal());
+        } else if (agrees(vote.before())) {
+            count(voter, vote);
+        } else {
+            highestHeard = Math.max(highestHeard, vote.before().highest());
+            missed(voter);
+            if (!over && !outbid) {
+                // The others may be silent, and a higher term can win this owner.
+                outbid = true;
+                timer.cancel();
+                timer = node.timers().after(local.config().standInAfter(), () -> end(false));
+            }
+        }
+    }
+
+    private boolean agrees(Ballots before) {
+        return switch (kind) {
+            case READ -> rules.confirms(before, ballot);
+            case PREPARE -> rules.promises(before, ballot);
+            case ACCEPT -> before.highest() <= ballot;
+        };
+    }
+
+    private void count(NodeId voter, PeerReply.VoteCast vote) {
+        agreeing.add(voter);
+        awaitsOwnVote &= !voter.equals(node.self());
+        if (vote.object() != null && vote.before().accepted() > latestBallot) {
+            latest = vote.object();
+            latestBallot = vote.before().accepted();
+        }
+        if (agreeing.size() >= majority && !awaitsOwnVote) {
+            end(!rules.endsWithOwnRecord() || hasOwnRecord());
+        }
+    }
+
+    private boolean hasOwnRecord() {
+        RemovalLog damages = local.records().damages();
+        return !local.recovering().mayLack(hash)
+                && (damages.count() == damagesBefore
+                        || damages.removedSince(damagesBefore, List.of(hash)).isEmpty());
+    }
+
+    private void refused(NodeId voter, PeerReply.@Nullable Refusal refusal) {
+        full += refusal == PeerReply.Refusal.STORAGE_FULL ? 1 : 0;
+        boolean behind = refusal == PeerReply.Refusal.STALE_RING || refusal == PeerReply.Refusal.EXPIRED;
+        if (behind && !voter.equals(node.self())) {
+            local.whole().fetchRing(voter, () -> {});
+        }
+        missed(voter);
+    }
+
+    private void missed(NodeId voter) {
+        missing++;
+        if (voter.equals(node.self()) || voters.size() - missing < majority) {
+            end(false);
+        } else if (!over && asked < voters.size()) {
+            askRest();
+        }
+    }
+
+    private void timeOut() {
+        timedOut = true;
+        end(false);
+    }
+
+    private void end(boolean withMajority) {
+        if (over) {
+            return;
+        }
+        over = true;
+        won = withMajority;
+        timer.cancel();
+        registers.capacity.hold(-heldBytes);
+        if (!won) {
+            registers.metrics.failedRounds.increment();
+        }
+        ended.accept(this);
+        // A call to a silent owner keeps this round in memory.
+        latest = null;
+    }
+
+    boolean isWon() {
+        return won;
+    }
+
+    boolean hasTimedOut() {
+        return timedOut;
+    }
+
+    /** Whether so many disks are full that no majority remains. */
+    boolean lacksSpace() {
+        return full > 0 && voters.size() - full < majority;
+    }
+
+    /** The highest ballot of the owners that did not agree. */
+    long highestHeard() {
+        return highestHeard;
+    }
+
+    /** The state with the highest ballot among the votes. Valid while {@code ended} runs. */
+    RegisterState latestState() {
+        return RegisterState.of(latest);
+    }
+
+    Report report() {
+        return new Report(node.self(), agreeing, majority, agreeing.size(), List.of());
+    }
+}

@@ -1,0 +1,178 @@
+package dev.quorate.core.version;
+
+import dev.quorate.core.model.ByteWriter;
+import dev.quorate.core.model.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a linearizable key. Time and expiry are stored in the fields of its sibling, and the rest as that sibling's value:
+ *
+ * <pre>u8 kind | varint version | u64 writer | varint ballots { varint distance from the one before } | varint length, value</pre>
+ *
+ * @param kind a value, compressed or not, or a tombstone
+ * @param version of the last put, delete or increment
+ * @param writer a hash of that write's request id; {@link #NO_WRITER} if it had none
+ * @param lineage ascending: of each of the last terms that changed the state, the last ballot that did (consensus.md P8)
+ */
+public record RegisterState(
+        Sibling.Content kind,
+        Bytes value,
+        int expirySeconds,
+        long hybridTime,
+        long version,
+        long writer,
+        List<Long> lineage) {
+    public static final int LINEAGE_LENGTH = 8;
+    public static final long NO_WRITER = 0;
+
+    /** The expiry of a state without a value. It is long past, so the record is collected like any that has ended. */
+    public static final int DELETED = 1;
+
+    /** Of a key that was never written, or was collected. */
+    public static final RegisterState NOTHING =
+            new RegisterState(Sibling.Content.TOMBSTONE, Bytes.EMPTY, DELETED, 0, 0, NO_WRITER, List.of());
+
+    /** Its sequence numbers are versions. It occurs in answers and contexts, and in no record. */
+    private static final Actor VERSIONS = new Actor(0, Integer.MAX_VALUE, 0x13);
+
+    private static final List<Sibling.Content> KINDS =
+            List.of(Sibling.Content.VALUE, Sibling.Content.TOMBSTONE, Sibling.Content.COMPRESSED);
+
+    /** The accepted state of a record. @throws MalformedException unless {@link #acceptedAt} has written it */
+    public static RegisterState of(@Nullable VersionedObject object) {
+        if (object != null) {
+            for (Sibling sibling : object.siblingArray()) {
+                if (sibling.kind() == Sibling.Content.REGISTER) {
+                    return decode(sibling);
+                }
+            }
+        }
+        return NOTHING;
+    }
+
+    private static RegisterState decode(Sibling sibling) {
+        StrictReader reader = new StrictReader(
+                sibling.value().unsafeArray(), 0, sibling.value().length());
+        Sibling.Content kind = KINDS.get((int) reader.varintBetween(0, KINDS.size() - 1L, "kind of a state"));
+        boolean deleted = kind == Sibling.Content.TOMBSTONE;
+        long version = reader.varintBetween(deleted ? 0 : 1, Long.MAX_VALUE, "version");
+        long writer = reader.fixed64();
+        int count = (int) reader.varintBetween(0, LINEAGE_LENGTH, "length of a lineage");
+        List<Long> lineage = new ArrayList<>(count);
+        for (long ballot = 0; lineage.size() < count; ) {
+            ballot += reader.varintBetween(1, Long.MAX_VALUE - ballot, "distance of ballots");
+            lineage.add(ballot);
+        }
+        Bytes value = reader.bytes((int) reader.varintBetween(0, deleted ? 0 : Integer.MAX_VALUE, "length of a value"));
+        reader.end();
+        return new RegisterState(kind, value, sibling.expirySeconds(), sibling.hybridTime(), version, writer, lineage);
+    }
+
+    private Bytes encode() {
+        ByteWriter out = new ByteWriter(32 + 9 * lineage.size() + value.length());
+        out.varint(KINDS.indexOf(kind));
+        out.varint(version);
+        out.fixed64(writer);
+        out.varint(lineage.size());
+        long before = 0;
+        for (long ballot : lineage) {
+            out.varint(ballot - before);
+            before = ballot;
+        }
+        out.sized(value);
+        return out.bytes();
+    }
+
+    /** The object of an accept. It includes the promise, so that an owner that missed the prepare gets the same record as the others. */
+    public VersionedObject acceptedAt(long ballot) {
+        VersionedObject promise = Ballots.promise(Ballots.termOf(ballot));
+        Sibling accepted = new Sibling(
+                new Dot(Ballots.ACCEPTED, ballot), hybridTime, Sibling.Content.REGISTER, encode(), expirySeconds);
+        return new VersionedObject(
+                promise.context().withInterval(Ballots.ACCEPTED, 1, ballot, 0),
+                new Sibling[] {promise.siblingArray()[0], accepted});
+    }
+
+    /** Whether it has a value, expired or not. */
+    public boolean isPresent() {
+        return kind != Sibling.Content.TOMBSTONE;
+    }
+
+    /** The version with which conditions are compared; 0 without a value. */
+    public long presentVersion() {
+        return isPresent() ? version : 0;
+    }
+
+    /** The state after its value has expired. */
+    public RegisterState expired() {
+        return new RegisterState(
+                Sibling.Content.TOMBSTONE, Bytes.EMPTY, DELETED, hybridTime, version, NO_WRITER, lineage);
+    }
+
+    public RegisterState withExpiry(int seconds) {
+        return new RegisterState(kind, value, seconds, hybridTime, version, writer, lineage);
+    }
+
+    /** An accepted sibling with an empty value, for scans of keys. */
+    public static Sibling withoutValue(Sibling accepted) {
+        RegisterState state = decode(accepted);
+        RegisterState bare = new RegisterState(
+                state.kind, Bytes.EMPTY, state.expirySeconds, state.hybridTime, state.version, NO_WRITER, List.of());
+        return accepted.withValue(Sibling.Content.REGISTER, bare.encode());
+    }
+
+    /** For operators: a record's accepted state as an ordinary sibling, whose dot holds the ballot. The promise remains in the context. */
+    public static VersionedObject inspected(VersionedObject object) {
+        long ballot = Ballots.of(object).accepted();
+        if (ballot == 0) {
+            return object;
+        }
+        RegisterState state = of(object);
+        int expiry = state.isPresent() ? state.expirySeconds : Sibling.NO_EXPIRY;
+        return VersionedObject.of(
+                object.context(),
+                List.of(new Sibling(
+                        new Dot(Ballots.ACCEPTED, ballot), state.hybridTime, state.kind, state.value, expiry)));
+    }
+
+    /** Notes in the lineage that this ballot has changed the state. */
+    public RegisterState changedAt(long ballot) {
+        List<Long> longer = new ArrayList<>(lineage);
+        longer.removeIf(earlier -> earlier >= Ballots.termOf(ballot));
+        if (longer.size() == LINEAGE_LENGTH) {
+            longer.remove(0);
+        }
+        longer.add(ballot);
+        return new RegisterState(kind, value, expirySeconds, hybridTime, version, writer, longer);
+    }
+
+    /** The state as answers carry it: an ordinary value whose dot and context hold the version. Null without a value. */
+    public @Nullable VersionedObject shown() {
+        return isPresent()
+                ? new VersionedObject(
+                        contextOf(version),
+                        new Sibling[] {new Sibling(dotOf(version), hybridTime, kind, value, expirySeconds)})
+                : null;
+    }
+
+    /** Whether {@link #shown} has made the sibling. No clock may hide it then, since only an accept ends a value (consensus.md P10). */
+    public static boolean isChosenValue(Sibling sibling) {
+        return sibling.dot().actor().compareTo(VERSIONS) == 0;
+    }
+
+    public static Dot dotOf(long version) {
+        return new Dot(VERSIONS, version);
+    }
+
+    /** Empty for version 0, which stands for an absent key. */
+    public static CausalContext contextOf(long version) {
+        return version == 0 ? CausalContext.EMPTY : CausalContext.EMPTY.withInterval(VERSIONS, 1, version, 0);
+    }
+
+    /** 0 for the context of an absent key, and for those of other types of buckets. */
+    public static long versionIn(CausalContext context) {
+        return Math.max(0, context.highest(VERSIONS));
+    }
+}

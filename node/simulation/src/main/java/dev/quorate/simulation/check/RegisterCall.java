@@ -1,0 +1,200 @@
+package dev.quorate.simulation.check;
+
+import dev.quorate.core.Router;
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Check;
+import dev.quorate.core.model.Decimal;
+import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientScan;
+import dev.quorate.core.operation.ClientWrite;
+import dev.quorate.core.operation.Consistency;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.Mutation;
+import dev.quorate.core.operation.Result;
+import dev.quorate.core.version.Sibling;
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One operation on a linearizable key, over all its attempts, as its client saw it. Each write of a key has a bit of its own: a put stores it as a
+ * number, and an increment adds it. So a value names the writes that it consists of, and 0 stands for an absent key.
+ */
+public final class RegisterCall {
+    /** For a value or version that the answer does not tell, and for a write without a condition. */
+    static final long ANY = -1;
+
+    /** What the client asks for. */
+    public enum Verb {
+        GET,
+        PUT,
+        DELETE,
+        INCREMENT
+    }
+
+    /** What the client has learnt. */
+    public enum Ending {
+        /** A write may take effect once, at any time after its start. */
+        UNKNOWN,
+        NOTHING_DONE,
+        DONE,
+        CONDITION_FAILED
+    }
+
+    final Verb verb;
+    final long bit;
+    final long startNanos;
+    long endNanos = Long.MAX_VALUE;
+    Ending ending = Ending.UNKNOWN;
+    long expectedVersion = ANY;
+
+    @Nullable
+    Duration life;
+
+    long value = ANY;
+    // Of the write itself, or of the value that a read or a failed condition met; 0 if that was none.
+    long version = ANY;
+    int expirySeconds;
+    private Bytes context = Bytes.EMPTY;
+    private int attempt = 1;
+
+    RegisterCall(Verb verb, long bit, long startNanos) {
+        this.verb = verb;
+        this.bit = bit;
+        this.startNanos = startNanos;
+    }
+
+    public RegisterCall ifAbsent() {
+        expectedVersion = 0;
+        return this;
+    }
+
+    /** Makes it a compare-and-set with the context of a read. */
+    public RegisterCall after(ClientAnswer read) {
+        expectedVersion = read.version();
+        context = read.contextToken();
+        return this;
+    }
+
+    /** Gives a write an expiry, or makes a get a touch. */
+    public RegisterCall living(Duration time) {
+        life = time;
+        return this;
+    }
+
+    public Ending ending() {
+        return ending;
+    }
+
+    public boolean isWrite() {
+        return verb != Verb.GET;
+    }
+
+    /** The request as it is now, although it may reach a node after later attempts. */
+    public Function<Router, CompletionStage<Result<ClientAnswer>>> nextAttempt(
+            String bucket, String key, Duration timeout) {
+        OptionalInt none = OptionalInt.empty();
+        if (verb == Verb.GET) {
+            return router -> router.get(
+                    new ClientGet(bucket, Bytes.utf8(key), Consistency.DEFAULT, none, none, null, life), timeout);
+        }
+        ClientWrite write = new ClientWrite(
+                bucket,
+                Bytes.utf8(key),
+                verb == Verb.DELETE ? null : Decimal.text(bit),
+                context,
+                Consistency.DEFAULT,
+                none,
+                none,
+                false,
+                expectedVersion == 0 && context.isEmpty(),
+                Decimal.text(bit),
+                attempt,
+                null,
+                false,
+                life);
+        return router ->
+                router.write(verb == Verb.INCREMENT ? write.with(new Mutation.Increment(bit)) : write, timeout);
+    }
+
+    /** The attempt has got no answer. */
+    public void lost() {
+        attempt++;
+    }
+
+    public void ended(Result<ClientAnswer> result, long nowNanos) {
+        if (result instanceof Result.Failed<ClientAnswer> failed) {
+            failed(failed.failure(), nowNanos);
+            return;
+        }
+        ClientAnswer answer = ((Result.Answered<ClientAnswer>) result).answer();
+        if (verb == Verb.GET) {
+            read(answer.siblings(), answer.version(), nowNanos);
+        } else {
+            end(Ending.DONE, answer.version(), nowNanos);
+            value = verb == Verb.INCREMENT ? answer.number() : ANY;
+        }
+    }
+
+    private void failed(Failure failure, long nowNanos) {
+        if (failure.kind() == Failure.Kind.PRECONDITION_FAILED) {
+            end(
+                    Ending.CONDITION_FAILED,
+                    Long.parseLong(Objects.requireNonNull(failure.details().get("version"))),
+                    nowNanos);
+        } else if (failure.kind().nothingWritten() && attempt == 1) {
+            end(Ending.NOTHING_DONE, ANY, nowNanos);
+        } else {
+            lost();
+        }
+    }
+
+    /** A scan of the whole bucket has given this for the key; null if nothing. */
+    public void scanned(ClientScan.@Nullable ScannedKey key, long nowNanos) {
+        if (key == null) {
+            read(List.of(), 0, nowNanos);
+        } else if (key.siblings().isEmpty()) {
+            end(Ending.DONE, ANY, nowNanos);
+        } else {
+            read(key.siblings(), key.version(), nowNanos);
+        }
+    }
+
+    private void read(List<Sibling> siblings, long shownVersion, long nowNanos) {
+        Check.state(siblings.size() <= 1, "a linearizable key has the siblings %s", siblings);
+        end(Ending.DONE, shownVersion, nowNanos);
+        value = siblings.isEmpty() ? 0 : Decimal.parse(siblings.get(0).value()).orElseThrow();
+        expirySeconds = siblings.isEmpty() ? 0 : siblings.get(0).expirySeconds();
+    }
+
+    private void end(Ending how, long toldVersion, long nowNanos) {
+        ending = how;
+        version = toldVersion;
+        endNanos = nowNanos;
+    }
+
+    boolean isAnswered() {
+        return ending == Ending.DONE || ending == Ending.CONDITION_FAILED;
+    }
+
+    @Override
+    public String toString() {
+        return startNanos / 1000 + ".." + (isAnswered() ? endNanos / 1000 + "us " : " ") + verb
+                + (isWrite() ? " " + writesIn(bit) : "")
+                + (expectedVersion == ANY ? "" : " if version " + expectedVersion)
+                + (life == null ? "" : " for " + life)
+                + ": " + ending
+                + (value == ANY ? "" : " " + writesIn(value))
+                + (version == ANY ? "" : " version " + version);
+    }
+
+    private static BitSet writesIn(long number) {
+        return BitSet.valueOf(new long[] {number});
+    }
+}

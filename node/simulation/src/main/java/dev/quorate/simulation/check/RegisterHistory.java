@@ -1,0 +1,60 @@
+package dev.quorate.simulation.check;
+
+import dev.quorate.core.model.Check;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** The calls of one linearizable key. */
+public final class RegisterHistory {
+    /** The name of the invariant: the answers have a sequential order, in which versions grow and no value expires early. */
+    public static final String LINEARIZABLE = "linearizable";
+
+    /** Each takes one bit of a number. */
+    public static final int MAX_WRITES = 60;
+
+    private final List<RegisterCall> calls = new ArrayList<>();
+    private int writes;
+
+    public RegisterCall begin(RegisterCall.Verb verb, long nowNanos) {
+        boolean reads = verb == RegisterCall.Verb.GET;
+        Check.state(reads || writes < MAX_WRITES, "a key takes at most %d writes", MAX_WRITES);
+        RegisterCall call = new RegisterCall(verb, reads ? 0 : 1L << writes++, nowNanos);
+        calls.add(call);
+        return call;
+    }
+
+    public int writes() {
+        return writes;
+    }
+
+    /** The writes without an outcome so far. Each makes the check slower. */
+    public long openWrites() {
+        return calls.stream()
+                .filter(call -> call.isWrite() && call.ending == RegisterCall.Ending.UNKNOWN)
+                .count();
+    }
+
+    /**
+     * Describes what is wrong with the answers.
+     *
+     * @param clockDifference the most by which a value may expire early
+     */
+    public Optional<String> problem(long firstVersion, Duration clockDifference) {
+        for (RegisterCall earlier : calls) {
+            for (RegisterCall later : calls) {
+                boolean sameValue = later.expirySeconds != 0 && later.version == earlier.version;
+                if (sameValue && earlier.endNanos < later.startNanos && later.expirySeconds < earlier.expirySeconds) {
+                    return Optional.of("the expiry went back between " + earlier + " and " + later);
+                }
+            }
+        }
+        return new OrderSearch(calls, clockDifference).succeedsFrom(firstVersion)
+                ? Optional.empty()
+                : Optional.of(calls.stream()
+                        .map(RegisterCall::toString)
+                        .collect(Collectors.joining("\n      ", "no order explains these calls:\n      ", "")));
+    }
+}

@@ -1,0 +1,117 @@
+package dev.quorate.simulation.plan;
+
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.simulation.workload.KeyValueWorkload;
+import dev.quorate.simulation.workload.Moment;
+import dev.quorate.simulation.workload.RegisterWorkload;
+import dev.quorate.simulation.world.ClusterSpec;
+import dev.quorate.simulation.world.Deployment;
+import dev.quorate.simulation.world.Fault;
+import dev.quorate.simulation.world.LinkSpec;
+import dev.quorate.simulation.world.RingChange;
+import dev.quorate.simulation.world.Setup;
+import dev.quorate.simulation.world.SimLoops;
+import dev.quorate.simulation.world.SimRandom;
+import dev.quorate.simulation.world.Tuning;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Makes the plans of {@code kvctl sim linearizable}. They take clusters and faults from the plans of the other simulations, and leave out only what ends
+ * the guarantee: a start on an old copy of a disk, and the loss of a majority's disks.
+ */
+public final class RegisterPlans {
+    private static final Tuning TUNING = PlanBuilder.tuning(1 << 20, 1000, Duration.ofSeconds(3));
+    private static final List<Long> FIRST_VERSIONS =
+            List.of(0L, 0L, 1023L, (1L << 52) + 12_345, Bucket.MAX_FIRST_VERSION);
+
+    /** Under these, nodes disagree on a key's first reachable owner, so that coordinators become rivals. */
+    private static final List<Fault.Kind> DIVIDING = List.of(
+            Fault.Kind.BRIDGE_PARTITION,
+            Fault.Kind.RING_PARTITION,
+            Fault.Kind.ONE_WAY_PARTITION,
+            Fault.Kind.FLAPPING,
+            Fault.Kind.LOSS);
+
+    private RegisterPlans() {}
+
+    /** With even seeds, processes have several event loops. */
+    public static Plan plan(long seed) {
+        return plan(seed, seed % 2 == 0 ? SimLoops.MAX : 1);
+    }
+
+    public static Plan plan(long seed, int mostLoops) {
+        SimRandom random = SimRandom.fork(seed, "linearizable", 0);
+        Plan plan = switch (Math.floorMod(seed, 5)) {
+            case 0 -> withCollectionAndLinks(seed, mostLoops);
+            default -> withAllFaults(seed, mostLoops, random);
+        };
+        int replicas = plan.first().setup().n();
+        List<Moment> steps = Moment.scatter(
+                random, random.between(60, 140), plan.first().setup().chaosNanos());
+        return plan.plus(new RegisterWorkload(replicas, random.pick(FIRST_VERSIONS), steps));
+    }
+
+    /** The clients of the default bucket stay, so that links and collection have keys of both types. */
+    private static Plan withCollectionAndLinks(long seed, int mostLoops) {
+        Plan usual = LifecyclePlans.plan(seed, mostLoops);
+        return new Plan(
+                usual.clusters(),
+                usual.links(),
+                usual.workloads().stream()
+                        .filter(KeyValueWorkload.class::isInstance)
+                        .toList());
+    }
+
+    private static Plan withAllFaults(long seed, int mostLoops, SimRandom random) {
+        ClusterSpec usual = PlanGenerator.plan(seed, mostLoops).first();
+        Setup setup = usual.setup();
+        boolean losesDisks = usual.faults().stream().anyMatch(fault -> PlanGenerator.AMNESIA.contains(fault.kind()));
+        // Otherwise the clocks differ by up to a day, and jump.
+        boolean collects = !losesDisks && random.chance(0.6);
+        List<Fault> faults = new ArrayList<>();
+        for (Fault fault : usual.faults()) {
+            boolean installs = fault.kind() == Fault.Kind.NEW_RELEASE || fault.kind() == Fault.Kind.FORMER_RELEASE;
+            if (PlanGenerator.AMNESIA.contains(fault.kind())) {
+                int minority = (setup.n() - 1) / 2;
+                faults.add(
+                        minority == 0
+                                ? as(fault, Fault.Kind.CRASH, fault.machine())
+                                : as(fault, Fault.Kind.WIPED_DISK, 1 + fault.machine() % minority));
+            } else if (installs || collects && fault.kind() == Fault.Kind.CLOCK_JUMP) {
+                faults.add(as(fault, Fault.Kind.PAUSE, fault.machine()));
+            } else {
+                faults.add(fault);
+            }
+        }
+        PlanGenerator.add(setup, faults, random.pick(DIVIDING), setup.nodes() == 1 ? 0 : random.nextInt(5), random);
+        Deployment deployment = new Deployment(
+                usual.deployment().datacenters(),
+                Feature.LATEST_LEVEL,
+                0,
+                0,
+                collects ? Deployment.Lifecycle.EXPIRING : Deployment.Lifecycle.NONE);
+        List<RingChange> changes = usual.changes().stream()
+                .filter(change -> change.kind() != RingChange.Command.UPGRADE)
+                .toList();
+        return new Plan(
+                List.of(new ClusterSpec(1, setup, deployment, TUNING, mostLoops, faults, changes)),
+                LinkSpec.NONE,
+                List.of());
+    }
+
+    private static Fault as(Fault fault, Fault.Kind kind, int machine) {
+        return new Fault(
+                fault.number(),
+                kind,
+                fault.atNanos(),
+                fault.durationNanos(),
+                machine,
+                fault.other(),
+                fault.side(),
+                fault.intensity(),
+                fault.pick());
+    }
+}
