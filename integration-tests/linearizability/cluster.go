@@ -1,0 +1,69 @@
+package main
+
+import (
+	"context"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/backoff"
+	"google.golang.org/grpc/connectivity"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/metadata"
+)
+
+const callTimeout = 2 * time.Second
+
+// A cluster has one connection to each node.
+type cluster struct {
+	tls   credentials.TransportCredentials
+	token string
+
+	mutex sync.Mutex
+	nodes []*grpc.ClientConn
+}
+
+func newCluster(authority, token string) (*cluster, error) {
+	tls, err := credentials.NewClientTLSFromFile(authority, "")
+	return &cluster{tls: tls, token: token}, err
+}
+
+// use adds the nodes that are new. Those that have left stay, as they would in a client with an old list.
+func (c *cluster) use(endpoints []string) error {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	for _, address := range endpoints {
+		if slices.ContainsFunc(c.nodes, func(node *grpc.ClientConn) bool { return node.Target() == address }) {
+			continue
+		}
+		node, err := grpc.NewClient(address, grpc.WithTransportCredentials(c.tls), grpc.WithDisableRetry(), grpc.WithNoProxy(),
+			grpc.WithConnectParams(grpc.ConnectParams{
+				Backoff:           backoff.Config{BaseDelay: 200 * time.Millisecond, Multiplier: 1, MaxDelay: time.Second},
+				MinConnectTimeout: 20 * time.Second,
+			}))
+		if err != nil {
+			return err
+		}
+		c.nodes = append(c.nodes, node)
+	}
+	return nil
+}
+
+// anyNode returns a connected node, or nil. A write to any other would only add an unknown outcome.
+func (c *cluster) anyNode(random *rand.Rand) *grpc.ClientConn {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	for _, i := range random.Perm(len(c.nodes)) {
+		if c.nodes[i].GetState() == connectivity.Ready {
+			return c.nodes[i]
+		}
+		c.nodes[i].Connect()
+	}
+	return nil
+}
+
+func (c *cluster) callContext() (context.Context, context.CancelFunc) {
+	return context.WithTimeout(metadata.AppendToOutgoingContext(context.Background(), "authorization", "Bearer "+c.token), callTimeout)
+}

@@ -1,0 +1,57 @@
+// Command linearizability records what concurrent clients see through plain gRPC stubs, and checks each key's history with Porcupine.
+//
+// It shares no code with the nodes or the SDKs. LinearizabilityIT drives it with one line of JSON for each step, and gets one line back.
+// The step {"endpoints": [...]} names the nodes to use, and {"check": true} ends the clients and checks their history.
+package main
+
+import (
+	"encoding/json"
+	"flag"
+	"log"
+	"os"
+	"time"
+)
+
+type step struct {
+	Endpoints []string `json:"endpoints"`
+	Check     bool     `json:"check"`
+}
+
+type progress struct {
+	Answered int64 `json:"answered"`
+	Unknown  int64 `json:"unknown"`
+	verdict
+}
+
+func main() {
+	var load workload
+	authority := flag.String("ca", "", "the file with the cluster's authority")
+	token := flag.String("token", "", "the token of a user who may write the bucket")
+	flag.StringVar(&load.bucket, "bucket", "", "the bucket")
+	flag.Uint64Var(&load.seed, "seed", 1, "chooses the operations")
+	flag.IntVar(&load.rate, "rate", 1000, "the most operations a second")
+	flag.DurationVar(&load.rest, "rest", 13*time.Minute, "after this time, by which its tombstone may be collected, a key is used once more")
+	flag.Parse()
+
+	cluster, err := newCluster(*authority, *token)
+	if err != nil {
+		log.Fatal(err)
+	}
+	load.start(cluster)
+	steps, answers := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
+	for {
+		var next step
+		if err := steps.Decode(&next); err != nil {
+			log.Fatal(err)
+		}
+		var found verdict
+		if next.Check {
+			found = check(load.stop())
+		} else if err := cluster.use(next.Endpoints); err != nil {
+			log.Fatal(err)
+		}
+		if err := answers.Encode(progress{load.answered.Load(), load.unknown.Load(), found}); err != nil {
+			log.Fatal(err)
+		}
+	}
+}

@@ -1,0 +1,133 @@
+package main
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/anishathalye/porcupine"
+)
+
+const (
+	keysAtOnce    = 16
+	clientsPerKey = 4
+	// Each unknown outcome stays open to the end and may double the search, so keys change often.
+	operationsPerUse = 200
+	unknownPerUse    = 2
+)
+
+// A history has all operations on one key that may have had an effect, or have seen one.
+type history struct {
+	name       string
+	reused     bool
+	lastUse    time.Time
+	mutex      sync.Mutex
+	operations []porcupine.Operation
+}
+
+// A workload has groups of clients. Each group contends for one key, and then goes on to the next.
+type workload struct {
+	bucket string
+	seed   uint64
+	rate   int
+	rest   time.Duration
+
+	answered, unknown atomic.Int64
+	begin             time.Time
+	stopping          atomic.Bool
+	groups            sync.WaitGroup
+
+	mutex        sync.Mutex
+	all, resting []*history
+}
+
+func (w *workload) start(nodes *cluster) {
+	w.begin = time.Now()
+	// The pace applies to whole keys, so that the operations on one key always overlap.
+	pace := time.Tick(time.Second * operationsPerUse / time.Duration(w.rate))
+	for group := range keysAtOnce {
+		clients := make([]*client, clientsPerKey)
+		for i := range clients {
+			clients[i] = &client{cluster: nodes, bucket: w.bucket, random: rand.New(rand.NewPCG(w.seed, uint64(group*clientsPerKey+i)))}
+		}
+		w.groups.Go(func() {
+			for !w.stopping.Load() {
+				<-pace
+				w.contend(clients, w.nextKey())
+			}
+		})
+	}
+}
+
+func (w *workload) stop() []*history {
+	w.stopping.Store(true)
+	w.groups.Wait()
+	return w.all
+}
+
+func (w *workload) nextKey() *history {
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	if len(w.resting) > 0 && time.Since(w.resting[0].lastUse) > w.rest {
+		key := w.resting[0]
+		w.resting, key.reused = w.resting[1:], true
+		return key
+	}
+	key := &history{name: fmt.Sprint("key-", len(w.all))}
+	w.all = append(w.all, key)
+	return key
+}
+
+func (w *workload) contend(clients []*client, key *history) {
+	var begun, open atomic.Int64
+	var running sync.WaitGroup
+	for _, one := range clients {
+		running.Go(func() {
+			for begun.Add(1) <= operationsPerUse && open.Load() < unknownPerUse && !w.stopping.Load() {
+				if w.record(one, key, one.choose(key.name)) == unknown {
+					open.Add(1)
+				}
+			}
+		})
+	}
+	running.Wait()
+	w.readEarlierKey(clients[0])
+
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	if !key.reused {
+		key.lastUse = time.Now()
+		w.resting = append(w.resting, key)
+	}
+}
+
+// readEarlierKey finds what a wipe or a move has lost since the clients left that key.
+func (w *workload) readEarlierKey(reader *client) {
+	w.mutex.Lock()
+	key := w.all[reader.random.IntN(len(w.all))]
+	w.mutex.Unlock()
+	reader.key = key.name
+	w.record(reader, key, request{kind: get})
+}
+
+func (w *workload) record(one *client, key *history, in request) outcome {
+	called := time.Since(w.begin)
+	out := one.perform(in)
+	operation := porcupine.Operation{Input: in, Output: out, Call: int64(called), Return: int64(time.Since(w.begin))}
+	switch out.outcome {
+	case noEffect:
+		return noEffect
+	case unknown:
+		operation.Return = math.MaxInt64
+		w.unknown.Add(1)
+	default:
+		w.answered.Add(1)
+	}
+	key.mutex.Lock()
+	defer key.mutex.Unlock()
+	key.operations = append(key.operations, operation)
+	return out.outcome
+}

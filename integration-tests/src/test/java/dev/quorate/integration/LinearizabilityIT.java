@@ -1,0 +1,217 @@
+package dev.quorate.integration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import dev.quorate.proto.admin.v1.StagedChange;
+import io.grpc.StatusRuntimeException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Porcupine judges what clients in Go see while the cluster is broken and changed. By default each fault happens once. With
+ * {@code -Dlinearizability.operations=1000000} the faults repeat until so many operations are answered, and until keys were collected and used again.
+ */
+@ExtendWith(NodeLogs.class)
+@Timeout(value = 90, unit = TimeUnit.MINUTES)
+final class LinearizabilityIT {
+    private static final int OPERATIONS = Integer.getInteger("linearizability.operations", 0);
+    private static final int FOUNDERS = 4;
+    private static final int OPERATIONS_PER_FAULT = 1500;
+    private static final int RATE = 2000;
+    private static final Duration PATIENCE = Duration.ofMinutes(4);
+
+    @TempDir
+    private Path folder;
+
+    private final Random random = new Random(Trial.SEED);
+    private Cluster cluster;
+    private DriverProcess clients;
+
+    @Test
+    void historiesAreLinearizableUnderFaultsUnlessTheBucketHasSiblings() throws Exception {
+        buildChecker();
+        System.out.println("LinearizabilityIT: replay the faults with -Dseed=" + Trial.SEED);
+        try (Cluster prepared =
+                Cluster.prepare(folder, ClusterPlan.of(FOUNDERS, Trial.SEED).withPeersProxied())) {
+            cluster = prepared;
+            cluster.node(2).launchedBy("env", "QUORATE_LOOPS=1");
+            cluster.node(3).launchedBy("env", "QUORATE_LOOPS=4");
+            cluster.start();
+
+            JsonObject ofSiblings = verdictOn("siblings", this::partition);
+            assertThat(ofSiblings.get("violated").getAsInt())
+                    .as("violated keys with siblings")
+                    .isPositive();
+
+            JsonObject verdict = verdictOn("linearizable", OPERATIONS == 0 ? this::eachFault : this::longRun);
+            assertThat(verdict.get("violated").getAsInt())
+                    .as("violated keys, such as%n%s", verdict.get("example").getAsString())
+                    .isZero();
+            assertThat(verdict.get("undecided").getAsInt())
+                    .as("keys whose check took too long")
+                    .isZero();
+            assertThat(verdict.get("linearizable").getAsInt()).isPositive();
+        }
+    }
+
+    private interface Faults {
+        void cause() throws Exception;
+    }
+
+    private void buildChecker() throws IOException, InterruptedException {
+        assumeTrue(Programs.run(List.of("sh", "-c", "command -v go"), Map.of()).exitCode() == 0, "go is missing");
+        Sdk.succeed("""
+                cp '%s'/*.exe "$PROTOC"; chmod +x "$PROTOC"
+                cp -r "$REPOSITORY/integration-tests/linearizability" checker; checker/build
+                """.formatted(System.getProperty("protoc")), folder, folder);
+    }
+
+    private JsonObject verdictOn(String type, Faults faults) throws Exception {
+        cluster.administer("bucket", "create", type, "--type", type);
+        String command = "checker/bin/linearizability -bucket %s -ca '%s' -token %s -seed %s -rate %s"
+                .formatted(
+                        type,
+                        cluster.operator().publicAuthority(),
+                        cluster.operator().token(),
+                        Long.toUnsignedString(Trial.SEED),
+                        RATE);
+        try (DriverProcess started = new DriverProcess(command, folder)) {
+            clients = started;
+            goOn("the start");
+            faults.cause();
+            JsonObject check = new JsonObject();
+            check.addProperty("check", true);
+            JsonObject verdict = clients.perform(check);
+            JsonObject counts = verdict.deepCopy();
+            counts.remove("example");
+            System.out.println("LinearizabilityIT: " + type + ": " + counts);
+            return verdict;
+        }
+    }
+
+    private void longRun() throws Exception {
+        while (answered() < OPERATIONS || collected() == 0) {
+            eachFault();
+            // Collection needs all members, and a ring that stays as it is.
+            goOn("a quiet time", OPERATIONS / 10);
+        }
+        System.out.println("LinearizabilityIT: living nodes have collected " + collected() + " records");
+    }
+
+    private long collected() {
+        return cluster.nodes().stream()
+                .mapToLong(node -> (long) node.metric("tombstones_collected_total"))
+                .sum();
+    }
+
+    private void eachFault() throws Exception {
+        kill(false);
+        pause();
+        partition();
+        kill(true);
+        joinReplaceAndLeave();
+    }
+
+    private void kill(boolean wiped) throws Exception {
+        ClusterNode node = anyFounder();
+        node.kill();
+        if (wiped) {
+            node.wipe();
+        }
+        goOn(node.id() + (wiped ? " wiped" : " killed"));
+        node.start();
+        awaitWhole();
+    }
+
+    private void pause() throws Exception {
+        ClusterNode node = anyFounder();
+        node.pause();
+        // Every fourth call waits for its deadline now.
+        goOn(node.id() + " paused", OPERATIONS_PER_FAULT / 5);
+        node.resume();
+        awaitWhole();
+    }
+
+    private void partition() throws Exception {
+        List<Integer> ones = List.of(1, 2 + random.nextInt(FOUNDERS - 1));
+        List<Integer> others = cluster.nodes().stream()
+                .map(ClusterNode::number)
+                .filter(number -> !ones.contains(number))
+                .toList();
+        cluster.links().cut(ones, others);
+        goOn(ones + " cut off");
+        cluster.links().heal();
+        awaitWhole();
+    }
+
+    private void joinReplaceAndLeave() throws Exception {
+        ClusterNode newcomer = cluster.join(1);
+        change(newcomer.id() + " joins", List.of());
+        newcomer.kill();
+        ClusterNode successor = cluster.join(1);
+        change(successor.id() + " replaces it", List.of(Changes.replace(newcomer, successor)));
+        cluster.forget(newcomer);
+        change(successor.id() + " leaves", List.of(Changes.leave(successor)));
+        successor.kill();
+        cluster.forget(successor);
+    }
+
+    private void change(String what, List<StagedChange> staged) throws IOException {
+        Changes changes = new Changes("LinearizabilityIT", cluster);
+        // Collection changes the ring too, which makes a plan stale.
+        await("the commit")
+                .atMost(PATIENCE)
+                .ignoreException(StatusRuntimeException.class)
+                .untilAsserted(() -> changes.commit(changes.plan(staged)));
+        goOn(what);
+        changes.awaitDone(PATIENCE);
+    }
+
+    /** A second disk must not be lost before the first is filled again. */
+    private void awaitWhole() {
+        cluster.awaitReady();
+        await("no node recovers")
+                .atMost(PATIENCE)
+                .ignoreException(StatusRuntimeException.class)
+                .until(() -> cluster.nodes().stream()
+                        .allMatch(node -> node.status().getState().equals("READY")));
+    }
+
+    private ClusterNode anyFounder() {
+        return cluster.node(1 + random.nextInt(FOUNDERS));
+    }
+
+    private void goOn(String phase) throws IOException {
+        goOn(phase, OPERATIONS_PER_FAULT);
+    }
+
+    private void goOn(String phase, int operations) throws IOException {
+        long before = answered();
+        System.out.println("LinearizabilityIT: after " + before + " operations: " + phase);
+        await("answers during: " + phase)
+                .atMost(PATIENCE.plusMillis(10L * operations))
+                .until(() -> answered() >= before + operations);
+    }
+
+    /** Also gives the clients the nodes that have joined. */
+    private long answered() throws IOException {
+        JsonArray endpoints = new JsonArray();
+        cluster.nodes().forEach(node -> endpoints.add(node.clientAddress()));
+        JsonObject step = new JsonObject();
+        step.add("endpoints", endpoints);
+        return clients.perform(step).get("answered").getAsLong();
+    }
+}
