@@ -47,7 +47,8 @@ import picocli.CommandLine.Option;
             BenchScaleCommand.class,
             BenchColdCommand.class,
             BenchCompressionCommand.class,
-            BenchTlsCommand.class
+            BenchTlsCommand.class,
+            BenchTypesCommand.class
         },
         footer = {
             "",
@@ -77,6 +78,7 @@ import picocli.CommandLine.Option;
         })
 public final class BenchCommand extends KvctlCommand {
     private static final List<String> NOT_IN_A_WAVE = List.of(
+            "--write",
             "--capacity",
             "--mix",
             "--keys",
@@ -103,6 +105,12 @@ public final class BenchCommand extends KvctlCommand {
             description = "Find the units of work per second that a node can do, for 'kvctl autoscale set'. Each rate"
                     + " is tried for --duration.")
     private boolean capacity;
+
+    @Option(
+            names = "--write",
+            paramLabel = "CALL",
+            description = "How the puts of the mix write: put, increment for counters, or add for sets. Default: put.")
+    private WriteCall writeCall = WriteCall.put;
 
     @Option(
             names = "--mix",
@@ -185,6 +193,9 @@ public final class BenchCommand extends KvctlCommand {
             throw CommandFailure.usage(
                     "--datacenter needs --transport pipeline; unary calls go to the nodes that you name");
         }
+        CommandFailure.require(
+                writeCall == WriteCall.put || transport == TransportKind.pipeline,
+                "--write " + writeCall + " needs --transport pipeline");
         if (capacity) {
             return capacity();
         }
@@ -310,13 +321,14 @@ public final class BenchCommand extends KvctlCommand {
             QuorateClient.Builder cluster =
                     credentials.configure(QuorateClient.builder().seeds(nodes));
             return new PipelineTarget(
-                    datacenter == null ? cluster : cluster.datacenter(datacenter),
-                    options().timeout(),
-                    bucket,
-                    key -> value,
-                    missingIsFailure,
-                    r == null ? reads : reads.withR(r),
-                    w == null ? writes : writes.withW(w));
+                            datacenter == null ? cluster : cluster.datacenter(datacenter),
+                            options().timeout(),
+                            bucket,
+                            key -> value,
+                            missingIsFailure,
+                            r == null ? reads : reads.withR(r),
+                            w == null ? writes : writes.withW(w))
+                    .writing(writeCall);
         }
         ReadOptions.Builder reads = ReadOptions.newBuilder();
         WriteOptions.Builder writes = WriteOptions.newBuilder();

@@ -1,23 +1,12 @@
 package dev.quorate.benchmarks;
 
-import static dev.quorate.benchmarks.Text.format;
-
-import dev.quorate.cli.terminal.CommandFailure;
-import dev.quorate.cli.terminal.ExitCode;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -26,8 +15,6 @@ import java.util.stream.Stream;
  */
 final class CassandraCluster implements AutoCloseable {
     private static final int NODES = 3;
-    private static final Duration START_PATIENCE = Duration.ofMinutes(5);
-    private static final long POLL_MILLIS = 200;
 
     /** What Cassandra's own launcher opens on Java 17. */
     private static final List<String> OPENED = List.of(
@@ -53,34 +40,29 @@ final class CassandraCluster implements AutoCloseable {
             "java.sql/java.sql",
             "jdk.management/com.sun.management.internal");
 
-    private final Path folder;
+    private final OtherStore store;
     private final int clientPort;
     private final int peerPort;
-    private final List<Process> processes = new CopyOnWriteArrayList<>();
 
     private CassandraCluster(Path folder) throws IOException {
-        this.folder = folder;
-        try (ServerSocket one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            this.clientPort = one.getLocalPort();
-            this.peerPort = other.getLocalPort();
-        }
+        List<Integer> ports = OtherStore.freePorts(2);
+        this.store = new OtherStore("Cassandra", folder);
+        this.clientPort = ports.get(0);
+        this.peerPort = ports.get(1);
     }
 
     /** Returns when all nodes take connections of clients. */
     static CassandraCluster start(Path folder, String classPath, String heap) throws IOException, InterruptedException {
-        if (Files.exists(folder)) {
-            throw CommandFailure.precondition(
-                    folder + " exists: another measurement runs, or one was killed", "if none runs, remove it");
-        }
         CassandraCluster cluster = new CassandraCluster(folder);
-        Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
         try {
             for (int node = 1; node <= NODES; node++) {
                 cluster.launch(node, classPath, heap);
             }
             for (int node = 1; node <= NODES; node++) {
-                cluster.awaitClientPort(node);
+                cluster.store.awaitPort(
+                        node,
+                        new InetSocketAddress(host(node), cluster.clientPort),
+                        "it needs Java 17, and the address " + host(node));
             }
             return cluster;
         } catch (IOException | InterruptedException | RuntimeException failed) {
@@ -90,7 +72,7 @@ final class CassandraCluster implements AutoCloseable {
     }
 
     private void launch(int node, String classPath, String heap) throws IOException {
-        Path home = Files.createDirectories(folder.resolve("n" + node));
+        Path home = store.home(node);
         Path configuration = Files.writeString(home.resolve("cassandra.yaml"), configuration(node));
         // Without a file, it would log at the level DEBUG.
         Path logging = Files.writeString(home.resolve("logback.xml"), """
@@ -116,11 +98,7 @@ final class CassandraCluster implements AutoCloseable {
                 .forEach(jar -> command.add("-javaagent:" + jar));
         OPENED.forEach(each -> command.add("--add-opens=" + each + "=ALL-UNNAMED"));
         command.addAll(List.of("-cp", classPath, "org.apache.cassandra.service.CassandraDaemon"));
-        processes.add(new ProcessBuilder(command)
-                .directory(home.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(log(node).toFile())
-                .start());
+        store.launch(command);
     }
 
     private String configuration(int node) {
@@ -143,53 +121,17 @@ final class CassandraCluster implements AutoCloseable {
                 """.formatted((node - 2) * (Long.MAX_VALUE / NODES * 2), host(node), host(node), peerPort, clientPort);
     }
 
-    private void awaitClientPort(int node) throws IOException, InterruptedException {
-        long giveUpAtNanos = System.nanoTime() + START_PATIENCE.toNanos();
-        while (!listens(node)) {
-            if (!processes.get(node - 1).isAlive() || System.nanoTime() > giveUpAtNanos) {
-                List<String> lines = Files.readAllLines(log(node));
-                throw new CommandFailure(
-                        ExitCode.FAILURE,
-                        format("node %d of Cassandra did not start:\n", node)
-                                + String.join("\n", lines.subList(Math.max(0, lines.size() - 20), lines.size())),
-                        "it needs Java 17, and the address " + host(node));
-            }
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-        }
-    }
-
-    private boolean listens(int node) {
-        try (Socket socket = new Socket(host(node), clientPort)) {
-            return socket.isConnected();
-        } catch (IOException notYet) {
-            return false;
-        }
-    }
-
-    private Path log(int node) {
-        return folder.resolve("n" + node).resolve("cassandra.log");
-    }
-
     private static String host(int node) {
         return "127.0.0." + node;
     }
 
     /** For minutes after a load, its compilers would take the cores from whatever is measured next. It does not take a pause of all nodes for a failure. */
     void pause() throws InterruptedException {
-        signal("-STOP");
+        store.signal("-STOP");
     }
 
     void resume() throws InterruptedException {
-        signal("-CONT");
-    }
-
-    private void signal(String name) throws InterruptedException {
-        List<String> command = new ArrayList<>(List.of("kill", name));
-        processes.forEach(process -> command.add(Long.toString(process.pid())));
-        if (Programs.output(folder, command.toArray(String[]::new)).isEmpty()) {
-            throw new CommandFailure(
-                    ExitCode.FAILURE, String.join(" ", command) + " failed", "install the program kill");
-        }
+        store.signal("-CONT");
     }
 
     InetSocketAddress contactPoint() {
@@ -197,21 +139,11 @@ final class CassandraCluster implements AutoCloseable {
     }
 
     ServerProcesses processes() {
-        return new ServerProcesses(processes.stream().map(Process::pid).toList());
+        return store.processes();
     }
 
     @Override
-    public synchronized void close() {
-        processes.forEach(process -> process.destroyForcibly().onExit().join());
-        if (Files.exists(folder)) {
-            try (Stream<Path> files = Files.walk(folder)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(file);
-                }
-            } catch (IOException failed) {
-                throw new CommandFailure(
-                        ExitCode.FAILURE, "cannot remove " + folder + ": " + failed, "remove it", failed);
-            }
-        }
+    public void close() {
+        store.close();
     }
 }

@@ -59,7 +59,7 @@ final class ClusterSetup {
     }
 
     /** Returns the standard output. Repeats a command that fails, since a new cluster refuses changes until its nodes have met. */
-    private String kvctl(ClusterFile.Node asked, String... arguments) throws InterruptedException {
+    String kvctl(ClusterFile.Node asked, String... arguments) throws InterruptedException {
         Map<String, String> environment = Map.of(
                 "KVCTL_ENDPOINTS",
                 asked.clientAddress(),

@@ -9,6 +9,7 @@ import dev.quorate.sdk.Transport;
 import dev.quorate.sdk.Versioned;
 import dev.quorate.sdk.WriteOptions;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,7 @@ final class PipelineTarget implements Target {
     private final boolean missingIsFailure;
     private final ReadOptions reads;
     private final WriteOptions writes;
+    private WriteCall writeCall = WriteCall.put;
 
     /** For the default bucket, with its R and W. */
     static PipelineTarget plain(ClientAccess nodes, Duration timeout, byte[] value, boolean missingIsFailure) {
@@ -59,11 +61,17 @@ final class PipelineTarget implements Target {
         this.writes = writes;
     }
 
+    /** Call it before the first operation. */
+    PipelineTarget writing(WriteCall call) {
+        writeCall = call;
+        return this;
+    }
+
     @Override
     public void start(Operation operation, byte[] key, Completion completion) {
-        CompletableFuture<Versioned<byte[]>> answer = switch (operation) {
+        CompletableFuture<?> answer = switch (operation) {
             case GET -> bucket.getAsync(key, reads);
-            case PUT -> bucket.putAsync(key, values.apply(key), writes);
+            case PUT -> write(key);
             case DELETE -> bucket.deleteAsync(key, writes);
         };
         boolean mustBePresent = missingIsFailure && operation == Operation.GET;
@@ -76,8 +84,16 @@ final class PipelineTarget implements Target {
         }
     }
 
-    private static @Nullable String problem(Versioned<byte[]> found, boolean mustBePresent) {
-        return mustBePresent && !found.isPresent() ? "MISSING" : null;
+    private CompletableFuture<?> write(byte[] key) {
+        return switch (writeCall) {
+            case put -> bucket.putAsync(key, values.apply(key), writes);
+            case increment -> bucket.incrementAsync(key, 1, writes);
+            case add -> bucket.updateSetAsync(key, List.of(values.apply(key)), List.of(), writes);
+        };
+    }
+
+    private static @Nullable String problem(Object answer, boolean mustBePresent) {
+        return mustBePresent && answer instanceof Versioned<?> found && !found.isPresent() ? "MISSING" : null;
     }
 
     static String reason(Throwable failure) {

@@ -110,6 +110,11 @@ final class RunningCluster implements AutoCloseable {
         return ClusterConnection.readOnce(asAdmin(nodes().get(0).adminAddress()), ANSWER_PATIENCE, Stubs::getCluster);
     }
 
+    /** Runs a command of kvctl that must succeed. */
+    void administer(String... arguments) throws InterruptedException {
+        setup.kvctl(nodes().get(0), arguments);
+    }
+
     Endpoint asAdmin(String address) {
         return Endpoint.parse(address).with(Credentials.of(folder));
     }
