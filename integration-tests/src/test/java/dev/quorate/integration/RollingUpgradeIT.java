@@ -15,6 +15,7 @@ import dev.quorate.sdk.ScanOptions;
 import dev.quorate.sdk.WriteOptions;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,9 +50,13 @@ final class RollingUpgradeIT {
 
             ClusterNode back = cluster.node(3);
             goBack(trial, back, previous);
+            assertThat(cluster.kvctl("bucket", "create", "counter", "--type", "counter")
+                            .err())
+                    .contains("kvctl cluster upgrade");
             replace(trial, back, Programs.THIS_RELEASE);
             cluster.upgrade();
             assertThat(back.cluster().getLevel()).isEqualTo(Feature.LATEST_LEVEL);
+            assertServesTypes(cluster, client);
             assertThat(bucket.scan(ScanOptions.DEFAULT.withPrefix("expiring"))).hasSize(1);
             trial.endLoad();
             trial.awaitEqual(Duration.ofSeconds(90));
@@ -100,6 +105,19 @@ final class RollingUpgradeIT {
         }
     }
 
+    /** The client has been running since before the upgrade. */
+    private static void assertServesTypes(Cluster cluster, QuorateClient client) {
+        for (String type : List.of("latest", "linearizable", "counter", "set")) {
+            cluster.administer("bucket", "create", type, "--type", type);
+        }
+        client.bucket("latest").put("k", new byte[] {7});
+        client.bucket("set").add("k", "item");
+        assertThat(client.bucket("latest").get("k").value()).containsExactly(7);
+        assertThat(client.bucket("set").members("k")).containsExactly("item");
+        assertThat(client.bucket("linearizable").increment("k", 2)).isEqualTo(2);
+        assertThat(client.bucket("counter").increment("k", 3)).isEqualTo(3);
+    }
+
     private static void replace(Trial trial, ClusterNode node, String release) throws Exception {
         trial.phase(
                 node.id() + (release.equals(Programs.THIS_RELEASE) ? " gets this release" : " goes back"),
@@ -138,7 +156,7 @@ final class RollingUpgradeIT {
         int logged = node.logText().length();
         node.start();
         assertThat(node.awaitEnd()).isNotZero();
-        assertThat(node.logText().substring(logged)).contains("storage format 5");
+        assertThat(node.logText().substring(logged)).contains("storage format " + Feature.LATEST_LEVEL);
 
         ClusterPlan plan = cluster.plan();
         cluster.configure(

@@ -1,6 +1,7 @@
 package dev.quorate.cli.backup;
 
 import com.google.gson.JsonObject;
+import dev.quorate.cli.bucket.TypeName;
 import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Queue;
@@ -27,9 +29,18 @@ import java.util.stream.Collectors;
 /** A finished backup in its folder. */
 record Backup(Path folder, Manifest manifest) {
     static final String FORMAT = "quorate.backup.v1";
+    /** Differs only in its name: a kvctl without bucket types refuses it, and does not restore sets and counters as siblings. */
+    private static final String TYPED_FORMAT = "quorate.backup.v2";
+
     static final String MANIFEST = "backup.json";
 
     private static final int PROBLEMS_NAMED = 20;
+
+    static String formatFor(Collection<Bucket> buckets) {
+        return buckets.stream().allMatch(bucket -> TypeName.of(bucket.getType()) == TypeName.siblings)
+                ? FORMAT
+                : TYPED_FORMAT;
+    }
 
     /** Reads the manifest only. */
     static Backup open(Path folder) {
@@ -53,10 +64,11 @@ record Backup(Path folder, Manifest manifest) {
         } catch (IOException e) {
             throw damaged(DurableFiles.cause(e));
         }
-        if (!manifest.getFormat().equals(FORMAT)) {
+        if (!List.of(FORMAT, TYPED_FORMAT).contains(manifest.getFormat())) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
-                    "the backup has the format '" + manifest.getFormat() + "', and this kvctl reads " + FORMAT,
+                    "the backup has the format '" + manifest.getFormat() + "', and this kvctl reads " + FORMAT + " and "
+                            + TYPED_FORMAT,
                     "use kvctl " + manifest.getRelease() + " or newer");
         }
         for (Part part : manifest.getPartsList()) {

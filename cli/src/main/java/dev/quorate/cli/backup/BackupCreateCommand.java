@@ -184,7 +184,7 @@ final class BackupCreateCommand extends KvctlCommand {
             }
         }
         return Manifest.newBuilder()
-                .setFormat(Backup.FORMAT)
+                .setFormat(Backup.formatFor(buckets))
                 .setId(UUID.randomUUID().toString())
                 .setRelease(
                         Objects.requireNonNullElse(getClass().getPackage().getImplementationVersion(), "unpackaged"))
@@ -273,6 +273,8 @@ final class BackupCreateCommand extends KvctlCommand {
             say("warning: the backup has no users, and of the settings of buckets only N, R and W: " + now.withheld());
         }
         return begun.toBuilder()
+                .setFormat(Backup.formatFor(buckets.values()))
+                .setRingVersion(now.ringVersion())
                 .setEndTime(now())
                 .setByAdmin(now.withheld() == null)
                 .clearOmittedBuckets()

@@ -5,6 +5,7 @@ import dev.quorate.cli.bucket.BucketChanges;
 import dev.quorate.cli.bucket.BucketWarnings;
 import dev.quorate.cli.bucket.CopyTally;
 import dev.quorate.cli.bucket.CopyTarget;
+import dev.quorate.cli.bucket.FirstVersions;
 import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
@@ -99,6 +100,7 @@ final class BackupRestoreCommand extends KvctlCommand {
         try (AdminConnection admin = AdminConnection.of(endpoints, options().timeout())) {
             Levels.requireLifecycle(admin.topology(), "backup restore");
             chooseTargets(backup.manifest(), BucketChanges.list(admin));
+            targets.values().forEach(target -> target.requireType(admin.topology()));
             List<Part> parts = backup.manifest().getPartsList().stream()
                     .filter(part -> keysOf(part) > 0)
                     .toList();
@@ -158,7 +160,8 @@ final class BackupRestoreCommand extends KvctlCommand {
                         .filter(bucket -> bucket.getName().equals(name))
                         .findFirst()
                         .orElse(null);
-                targets.put(saved.getName(), new RestoreTarget(saved, name, there));
+                FirstVersions versions = new FirstVersions(saved.getFirstVersion(), manifest.getRingVersion());
+                targets.put(saved.getName(), new RestoreTarget(saved, name, there, versions));
             }
         }
     }
@@ -269,8 +272,7 @@ final class BackupRestoreCommand extends KvctlCommand {
         // Only the attempt that succeeds counts.
         CopyTally tally = cluster.patiently(connection -> {
             CopyTally attempt = total.newPart();
-            new CopyTarget(connection, topology, target.name(), false, CopyTarget.Expiry.SAME_TIME, attempt)
-                    .store(keys);
+            new CopyTarget(connection, topology, target.writes(), false, attempt).store(keys);
             return attempt;
         });
         total.add(tally);

@@ -22,14 +22,18 @@ import org.jspecify.annotations.Nullable;
  * @param withheld why the administration port did not list them; null if it did
  */
 record Catalog(
-        List<Bucket> buckets, List<User> users, @Nullable String withheld) {
+        List<Bucket> buckets, List<User> users, @Nullable String withheld, long ringVersion) {
     /** The user of requests without credentials. */
     static final String ANONYMOUS = "anonymous";
 
     static Catalog read(List<Endpoint> endpoints, Duration timeout) {
         try (AdminConnection admin = AdminConnection.of(endpoints, timeout)) {
             try {
-                return new Catalog(BucketChanges.listWithDictionaries(admin), users(admin), null);
+                return new Catalog(
+                        BucketChanges.listWithDictionaries(admin),
+                        users(admin),
+                        null,
+                        admin.topology().getEpoch());
             } catch (CommandFailure failure) {
                 if (failure.exitCode() != ExitCode.DENIED && failure.exitCode() != ExitCode.CANNOT_CONNECT) {
                     throw failure;
@@ -37,7 +41,8 @@ record Catalog(
                 List<Bucket> buckets = admin.topology().getBucketsList().stream()
                         .map(Catalog::outline)
                         .toList();
-                return new Catalog(buckets, List.of(), failure.text());
+                return new Catalog(
+                        buckets, List.of(), failure.text(), admin.topology().getEpoch());
             }
         }
     }
@@ -47,6 +52,8 @@ record Catalog(
                 .setName(bucket.getName())
                 .setId(bucket.getId())
                 .setN(bucket.getN())
+                .setType(bucket.getType())
+                .setFirstVersion(bucket.getFirstVersion())
                 .setSettings(BucketSettings.newBuilder().setR(bucket.getR()).setW(bucket.getW()))
                 .build();
     }

@@ -1,6 +1,9 @@
 package dev.quorate.cli.backup;
 
 import dev.quorate.cli.bucket.BucketChanges;
+import dev.quorate.cli.bucket.CopyWrites;
+import dev.quorate.cli.bucket.FirstVersions;
+import dev.quorate.cli.bucket.TypeName;
 import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.terminal.CommandFailure;
@@ -9,6 +12,7 @@ import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.BucketSettings;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.proto.kv.v1.Topology;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -21,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param saved as in the backup
  * @param present null if the cluster has no bucket of this name
  */
-record RestoreTarget(Bucket saved, String name, @Nullable Bucket present) {
+record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstVersions versions) {
     /** Counts for a refusal no longer than this. */
     private static final long COUNT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -52,6 +56,38 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present) {
                             + "; nothing was written",
                     "restore it under another name with --bucket " + saved.getName()
                             + " --as NAME; or add --resume, if these keys are from an" + " interrupted restore");
+        }
+    }
+
+    CopyWrites writes() {
+        return new CopyWrites(name, type(), CopyWrites.Expiry.SAME_TIME);
+    }
+
+    private TypeName type() {
+        return TypeName.of(saved.getType());
+    }
+
+    void requireType(Topology topology) {
+        if (type() != TypeName.siblings) {
+            Levels.requireTypes(topology, "the " + type() + " bucket " + name);
+        }
+        if (present == null) {
+            return;
+        }
+        String advice =
+                "drop " + name + ", so that the restore creates it; or restore it under another name with --bucket "
+                        + saved.getName() + " --as NAME";
+        if (TypeName.of(present.getType()) != type()) {
+            throw CommandFailure.precondition(
+                    name + " has the type " + TypeName.of(present.getType()) + ", and " + type()
+                            + " in the backup; nothing was written",
+                    advice);
+        }
+        if (type() == TypeName.linearizable && !versions.allows(present.getFirstVersion())) {
+            throw CommandFailure.precondition(
+                    "the versions in " + name
+                            + " are not above those of the backup, so fencing numbers could go back; nothing was written",
+                    advice);
         }
     }
 
@@ -112,6 +148,9 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present) {
                 .setName(name)
                 .clearId()
                 .clearSettings();
+        if (type() == TypeName.linearizable) {
+            wanted.setFirstVersion(versions.ofCopy(admin.topology().getEpoch()));
+        }
         if (saved.getSettings().getLocal()) {
             wanted.getSettingsBuilder().setLocal(true);
         }

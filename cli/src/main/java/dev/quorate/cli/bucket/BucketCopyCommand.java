@@ -1,6 +1,7 @@
 package dev.quorate.cli.bucket;
 
 import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.connect.AdminConnection;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.Credentials;
@@ -10,6 +11,7 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.cli.terminal.TokenFile;
+import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Topology;
@@ -45,7 +47,10 @@ final class BucketCopyCommand extends KvctlCommand {
     @Parameters(index = "0", paramLabel = "FROM", description = "The bucket to read.")
     private String from;
 
-    @Parameters(index = "1", paramLabel = "TO", description = "The bucket to write. It must exist.")
+    @Parameters(
+            index = "1",
+            paramLabel = "TO",
+            description = "The bucket to write. It must exist, unless FROM is linearizable.")
     private String to;
 
     @Option(
@@ -101,13 +106,10 @@ final class BucketCopyCommand extends KvctlCommand {
                 ScanPosition position =
                         new ScanPosition(arguments, resume, terminal().err())) {
             Topology targetTopology = target.topology();
-            check(source.topology(), targetTopology);
+            CopyWrites writes = new CopyWrites(
+                    to, prepare(source.topology(), targetTopology, targetNodes), CopyWrites.Expiry.REMAINING_LIFE);
             try {
-                copy(
-                        source,
-                        new CopyTarget(target, targetTopology, to, overwrite, CopyTarget.Expiry.REMAINING_LIFE, tally),
-                        position,
-                        tally);
+                copy(source, new CopyTarget(target, targetTopology, writes, overwrite, tally), position, tally);
             } catch (CommandFailure failure) {
                 say("so far: " + tally.line("copied"));
                 throw position.withCommand(failure);
@@ -135,21 +137,62 @@ final class BucketCopyCommand extends KvctlCommand {
         return file == null ? null : terminal().workingDirectory().resolve(file);
     }
 
-    private void check(Topology source, Topology target) {
+    /** @return the type of TO */
+    private TypeName prepare(Topology source, Topology target, List<Endpoint> targetNodes) throws InterruptedException {
         Levels.requireLifecycle(source, "bucket copy");
         CommandFailure.require(
                 !from.equals(to) || !source.getClusterId().equals(target.getClusterId()),
                 "FROM and TO are the same bucket of the same cluster; nothing was written");
-        if (target.getBucketsList().stream()
-                .noneMatch(bucket -> bucket.getName().equals(to))) {
+        Topology.Bucket original = named(source, from);
+        Topology.Bucket copy = named(target, to);
+        TypeName type = original == null ? TypeName.siblings : TypeName.of(original.getType());
+        if (original != null
+                && type == TypeName.linearizable
+                && (copy == null || copy.getType() == original.getType())) {
+            prepareLinearizable(new FirstVersions(original.getFirstVersion(), source.getEpoch()), copy, targetNodes);
+            return type;
+        }
+        if (copy == null) {
+            String create = "kvctl bucket create " + to + (type == TypeName.siblings ? "" : " --type " + type);
             throw new CommandFailure(
                     ExitCode.NOT_FOUND,
                     "there is no bucket " + to + " to copy into; nothing was written",
                     "create it: "
                             + (toEndpoints.isEmpty()
-                                    ? options().inSameCluster("kvctl bucket create " + to)
-                                    : "kvctl bucket create " + to + " -e " + String.join(",", toEndpoints)));
+                                    ? options().inSameCluster(create)
+                                    : create + " -e " + String.join(",", toEndpoints)));
         }
+        return TypeName.of(copy.getType());
+    }
+
+    private void prepareLinearizable(FirstVersions versions, Topology.@Nullable Bucket copy, List<Endpoint> targetNodes)
+            throws InterruptedException {
+        if (copy == null) {
+            try (AdminConnection admin =
+                    AdminConnection.of(targetNodes, options().timeout())) {
+                Levels.requireTypes(admin.topology(), "a linearizable bucket");
+                Bucket wanted = Bucket.newBuilder()
+                        .setName(to)
+                        .setType(TypeName.linearizable.type())
+                        .setFirstVersion(versions.ofCopy(admin.topology().getEpoch()))
+                        .build();
+                BucketChanges.awaitNodes(
+                        admin, BucketChanges.create(admin, wanted), options().timeout());
+                say("created " + to + ", with versions above those of " + from + " and without a default expiry");
+            }
+        } else if (!versions.allows(copy.getFirstVersion())) {
+            throw CommandFailure.precondition(
+                    "the versions in " + to + " are not above those in " + from
+                            + ", so fencing numbers could go back; nothing was written",
+                    "name a bucket that does not exist yet, which this command then creates");
+        }
+    }
+
+    private static Topology.@Nullable Bucket named(Topology topology, String name) {
+        return topology.getBucketsList().stream()
+                .filter(bucket -> bucket.getName().equals(name))
+                .findFirst()
+                .orElse(null);
     }
 
     private void copy(ClusterConnection source, CopyTarget target, ScanPosition position, CopyTally tally)

@@ -11,7 +11,6 @@ import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.NodeError;
 import dev.quorate.cli.key.Batches;
 import dev.quorate.cli.key.Key;
-import dev.quorate.cli.key.Lifetimes;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.kv.v1.GetResponse;
@@ -19,7 +18,6 @@ import dev.quorate.proto.kv.v1.MultiGetRequest;
 import dev.quorate.proto.kv.v1.MultiGetResponse;
 import dev.quorate.proto.kv.v1.MultiWriteRequest;
 import dev.quorate.proto.kv.v1.MultiWriteResponse;
-import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.proto.kv.v1.Topology;
@@ -45,23 +43,14 @@ public final class CopyTarget {
 
     private final ClusterConnection cluster;
     private final Topology topology;
-    private final String bucket;
+    private final CopyWrites writes;
     private final boolean overwrite;
-    private final Expiry expiry;
     private final CopyTally tally;
-
-    /** How a copy gets the expiry of its original. */
-    public enum Expiry {
-        /** Exact, but nodes cut it to the bucket's longest life without an error, so the caller has to check that limit first. */
-        SAME_TIME,
-        /** By the clock of this machine. Nodes refuse a value that would exceed the bucket's longest life. */
-        REMAINING_LIFE
-    }
 
     /** One key in one round. */
     private static final class KeyCopy {
         final ScanResponse.Entry entry;
-        int unansweredPuts;
+        int unansweredWrites;
 
         /** Null until the key has been read in the target. */
         @Nullable
@@ -75,20 +64,14 @@ public final class CopyTarget {
         }
     }
 
-    private record ValueCopy(KeyCopy key, PutRequest put) {}
+    private record ValueCopy(KeyCopy key, MultiWriteRequest.Write write) {}
 
     public CopyTarget(
-            ClusterConnection cluster,
-            Topology topology,
-            String bucket,
-            boolean overwrite,
-            Expiry expiry,
-            CopyTally tally) {
+            ClusterConnection cluster, Topology topology, CopyWrites writes, boolean overwrite, CopyTally tally) {
         this.cluster = cluster;
         this.topology = topology;
-        this.bucket = bucket;
+        this.writes = writes;
         this.overwrite = overwrite;
-        this.expiry = expiry;
         this.tally = tally;
     }
 
@@ -101,7 +84,8 @@ public final class CopyTarget {
                 throw new CommandFailure(
                         ExitCode.UNAVAILABLE,
                         left.size() + (left.size() == 1 ? " key" : " keys") + " failed " + MOST_ROUNDS
-                                + " times in the bucket " + bucket + "; " + new Key(first.entry.getKey()) + ": "
+                                + " times in the bucket " + writes.bucket() + "; " + new Key(first.entry.getKey())
+                                + ": "
                                 + (first.error == null ? "the node sent no answer" : NodeError.describe(first.error)),
                         null);
             }
@@ -122,12 +106,12 @@ public final class CopyTarget {
                 open.add(key);
             }
         }
-        Batches.of(values, value -> value.put().getSerializedSize() + 16).forEach(this::write);
+        Batches.of(values, value -> value.write().getSerializedSize() + 16).forEach(this::write);
         open.removeIf(this::settle);
         return open;
     }
 
-    /** Adds the puts that the key needs; false if it needs none, and has been counted. */
+    /** Adds the writes that the key needs; false if it needs none, and has been counted. */
     private boolean plan(KeyCopy key, GetResponse held, Instant now, List<ValueCopy> values) {
         Map<ByteString, Sibling> wanted = living(key.entry.getSiblingsList(), now);
         Map<ByteString, Sibling> present = living(held.getSiblingsList(), now);
@@ -143,25 +127,19 @@ public final class CopyTarget {
             tally.different(key.entry.getKey());
             return false;
         }
-        for (Sibling sibling : wanted.values()) {
-            PutRequest.Builder put = PutRequest.newBuilder()
-                    .setBucket(bucket)
-                    .setKey(key.entry.getKey())
-                    .setValue(sibling.getValue())
-                    .setContext(held.getContext());
-            if (held.getContext().isEmpty()) {
-                // Earlier releases give no context for an absent key. A later attempt never replaces a sibling.
-                put.getOptionsBuilder().setAttempt(2);
-            }
-            if (sibling.hasExpireTime()) {
-                requireExpiry(key);
-                switch (expiry) {
-                    case SAME_TIME -> Lifetimes.keep(List.of(sibling), now, put.getOptionsBuilder());
-                    case REMAINING_LIFE -> put.getOptionsBuilder().setExpireAfter(Lifetimes.remaining(sibling, now));
-                }
-            }
-            values.add(new ValueCopy(key, put.build()));
-            key.unansweredPuts++;
+        if (wanted.size() > 1 && writes.holdsOneValue()) {
+            tally.failed(
+                    key.entry.getKey(),
+                    "it has " + wanted.size() + " values, and a bucket of the type " + writes.type()
+                            + " holds one; merge them with 'kvctl key resolve', and copy again");
+            return false;
+        }
+        if (wanted.values().stream().anyMatch(Sibling::hasExpireTime)) {
+            requireExpiry(key);
+        }
+        for (MultiWriteRequest.Write write : writes.of(key.entry.getKey(), wanted, held, now)) {
+            values.add(new ValueCopy(key, write));
+            key.unansweredWrites++;
         }
         return true;
     }
@@ -202,7 +180,7 @@ public final class CopyTarget {
     /** Counts the key, unless another round may change its outcome. */
     private boolean settle(KeyCopy key) {
         Status error = key.error;
-        if (error == null && key.held != null && key.unansweredPuts == 0) {
+        if (error == null && key.held != null && key.unansweredWrites == 0) {
             countUnlessPartial(key, tally::copied);
             return true;
         }
@@ -227,7 +205,8 @@ public final class CopyTarget {
     }
 
     private void read(List<KeyCopy> batch) {
-        MultiGetRequest.Builder request = MultiGetRequest.newBuilder().setBucket(bucket);
+        MultiGetRequest.Builder request =
+                MultiGetRequest.newBuilder().setBucket(writes.bucket()).setOptions(writes.readOptions());
         batch.forEach(key -> request.addKeys(key.entry.getKey()));
         List<MultiGetResponse> outcomes = cluster.call(Effect.READS, stubs -> {
             // Drained inside the call, so that a stream that breaks half-way counts as this call's failure.
@@ -247,7 +226,7 @@ public final class CopyTarget {
 
     private void write(List<ValueCopy> batch) {
         MultiWriteRequest.Builder request = MultiWriteRequest.newBuilder();
-        batch.forEach(value -> request.addWritesBuilder().setPut(value.put()));
+        batch.forEach(value -> request.addWrites(value.write()));
         List<MultiWriteResponse> outcomes;
         try {
             outcomes = cluster.call(Effect.WRITES, stubs -> {
@@ -261,7 +240,7 @@ public final class CopyTarget {
         }
         for (MultiWriteResponse outcome : outcomes) {
             KeyCopy key = batch.get(outcome.getIndex()).key();
-            key.unansweredPuts--;
+            key.unansweredWrites--;
             if (outcome.hasError()) {
                 key.error = outcome.getError();
             }

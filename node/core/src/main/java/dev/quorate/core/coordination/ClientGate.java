@@ -146,7 +146,9 @@ final class ClientGate {
         int pw = owners("pw", write.pw(), "w", w);
         Bytes value = write.value();
         int size = key.bytes().length()
-                + (write.mutation() instanceof Mutation.SetUpdate update ? update.addedBytes() : write.payloadBytes());
+                + (write.mutation() instanceof Mutation.SetUpdate update
+                        ? update.largestAddedBytes()
+                        : write.payloadBytes());
         if (size > config.maxRecordBytes() && value != null) {
             throw new RefusedException(Failure.of(Failure.Kind.VALUE_TOO_LARGE)
                     .with("bytes", size)

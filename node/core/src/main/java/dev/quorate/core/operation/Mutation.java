@@ -3,6 +3,7 @@ package dev.quorate.core.operation;
 import dev.quorate.core.model.ByteWriter;
 import dev.quorate.core.model.Bytes;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A write that changes what a key holds, where a put or delete replaces it. */
 public sealed interface Mutation {
@@ -35,11 +36,13 @@ public sealed interface Mutation {
 
         @Override
         public int bytes() {
-            return addedBytes() + remove.stream().mapToInt(Bytes::length).sum();
+            return Stream.concat(add.stream(), remove.stream())
+                    .mapToInt(Bytes::length)
+                    .sum();
         }
 
-        public int addedBytes() {
-            return add.stream().mapToInt(Bytes::length).sum();
+        public int largestAddedBytes() {
+            return add.stream().mapToInt(Bytes::length).max().orElse(0);
         }
 
         @Override

@@ -1,0 +1,109 @@
+package dev.quorate.cli.bucket;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.cli.key.Lifetimes;
+import dev.quorate.proto.kv.v1.Consistency;
+import dev.quorate.proto.kv.v1.GetResponse;
+import dev.quorate.proto.kv.v1.Mode;
+import dev.quorate.proto.kv.v1.MultiWriteRequest.Write;
+import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.proto.kv.v1.ReadOptions;
+import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.proto.kv.v1.UpdateSetRequest;
+import dev.quorate.proto.kv.v1.WriteOptions;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The writes that give a key the values of its original, in a bucket of one type. */
+public record CopyWrites(String bucket, TypeName type, Expiry expiry) {
+
+    /** How a copy gets the expiry of its original. */
+    public enum Expiry {
+        /** Exact, but nodes cut it to the bucket's longest life without an error, so the caller has to check that limit first. */
+        SAME_TIME,
+        /** By the clock of this machine. Nodes refuse a value that would exceed the bucket's longest life. */
+        REMAINING_LIFE
+    }
+
+    boolean holdsOneValue() {
+        return type != TypeName.siblings && type != TypeName.set;
+    }
+
+    /** Two puts of a counter add up unless one has seen the other. So a read must find even the put that failed on all owners but one. */
+    ReadOptions readOptions() {
+        return type == TypeName.counter
+                ? ReadOptions.newBuilder()
+                        .setConsistency(Consistency.CONSISTENCY_ALL)
+                        .setMode(Mode.MODE_STRICT)
+                        .build()
+                : ReadOptions.getDefaultInstance();
+    }
+
+    /**
+     * @param wanted by their bytes; at least one
+     * @param held what a read with {@link #readOptions} has found in this bucket
+     */
+    List<Write> of(ByteString key, Map<ByteString, Sibling> wanted, GetResponse held, Instant now) {
+        if (type == TypeName.set) {
+            return setUpdates(key, wanted, held, now).stream()
+                    .map(update -> Write.newBuilder().setUpdateSet(update).build())
+                    .toList();
+        }
+        return wanted.values().stream()
+                .map(value ->
+                        Write.newBuilder().setPut(put(key, value, held, now)).build())
+                .toList();
+    }
+
+    private PutRequest.Builder put(ByteString key, Sibling value, GetResponse held, Instant now) {
+        PutRequest.Builder put = PutRequest.newBuilder()
+                .setBucket(bucket)
+                .setKey(key)
+                .setValue(value.getValue())
+                .setContext(held.getContext());
+        if (value.hasExpireTime()) {
+            put.setOptions(expiryOf(value, now));
+        }
+        if (type == TypeName.counter) {
+            // No read would find it on a fallback.
+            put.getOptionsBuilder().setMode(Mode.MODE_STRICT);
+        } else if (held.getContext().isEmpty()) {
+            // Earlier releases give no context for an absent key. A later attempt never replaces a sibling.
+            put.getOptionsBuilder().setAttempt(2);
+        }
+        return put;
+    }
+
+    /** One for each expiry. They may take effect in any order, so each makes room by removing the items that the original lacks. */
+    private Collection<UpdateSetRequest.Builder> setUpdates(
+            ByteString key, Map<ByteString, Sibling> wanted, GetResponse held, Instant now) {
+        List<ByteString> others = held.getSiblingsList().stream()
+                .map(Sibling::getValue)
+                .filter(item -> !wanted.containsKey(item))
+                .toList();
+        Map<WriteOptions, UpdateSetRequest.Builder> byExpiry = new LinkedHashMap<>();
+        for (Sibling item : wanted.values()) {
+            byExpiry.computeIfAbsent(
+                            item.hasExpireTime() ? expiryOf(item, now) : WriteOptions.getDefaultInstance(),
+                            options -> UpdateSetRequest.newBuilder()
+                                    .setBucket(bucket)
+                                    .setKey(key)
+                                    .addAllRemove(others)
+                                    .setOptions(options))
+                    .addAdd(item.getValue());
+        }
+        return byExpiry.values();
+    }
+
+    private WriteOptions expiryOf(Sibling value, Instant now) {
+        WriteOptions.Builder options = WriteOptions.newBuilder();
+        switch (expiry) {
+            case SAME_TIME -> Lifetimes.keep(List.of(value), now, options);
+            case REMAINING_LIFE -> options.setExpireAfter(Lifetimes.remaining(value, now));
+        }
+        return options.build();
+    }
+}
