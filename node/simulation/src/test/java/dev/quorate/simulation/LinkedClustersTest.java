@@ -307,11 +307,7 @@ class LinkedClustersTest {
         for (String name : List.of("here", "there")) {
             create(east, bucket(name));
             create(west, bucket(name));
-            change(
-                    name.equals("here") ? east : west,
-                    core -> core.whole()
-                            .topology()
-                            .updateBucket(name, bucket -> bucket.withLocal(true), PATIENCE, done -> {}));
+            setLocal(name.equals("here") ? east : west, name, true);
             put(0, name, "k");
         }
         pass(70);
@@ -319,6 +315,24 @@ class LinkedClustersTest {
         assertThat(sent()).isZero();
         assertThat(skipped(east, "here")).containsExactly(new SkippedBucket("here", "it is local", ""));
         assertThat(skipped(east, "there")).singleElement().matches(SkippedBucket::isProblem);
+    }
+
+    @Test
+    void theKeysOfABucketThatStopsBeingLocalArriveBeforeTheLinkLooksSettled() {
+        linked(LinkConfig.DEFAULTS);
+        create(east, bucket("carts"));
+        create(west, bucket("carts"));
+        setLocal(east, "carts", true);
+        put(0, "carts", "k");
+        pass(130);
+
+        setLocal(east, "carts", false);
+        for (int second = 0;
+                second < 120 && status().anyMatch(link -> link.comparing().active());
+                second++) {
+            pass(1);
+        }
+        assertThat(sent()).isOne();
     }
 
     @Test
@@ -432,6 +446,14 @@ class LinkedClustersTest {
                                 catalog -> core.shard().links().freeIdFor(bucket, catalog),
                                 PATIENCE,
                                 done -> {}));
+    }
+
+    private void setLocal(SimCluster cluster, String name, boolean local) {
+        change(
+                cluster,
+                core -> core.whole()
+                        .topology()
+                        .updateBucket(name, bucket -> bucket.withLocal(local), PATIENCE, done -> {}));
     }
 
     private void replace(SimCluster cluster, String name) {

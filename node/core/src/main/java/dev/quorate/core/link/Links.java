@@ -94,11 +94,23 @@ public final class Links {
             if (!before.linksEver().equals(now.linksEver())) {
                 follow(before.linksEver(), now);
             }
+            if (sharesAFormerlyLocalBucket(before.buckets(), now.buckets())) {
+                // Its marks were dropped, and the greetings of the other clusters do not change.
+                links.values().forEach(link -> link.comparisons.soon());
+            }
             if (now.moves().size() < before.moves().size() || now.nextMoveId() != before.nextMoveId()) {
                 // Neither marks nor a comparison under way move with their slots.
                 links.values().forEach(link -> link.comparisons.soon());
             }
         });
+    }
+
+    private static boolean sharesAFormerlyLocalBucket(BucketCatalog before, BucketCatalog now) {
+        return !before.equals(now)
+                && before.buckets().stream()
+                        .filter(Bucket::local)
+                        .flatMap(former -> Stream.ofNullable(now.named(former.name())))
+                        .anyMatch(present -> !present.local());
     }
 
     private void follow(List<ClusterLink> before, RingState now) {
