@@ -186,6 +186,19 @@ tests:
               next: kvctl cluster status
   - interval: 1m
     input_series:
+      - {series: 'quorate_link_buckets_not_carried{job="quorate", instance="a"}', values: 1x9 0x9 1x19}
+      - {series: 'quorate_link_users_behind{job="quorate", instance="a"}', values: 0x39}
+    alert_rule_test:
+      - {alertname: QuorateLinkIncomplete, eval_time: 9m}
+      - alertname: QuorateLinkIncomplete
+        eval_time: 36m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: warning}
+            exp_annotations:
+              summary: A link does not carry a bucket that it should, or followed users differ.
+              next: kvctl link status
+  - interval: 1m
+    input_series:
       - {series: 'quorate_link_lag_seconds{job="quorate", instance="a"}', values: 50x9 70x9}
       - {series: 'quorate_links_down{job="quorate", instance="a"}', values: 0x19}
       - {series: 'quorate_link_stuck_keys{job="quorate", instance="a"}', values: 0x19}

@@ -101,6 +101,13 @@ groups:
         annotations:
           summary: Deleted keys have waited for a node or a link for more than an hour.
           next: kvctl cluster status
+      - alert: QuorateLinkIncomplete
+        expr: max by (job) (quorate_link_buckets_not_carried > 0 or quorate_link_users_behind > 0)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: A link does not carry a bucket that it should, or followed users differ.
+          next: kvctl link status
       - alert: QuorateLinkBehind
         expr: max by (job) (quorate_link_lag_seconds > 60 or quorate_links_down > 0 or quorate_link_stuck_keys > 0)
         for: 5m

@@ -46,19 +46,22 @@ public final class NewFile {
     }
 
     public void writeSecret(String text) {
-        write(text, "rw-------");
+        writeSecret(StandardCharsets.UTF_8.encode(text));
+    }
+
+    public void writeSecret(ByteBuffer bytes) {
+        write(bytes, "rw-------");
     }
 
     public void writePublic(String text) {
-        write(text, "rw-r--r--");
+        write(StandardCharsets.UTF_8.encode(text), "rw-r--r--");
     }
 
-    private void write(String text, String mode) {
+    private void write(ByteBuffer bytes, String mode) {
         try (FileChannel file = FileChannel.open(
                 path,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode)))) {
-            ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
             while (bytes.hasRemaining()) {
                 file.write(bytes);
             }

@@ -12,8 +12,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.certificates.Authority;
 import dev.quorate.certificates.Credential;
 import dev.quorate.proto.admin.v1.AddLinkRequest;
+import dev.quorate.proto.admin.v1.Bucket;
+import dev.quorate.proto.admin.v1.BucketServiceGrpc;
+import dev.quorate.proto.admin.v1.CreateBucketRequest;
+import dev.quorate.proto.admin.v1.GetLoadRequest;
 import dev.quorate.proto.admin.v1.LinkServiceGrpc;
 import dev.quorate.proto.admin.v1.ListLinksRequest;
+import dev.quorate.proto.admin.v1.MonitoringServiceGrpc;
+import dev.quorate.proto.admin.v1.Problem;
 import dev.quorate.proto.peer.v1.ExchangeRequest;
 import dev.quorate.proto.peer.v1.JoinRequest;
 import dev.quorate.proto.peer.v1.LinkGreeting;
@@ -118,6 +124,31 @@ class TlsLinkTest {
                 toEastsPeerPort(west.authority.issueClient("shop", now, Duration.ofDays(1))),
                 PeerPortGuard.showing(toAnotherCluster.getFamilyDigest()));
         assertThat(greet(asProbe, ofWest).getLink().hasCatalog()).isFalse();
+    }
+
+    @Test
+    void thePageNamesABucketUntilBothClustersHaveIt() {
+        link(east, west, "");
+        link(west, east, "");
+        CreateBucketRequest create = CreateBucketRequest.newBuilder()
+                .setBucket(Bucket.newBuilder().setName("carts"))
+                .build();
+
+        BucketServiceGrpc.newBlockingStub(east.admin).createBucket(create);
+        eventually(() -> assertThat(problemsOfEast())
+                .contains("The link to west does not carry the bucket carts: west has no such bucket."));
+
+        BucketServiceGrpc.newBlockingStub(west.admin).createBucket(create);
+        eventually(() -> assertThat(problemsOfEast()).noneMatch(text -> text.startsWith("The link to west")));
+    }
+
+    private List<String> problemsOfEast() {
+        return MonitoringServiceGrpc.newBlockingStub(east.admin)
+                .getLoad(GetLoadRequest.getDefaultInstance())
+                .getProblemsList()
+                .stream()
+                .map(Problem::getText)
+                .toList();
     }
 
     private Channel toEastsPeerPort(Credential own) {
