@@ -121,6 +121,8 @@ class FoundingIT {
                                 "next: kvctl --ca ca.pem put"));
         assertThat(nodes).extracting(SeededNode::awaitReady).containsExactly("n1", "n2", "n3");
         assertThat(nodes).extracting(SeededNode::clusterId).containsOnly(first.clusterId());
+        SeededNode founder = both.get(0).exitCode() == 0 ? first : second;
+        assertThat(founder.log()).as("founding raises no alarm").doesNotContain("client port: this node requires TLS");
         assertThat(kvctl(first, "get k").err()).contains("requires TLS");
         assertThat(kvctl(first, "--ca ca.pem cluster init").err()).contains("ALREADY_FOUNDED");
         succeeds(first, "--ca ca.pem put k v --w 3");

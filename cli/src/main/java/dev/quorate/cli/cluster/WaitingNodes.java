@@ -36,6 +36,8 @@ final class WaitingNodes {
     /** The last attempt's error from a node that has understood the request. */
     private Optional<Status> refusal = Optional.empty();
 
+    private Optional<NodeFiles> files = Optional.empty();
+
     WaitingNodes(List<Endpoint> endpoints, Duration timeout, Consumer<String> progress) {
         this.endpoints = endpoints;
         this.timeout = timeout.compareTo(LEAST_TIMEOUT) < 0 ? LEAST_TIMEOUT : timeout;
@@ -51,11 +53,9 @@ final class WaitingNodes {
         long giveUpAtNanos = System.nanoTime() + patience.toNanos();
         boolean known = expected;
         String lastSaid = "";
-        Optional<NodeFiles> files = Optional.empty();
         while (true) {
             CommandFailure failure;
-            try (ClusterConnection connection =
-                    new ClusterConnection(files.map(NodeFiles::endpoints).orElse(endpoints), timeout)) {
+            try (ClusterConnection connection = connect()) {
                 refusal = Optional.empty();
                 return Optional.of(connection.call(Effect.READS, stubs -> ask(stubs, request)));
             } catch (CommandFailure failed) {
@@ -93,6 +93,10 @@ final class WaitingNodes {
             }
             Thread.sleep(PAUSE_MILLIS);
         }
+    }
+
+    private ClusterConnection connect() {
+        return new ClusterConnection(files.map(NodeFiles::endpoints).orElse(endpoints), timeout);
     }
 
     private InitClusterResponse ask(Stubs stubs, InitClusterRequest request) {
@@ -138,9 +142,9 @@ final class WaitingNodes {
     boolean awaitService() throws InterruptedException {
         long giveUpAtNanos = System.nanoTime() + START_PATIENCE.toNanos();
         while (System.nanoTime() - giveUpAtNanos < 0) {
-            try (ClusterConnection connection = new ClusterConnection(endpoints, timeout)) {
+            try (ClusterConnection connection = connect()) {
                 if (connection.call(Effect.READS, Stubs::ready)) {
-                    return false;
+                    return files.isPresent();
                 }
             } catch (CommandFailure notYet) {
                 if (isClosed(notYet)) {
@@ -151,6 +155,6 @@ final class WaitingNodes {
         }
         progress.accept("warning: the cluster is founded, and not ready after " + START_PATIENCE.toSeconds()
                 + " s: see 'kvctl cluster status', and the nodes' logs");
-        return false;
+        return files.isPresent();
     }
 }

@@ -42,10 +42,10 @@ public final class Access {
         toLocalFounders = Denial.noFounder(files);
     }
 
-    /** For a caller on loopback without a certificate. Null if it may found the cluster. */
+    /** For a caller on loopback without a certificate. Null if it may found the cluster. Not counted, since the usual {@code cluster init} begins with it. */
     @Nullable
     Denial objectionToLocalFounder() {
-        return toLocalFounders == null ? null : counted(toLocalFounders);
+        return toLocalFounders;
     }
 
     /** From now on, the users of the ring count. */
@@ -89,6 +89,11 @@ public final class Access {
     /** @param name the CN, verified by the handshake */
     public Credential clientCertificate(String name) {
         return new Credential(this, index -> index.certified(name), Denial.UNKNOWN_CERTIFICATE);
+    }
+
+    /** As {@link #clientCertificate}, of an authority that may not make admins. */
+    public Credential foreignCertificate(String name) {
+        return new Credential(this, index -> index.certifiedUnlessAdmin(name), Denial.FOREIGN_CERTIFICATE);
     }
 
     public Credential token(String text) {

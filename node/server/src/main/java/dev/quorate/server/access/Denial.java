@@ -25,6 +25,11 @@ public record Denial(String user, String words, Map<String, String> details) {
             unknown("The name in the client certificate (CN) is no user of this cluster. Nothing was done: add it"
                     + " with 'kvctl user add NAME --no-token'.");
 
+    static final Denial FOREIGN_CERTIFICATE = unknown(
+            "The name in the client certificate (CN) is no user of this cluster, or is an admin. Its authority has no"
+                    + " key in ca.pem, so it cannot name an admin. Nothing was done: add the user with"
+                    + " 'kvctl user add NAME --no-token', or send the admin's token.");
+
     private static Denial unknown(String words) {
         return new Denial("", words, Map.of());
     }

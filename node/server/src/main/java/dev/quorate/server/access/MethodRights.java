@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class MethodRights {
     /** What the caller of a method must be. */
     public enum Need {
-        /** A user, even one without rights; anybody below level 5, and while a node without TLS has no ring. */
+        /** A user, even one without rights; anybody below level 5, and while the node has no ring. */
         USER,
         /** A user. Each operation of the call then needs the right for its key. */
         KEYS,
@@ -19,7 +19,7 @@ public final class MethodRights {
         ADMIN,
         /** An admin. The audit log gets the call and its result. */
         AUDITED,
-        /** As {@link #AUDITED}; while the node has no ring, a caller on its own machine is enough. */
+        /** As {@link #AUDITED}; while a node without TLS has no ring, a caller on its own machine is enough. */
         FOUNDING,
         /** A node. Only the peer port serves the method, and checks that itself. */
         NODE

@@ -51,6 +51,13 @@ final class UserIndex {
         return user == null ? anonymous() : user;
     }
 
+    /** The rights of {@code anonymous} do not come from the certificate, so they stay. */
+    @Nullable
+    User certifiedUnlessAdmin(String name) {
+        User user = certified(name);
+        return user != null && user.admin() && !user.name().equals(User.ANONYMOUS) ? null : user;
+    }
+
     /** An unknown token never counts as none: its sender has to learn that it is wrong while {@code anonymous} still exists. */
     @Nullable
     User holding(Bytes sha256) {

@@ -18,6 +18,8 @@ public record Caller(boolean encrypted, Kind kind, String name, Set<Integer> lin
         NONE,
         /** The name is a user. */
         CLIENT,
+        /** The same, by an authority that was appended to {@code ca.pem} without its key. It never is an admin. */
+        FOREIGN_CLIENT,
         ADMIN,
         NODE,
         /** A node of a linked cluster; on the peer port only. */
@@ -30,6 +32,10 @@ public record Caller(boolean encrypted, Kind kind, String name, Set<Integer> lin
 
     public Caller(boolean encrypted, Kind kind, String name) {
         this(encrypted, kind, name, Set.of());
+    }
+
+    boolean isClient() {
+        return kind == Kind.CLIENT || kind == Kind.FOREIGN_CLIENT;
     }
 
     /** @param attributes of a call, or of its transport */

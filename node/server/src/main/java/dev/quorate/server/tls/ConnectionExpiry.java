@@ -46,13 +46,12 @@ final class ConnectionExpiry {
     private void look() {
         if (millisUntil(due) > 0) {
             schedule();
-        } else if (due.equals(end) || connection.port == Port.PEER) {
-            // The stream of a peer never ends by itself.
+        } else if (due.equals(end)) {
             connection.close();
         } else {
             due = end;
             schedule();
-            // gRPC sends GOAWAY, and lets the calls under way finish.
+            // gRPC sends GOAWAY, and lets the calls under way finish. A peer then moves its requests to a new stream.
             var unused = channel.close();
         }
     }

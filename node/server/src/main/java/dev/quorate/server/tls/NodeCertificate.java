@@ -80,8 +80,9 @@ record NodeCertificate(Authority authority, X509Certificate anchor, Credential c
             if (Validity.of(each).hasEnded(now)) {
                 remarks.add(which + Validity.of(each).ending(now) + ", and admits nobody: remove it");
             } else if (!ofMembers().trustsKeyOf(each)) {
-                remarks.add(which
-                        + "has no key there, so its certificates only name users: OU=admin and OU=node are ignored");
+                remarks.add(
+                        which
+                                + "has no key there, so its certificates only name users who are no admins: OU=admin and OU=node are ignored");
             }
         }
         return remarks;

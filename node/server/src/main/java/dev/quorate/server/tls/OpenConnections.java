@@ -38,7 +38,7 @@ public final class OpenConnections {
     void identified(AcceptedConnection connection, Caller caller, Validity validity, Instant now) {
         connection.validity = validity;
         connection.caller = caller;
-        if (caller.kind() == Caller.Kind.CLIENT) {
+        if (caller.isClient()) {
             lastShown.remove(caller.name());
             if (validity.endsSoon(now) && lastShown.size() < MOST_USERS) {
                 lastShown.put(caller.name(), new Shown(validity, now));
@@ -53,7 +53,7 @@ public final class OpenConnections {
         lastShown.forEach((user, shown) -> ending.put(user, shown.validity()));
         for (AcceptedConnection connection : open) {
             Validity validity = connection.validity;
-            if (connection.caller.kind() == Caller.Kind.CLIENT && validity != null && validity.endsSoon(now)) {
+            if (connection.caller.isClient() && validity != null && validity.endsSoon(now)) {
                 ending.merge(
                         connection.caller.name(), validity, BinaryOperator.minBy(Comparator.comparing(Validity::end)));
             }

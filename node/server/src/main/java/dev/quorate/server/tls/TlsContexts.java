@@ -143,10 +143,12 @@ final class TlsContexts {
         X509Certificate[] chain = shown.toArray(X509Certificate[]::new);
         Subject subject = Subject.of(chain[0]);
         if (port != Port.PEER) {
+            if (own.isSelfIssued() && !own.ofMembers().vouchesFor(shown, now)) {
+                return new Caller(true, Caller.Kind.FOREIGN_CLIENT, subject.name());
+            }
             Caller.Kind claimed = own.kindOf(subject);
             // A node is an admin, and a client may have been given the name of one.
-            boolean proven = claimed == Caller.Kind.NODE && members.accepts(chain)
-                    || claimed == Caller.Kind.ADMIN && own.ofMembers().vouchesFor(shown, now);
+            boolean proven = claimed != Caller.Kind.NODE || members.accepts(chain);
             return new Caller(true, proven ? claimed : Caller.Kind.CLIENT, subject.name());
         }
         // The handshake does not say which of the authorities has accepted it.

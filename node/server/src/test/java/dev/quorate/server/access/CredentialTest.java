@@ -13,10 +13,12 @@ import dev.quorate.core.ring.UserCatalog;
 import dev.quorate.server.access.MethodRights.Need;
 import dev.quorate.server.metrics.LoopMetrics;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class CredentialTest {
-    private final Access access = new Access(new LoopMetrics());
+    private final LoopMetrics metrics = new LoopMetrics();
+    private final Access access = new Access(metrics);
 
     private static CurrentRing ring(UserCatalog users) {
         Member member = new Member(new NodeId(1), 1, "dc", "rack", "host");
@@ -24,6 +26,14 @@ class CredentialTest {
                 .edit()
                 .users(users)
                 .build());
+    }
+
+    @Test
+    void askingALocalFounderForACertificateIsNoIncident() {
+        access.requireCertificateToFound(Map.of("ca", "ca.pem"));
+
+        assertThat(access.none().objectionTo("Found", Need.FOUNDING, true)).isNotNull();
+        assertThat(metrics.value("access_unknown_total")).isZero();
     }
 
     @Test

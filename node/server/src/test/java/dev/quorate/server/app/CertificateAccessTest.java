@@ -11,6 +11,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorate.certificates.Authority;
 import dev.quorate.certificates.Credential;
+import dev.quorate.proto.admin.v1.CreateUserRequest;
+import dev.quorate.proto.admin.v1.User;
+import dev.quorate.proto.admin.v1.UserServiceGrpc;
 import dev.quorate.server.config.Address;
 import dev.quorate.server.tls.TestCertificates;
 import io.grpc.Channel;
@@ -73,6 +76,25 @@ class CertificateAccessTest {
                     .hasMessageContaining("PERMISSION_DENIED");
             assertThatThrownBy(() -> watch(node.peerAddress(), own)).hasMessageContaining("serves only nodes");
         }
+    }
+
+    @Test
+    void anAppendedAuthorityNamesOnlyUsersWhoAreNoAdmins() {
+        for (String name : List.of("alice", "bob")) {
+            UserServiceGrpc.newBlockingStub(admin)
+                    .createUser(CreateUserRequest.newBuilder()
+                            .setUser(User.newBuilder().setName(name).setAdmin(name.equals("alice")))
+                            .build());
+        }
+
+        eventually(() -> security(asUser("alice", authority)));
+        eventually(() ->
+                assertThatThrownBy(() -> security(asUser("bob", appended))).hasMessageContaining("bob may not"));
+        assertThatThrownBy(() -> security(asUser("alice", appended))).hasMessageContaining("cannot name an admin");
+    }
+
+    private Channel asUser(String name, Authority issuer) {
+        return tls.to(node.adminAddress(), authority, issuer.issueClient(name, now, Duration.ofDays(365)));
     }
 
     @Test

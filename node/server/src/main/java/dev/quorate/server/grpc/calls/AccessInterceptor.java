@@ -145,6 +145,7 @@ public final class AccessInterceptor implements ServerInterceptor {
             Credential shown = switch (caller.kind()) {
                 case ADMIN, NODE -> access.adminCertificate();
                 case CLIENT -> access.clientCertificate(caller.name());
+                case FOREIGN_CLIENT -> access.foreignCertificate(caller.name());
                 case NONE, LINKED -> access.none();
             };
             this.credentials = new ConnectionCredentials(access, shown, local || insecure);

@@ -20,6 +20,7 @@ import dev.quorate.server.tls.Handshakes;
 import dev.quorate.server.tls.TransportSecurity;
 import io.grpc.Attributes;
 import io.grpc.ChannelCredentials;
+import io.grpc.ConnectivityState;
 import io.grpc.Context;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -48,6 +49,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A write to a socket costs as much as several operations. So a message of requests also carries the answers that wait for the same peer, while this
  * connection is known to be quick. If it breaks then, those requests of the peer end by their timeouts.
+ *
+ * <p>Before this node's certificate expires, the peer sends GOAWAY. A successor with the same number and stream id then shows the renewed certificate
+ * and takes the new requests, while this stream still receives its answers.
  */
 final class PeerConnection implements ClientResponseObserver<ExchangeRequest, ExchangeResponse> {
     private static final Logger LOG = LoggerFactory.getLogger(PeerConnection.class);
@@ -71,7 +75,7 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
     final boolean encrypted;
     private final ByteString challenge = PeerProof.newChallenge();
 
-    private final long streamId = challenge.asReadOnlyByteBuffer().getLong() | 1;
+    private long streamId = challenge.asReadOnlyByteBuffer().getLong() | 1;
     private final PeerGrpcTransport transport;
     private final ConnectionLiveness liveness;
     private final NettyEventLoop loop;
@@ -84,6 +88,11 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
     private @Nullable ManagedChannel channel;
     private @Nullable ClientCallStreamObserver<ExchangeRequest> stream;
     private EventLoop.@Nullable Timer timer;
+
+    /** The stream that this one renews. It stays open until the peer closes it with its certificate. */
+    private @Nullable PeerConnection predecessor;
+
+    private @Nullable PeerConnection successor;
     private boolean greeted;
     private boolean established;
     private boolean stalled;
@@ -307,6 +316,10 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
                 end(ConnectionEnd.mismatch(objection.get()));
                 return;
             }
+            if (predecessor != null && response.getGreeting().getBoot() != predecessor.peerBoot) {
+                close(address + " leads to another process now");
+                return;
+            }
             missedItsLoop = connector.missedItsLoop(response.getGreeting());
             if (missedItsLoop) {
                 close(address + " has another number of event loops");
@@ -352,7 +365,12 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
         largestOperation = PeerLimits.largestOperation(greeting);
         peerBoot = greeting.getBoot();
         peerLoop = greeting.getLoop();
-        connector.established(greeting);
+        if (predecessor == null) {
+            connector.established(greeting);
+        } else {
+            connector.renewed(this);
+            predecessor.closePredecessor();
+        }
         watch();
         peer.greeted(greeting, challenge);
     }
@@ -380,6 +398,26 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
             stream.onNext(ExchangeRequest.getDefaultInstance());
         }
         watch();
+        renewIfAsked();
+    }
+
+    /** After GOAWAY, a channel is idle although its stream goes on. */
+    private void renewIfAsked() {
+        boolean asked = encrypted && channel != null && channel.getState(false) == ConnectivityState.IDLE;
+        if (asked && connector.connection() == this && (successor == null || successor.ended)) {
+            PeerConnection next = new PeerConnection(number, address, socketAddress, true, connector);
+            next.streamId = streamId;
+            next.predecessor = this;
+            successor = next;
+            next.open();
+        }
+    }
+
+    private void closePredecessor() {
+        if (predecessor != null) {
+            predecessor.close("the stream was renewed");
+            predecessor = null;
+        }
     }
 
     @Override
@@ -427,6 +465,13 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
         }
         if (channel != null) {
             channel.shutdownNow();
+        }
+        if (connector.connection() == this) {
+            // The number ends here, and with it all streams that have it.
+            closePredecessor();
+            if (successor != null) {
+                successor.end(reason);
+            }
         }
         connector.ended(this, established, reason);
     }

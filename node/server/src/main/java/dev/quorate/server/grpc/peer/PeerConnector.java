@@ -258,6 +258,12 @@ final class PeerConnector {
         peer.changed();
     }
 
+    /** A stream with the same number takes the place of the present one, so no request is lost. */
+    void renewed(PeerConnection successor) {
+        connection = successor;
+        peer.changed();
+    }
+
     /** The connection has ended. */
     void ended(PeerConnection ended, boolean wasEstablished, ConnectionEnd end) {
         if (connection != ended) {

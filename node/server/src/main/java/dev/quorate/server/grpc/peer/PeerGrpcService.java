@@ -105,13 +105,13 @@ public final class PeerGrpcService extends ReplicaServiceGrpc.ReplicaServiceImpl
         firstStreams = ofFirstLoop.firstStreams;
     }
 
-    /** Each loop of a peer has one stream. When it opens another, the earlier one is dead, even if it looks open here. */
+    /** Each loop of a peer has one stream. When it opens another, the earlier one is dead, even if it looks open here, unless it is being renewed. */
     void greeted(NodeId peer, int peerLoop, PeerStream stream) {
         if (peerLoop == Loops.FIRST) {
             firstStreams.put(peer, stream);
         }
         @Nullable PeerStream former = greeted.put(new StreamSource(peer, peerLoop), stream);
-        if (former != null && former != stream) {
+        if (former != null && former != stream && !stream.renews(former)) {
             former.end(peer + " has opened a newer stream.");
         }
     }

@@ -253,6 +253,11 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
         return (int) Math.min(Integer.toUnsignedLong(sent), MOST_LOOPS);
     }
 
+    /** Whether the peer has opened this stream as the successor of that one, on which it still awaits answers. */
+    boolean renews(PeerStream former) {
+        return streamId != 0 && streamId == former.streamId && boot == former.boot;
+    }
+
     boolean isOf(NodeId member) {
         return member.equals(peer);
     }
