@@ -1,6 +1,7 @@
 package dev.quorate.sdk;
 
 import dev.quorate.sdk.QuorateException.Reason;
+import dev.quorate.sdk.routing.BucketType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,11 @@ final class LeaseAcquisition {
                 : Context.EMPTY;
         long sentNanos = System.nanoTime();
         Versioned<byte[]> written = waiting.await(key.put(expected, key.deadlineNanos()), key.timeout, true);
+        if (written.version() == 0) {
+            // The topology was behind. Only one other type takes conditions, and there they exclude nobody.
+            waiting.await(key.delete(written.context(), key.deadlineNanos()), key.timeout, true);
+            throw TypeDemand.LEASE.refusal(key.bucket(), BucketType.SIBLINGS);
+        }
         long tookNanos = System.nanoTime() - sentNanos;
         if (tookNanos > key.ttl.toNanos() / 2) {
             throw new QuorateException(

@@ -34,6 +34,10 @@ final class LeaseKey {
         this.listener = engine.listenerForCall();
     }
 
+    String bucket() {
+        return shape.bucket();
+    }
+
     /** For requests that begin now. */
     long deadlineNanos() {
         return engine.deadlineNanos(System.nanoTime(), timeout);
@@ -80,6 +84,6 @@ final class LeaseKey {
 
     @Override
     public String toString() {
-        return "the lease '" + new String(key, StandardCharsets.UTF_8) + "' in bucket " + shape.bucket();
+        return "the lease '" + new String(key, StandardCharsets.UTF_8) + "' in bucket " + bucket();
     }
 }

@@ -1,0 +1,40 @@
+package dev.quorate.sdk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** The leases that the client must refuse. The conformance suite has those that it grants. */
+class LeaseTest {
+    @Test
+    void anAnswerWithoutAVersionGrantsNoLease() throws Exception {
+        try (FakeCluster cluster = new FakeCluster(1);
+                QuorateClient client = cluster.client()) {
+            Bucket<byte[]> notInTheTopologyYet = client.bucket("new");
+
+            QuorateException refusal = catchThrowableOfType(
+                    QuorateException.class, () -> notInTheTopologyYet.lease("k", Duration.ofMinutes(1)));
+
+            assertThat(refusal.reason()).isEqualTo(QuorateException.Reason.WRONG_BUCKET_TYPE);
+            assertThat(notInTheTopologyYet.get("k").isPresent()).isFalse();
+        }
+    }
+
+    @Test
+    void impossibleTimesAreRefusedUnsent() throws Exception {
+        try (FakeCluster cluster = new FakeCluster(1);
+                QuorateClient client = cluster.client()) {
+            Bucket<byte[]> locks = client.bucket("locks");
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> locks.lease("k", Duration.ofMillis(999)))
+                    .withMessageStartingWith("ttl");
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> locks.lease("k", Duration.ofSeconds(1), Duration.ofSeconds(-1)))
+                    .withMessageStartingWith("wait");
+            assertThat(cluster.nodes.get(0).count("put")).isZero();
+        }
+    }
+}
