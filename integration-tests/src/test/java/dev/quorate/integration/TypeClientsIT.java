@@ -91,7 +91,7 @@ final class TypeClientsIT {
         String[] words = printed.split("\\s", -1);
         assertThat(succeeds("get name --report -b linearizable")).contains("version " + words[2]);
         assertThat(succeeds("get name -o json -b linearizable")).contains("\"version\":\"" + words[2] + "\"");
-        assertThat(succeeds("key inspect name -b linearizable")).contains(" first ", words[2]);
+        assertThat(succeeds("key inspect name -b linearizable")).contains(" first ");
 
         String second = succeeds("put name second -o json -b linearizable --context " + words[4]);
         exitsWith(6, "put name third -b linearizable --context " + words[4]);

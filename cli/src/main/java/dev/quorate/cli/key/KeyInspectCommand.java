@@ -69,7 +69,7 @@ public final class KeyInspectCommand extends KeyCommand {
                         i == 0 ? state(replica) : "",
                         i == 0 ? keptFor(replica) : "",
                         Siblings.cell(sibling),
-                        Siblings.version(sibling),
+                        sibling.getVersionId(),
                         Siblings.expires(sibling),
                         i == 0 ? context : "");
             }
