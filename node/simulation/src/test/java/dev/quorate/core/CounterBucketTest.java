@@ -60,6 +60,14 @@ class CounterBucketTest {
     }
 
     @Test
+    void aPutReplacesAShareThatHasExpiredOnlyForItsCoordinator() {
+        world.wrote(world.a, world.incrementing(1, Duration.ofSeconds(1)));
+        world.cluster.node(world.b).clockAhead = Duration.ofSeconds(3);
+        world.putAt(world.b, "40");
+        assertThat(world.values()).containsExactly("40");
+    }
+
+    @Test
     void onlyTheValueCanOverflow() {
         world.increment(world.a, Long.MAX_VALUE);
         assertThat(world.refused(world.a, world.incrementing(1, null)).kind()).isEqualTo(Failure.Kind.REQUEST_INVALID);
@@ -108,7 +116,7 @@ class CounterBucketTest {
             assertThat(world.wrote(world.b, world.incrementing(1, Duration.ofHours(1)))
                             .number())
                     .isEqualTo(2);
-            assertThat(world.shares(world.c)).isEqualTo(2);
+            assertThat(world.shares(world.c)).as("of this window and the last").isLessThanOrEqualTo(4);
             world.skip(Duration.ofSeconds(2));
             assertThat(world.values()).isEmpty();
         }

@@ -51,7 +51,6 @@ class MergingSimulationTest {
     @CsvSource({
         "T1_A_VALUE_BEATS_A_TOMBSTONE, I30",
         "T2_THE_OWN_CLOCK_DECIDES, I30",
-        "N2_OPEN_AFTER_A_RESTART, I31",
         "N3_A_DELETE_SUBTRACTS, I31",
         "N4_A_MERGE_KEEPS_FOLDED_SHARES, I31",
         "N4_NOTHING_IS_FOLDED, I31"

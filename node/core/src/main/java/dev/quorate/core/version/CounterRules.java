@@ -11,6 +11,9 @@ public class CounterRules {
     /** A counter with this many shares gets no further one until collection has folded some. */
     public static final int MAX_SHARES = 1024;
 
+    /** An expired share is stored this much longer, so that a delete also removes it for nodes whose clocks are behind (rules.md N5). */
+    private static final int GRACE_SECONDS = 5;
+
     /**
      * One write to a counter. A put both deletes and adds.
      *
@@ -28,14 +31,15 @@ public class CounterRules {
 
     /** The record after a client's write. The caller checks the limits. */
     public StoredRecord write(@Nullable StoredRecord held, Key key, CounterWrite write, int nowSeconds) {
-        CounterState state = stateOf(held, nowSeconds);
+        CounterState state = stateOf(held, nowSeconds - GRACE_SECONDS);
         Dot name = write.dot();
         Tally.Share open = openShare(state, held == null ? null : held.own(), name.actor());
         if (write.deletes()) {
             state = delete(state, write);
         }
         if (write.amount().isPresent()) {
-            int expiry = state.endSeconds() == CounterState.ENDED ? write.expirySeconds() : state.endSeconds();
+            int end = state.endSeconds();
+            int expiry = end <= Math.max(nowSeconds, CounterState.ENDED) ? write.expirySeconds() : end;
             Tally.Share before =
                     open != null && mayContinue(open, expiry) ? open : new Tally.Share(name, 0, 0, 0, expiry);
             // A merge would drop a share below the cut.
@@ -84,7 +88,7 @@ public class CounterRules {
         if (state == null) {
             return record;
         }
-        CounterState living = state.at(nowSeconds);
+        CounterState living = state.at(nowSeconds - GRACE_SECONDS);
         if (living.equals(state)) {
             return record;
         }
