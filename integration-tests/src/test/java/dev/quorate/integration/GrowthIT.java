@@ -73,6 +73,8 @@ final class GrowthIT {
             cluster.administer("cluster", "replicas", "2");
             cluster.administer("cluster", "commit");
             assertThat(cluster.kvctl("cluster", "status").err()).contains("N=1,", "0 of 64 copies are complete");
+            String backup = folder.resolve("while-copying").toString();
+            cluster.administer("backup", "create", backup);
             cluster.administer("cluster", "cancel", "--all");
             cluster.administer("cluster", "resume");
             cluster.administer("cluster", "replicas", "2");
@@ -82,6 +84,11 @@ final class GrowthIT {
             assertThat(cluster.node(1).cluster().getReplicas()).isEqualTo(2);
             assertThat(cluster.kvctl("cluster", "replicas", "1").err()).contains("cannot be lowered");
             assertThat(Replicas.differing(cluster.node(1), filled)).isEmpty();
+            cluster.administer("backup", "restore", backup, "--bucket", "default", "--as", "restored");
+            cluster.administer("get", filled.get(0), "--bucket", "restored", "--r", "2");
+            assertThat(cluster.nodes())
+                    .allSatisfy(
+                            node -> assertThat(node.logText()).contains("never start it from this file with an empty"));
 
             cluster.administer("bucket", "create", "carts", "--n", "1");
             cluster.administer("put", "cart", "book", "--bucket", "carts");

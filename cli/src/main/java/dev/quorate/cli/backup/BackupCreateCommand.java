@@ -191,7 +191,7 @@ final class BackupCreateCommand extends KvctlCommand {
                 .setClusterId(topology.getClusterId())
                 .setStartTime(start)
                 .setByAdmin(catalog.withheld() == null)
-                .setReplicas(topology.getRowWidth())
+                .setReplicas(catalog.replicas())
                 .addAllOmittedBuckets(BucketSelection.names(catalog.buckets().stream()
                         .filter(bucket -> !buckets.contains(bucket))
                         .toList()))

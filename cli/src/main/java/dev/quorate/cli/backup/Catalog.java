@@ -20,9 +20,10 @@ import org.jspecify.annotations.Nullable;
  * The buckets and users of a cluster, as far as this user may see them.
  *
  * @param withheld why the administration port did not list them; null if it did
+ * @param replicas of the ring; only the administration port leaves out those that are still being copied
  */
 record Catalog(
-        List<Bucket> buckets, List<User> users, @Nullable String withheld, long ringVersion) {
+        List<Bucket> buckets, List<User> users, @Nullable String withheld, long ringVersion, int replicas) {
     /** The user of requests without credentials. */
     static final String ANONYMOUS = "anonymous";
 
@@ -33,7 +34,8 @@ record Catalog(
                         BucketChanges.listWithDictionaries(admin),
                         users(admin),
                         null,
-                        admin.topology().getEpoch());
+                        admin.topology().getEpoch(),
+                        admin.call(Stubs::getCluster).getReplicas());
             } catch (CommandFailure failure) {
                 if (failure.exitCode() != ExitCode.DENIED && failure.exitCode() != ExitCode.CANNOT_CONNECT) {
                     throw failure;
@@ -42,7 +44,11 @@ record Catalog(
                         .map(Catalog::outline)
                         .toList();
                 return new Catalog(
-                        buckets, List.of(), failure.text(), admin.topology().getEpoch());
+                        buckets,
+                        List.of(),
+                        failure.text(),
+                        admin.topology().getEpoch(),
+                        admin.topology().getRowWidth());
             }
         }
     }

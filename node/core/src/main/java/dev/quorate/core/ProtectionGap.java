@@ -4,6 +4,7 @@ import dev.quorate.core.link.LinkStatus;
 import dev.quorate.core.link.SkippedBucket;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
 import java.util.ArrayList;
@@ -56,7 +57,13 @@ public record ProtectionGap(String text, String next) {
                     "kvctl cluster replicas " + possible));
         }
         for (Bucket bucket : buckets) {
-            if (bucket.n() < width && ring.growth().raiseOf(bucket.id()) == null) {
+            Growth.Raise raise = ring.growth().raiseOf(bucket.id());
+            if (raise != null && bucket.n() < raise.after().n()) {
+                gaps.add(new ProtectionGap(
+                        "The bucket " + bucket.name() + " has N=" + bucket.n()
+                                + " until its added replicas are copied. " + risk(bucket.n()),
+                        "kvctl cluster transfers"));
+            } else if (bucket.n() < width) {
                 gaps.add(new ProtectionGap(
                         "The bucket " + bucket.name() + " has N=" + bucket.n() + ", although the cluster has " + width
                                 + " replicas. " + risk(bucket.n()),

@@ -31,6 +31,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What clients, links and operators see while the replicas are raised. */
 class GrowthTest {
     private static final GrowthRules RULES = new GrowthRules();
+    private static final ClientWrite SLOPPY = new ClientWrite(
+            "",
+            Bytes.utf8("k"),
+            Bytes.utf8("v"),
+            Bytes.EMPTY,
+            Consistency.DEFAULT,
+            OptionalInt.empty(),
+            OptionalInt.empty(),
+            false,
+            false,
+            Bytes.EMPTY,
+            1,
+            Mode.SLOPPY);
 
     private static GrowthWorld copying(int from, int to) {
         GrowthWorld world = new GrowthWorld(from, RULES);
@@ -137,6 +150,35 @@ class GrowthTest {
     }
 
     @Test
+    void aBucketCountsAsLessProtectedUntilItIsCopied() {
+        GrowthWorld world = copying(1, 3);
+
+        assertThat(ProtectionGap.of(world.node(1).core))
+                .containsExactly(new ProtectionGap(
+                        "The bucket default has N=1 until its added replicas are copied. Keys are lost if one disk fails.",
+                        "kvctl cluster transfers"));
+
+        world.pauseTransfers(false);
+        world.awaitEnd();
+
+        assertThat(ProtectionGap.of(world.node(1).core)).isEmpty();
+    }
+
+    @Test
+    void aNewOwnerReportsTheKeysAndBytesThatItHasFetched() {
+        GrowthWorld world = new GrowthWorld(3, RULES);
+        assertThat(world.acknowledges(5, "k")).isTrue();
+        world.isolate(5);
+        world.raiseTo(5);
+        world.pass(Duration.ofSeconds(10));
+
+        assertThat(world.node(1).core.shard().transfers().status())
+                .filteredOn(move -> move.keys() > 0)
+                .singleElement()
+                .satisfies(move -> assertThat(move.bytes()).isPositive());
+    }
+
+    @Test
     void aDamagedRecordIsNotCopiedAsAnAbsence() {
         GrowthWorld world = new GrowthWorld(1, RULES);
         assertThat(world.acknowledges(5, "k")).isTrue();
@@ -170,6 +212,19 @@ class GrowthTest {
     }
 
     @Test
+    void aSloppyWriteWhoseOwnersAreLateOutlivesACancellation() {
+        GrowthWorld world = copying(1, 3);
+        world.hold(message -> message.request() instanceof PeerRequest.Replicate);
+        var write = world.write(5, SLOPPY);
+
+        world.cancel();
+        world.pass(Duration.ofSeconds(1));
+        world.releaseAll();
+
+        assertThat(answer(write).report().acknowledged()).containsExactly(new NodeId(5));
+    }
+
+    @Test
     void aNewOwnerPurgesLeftoversOnceAndCopiesNothingWhilePaused() {
         GrowthWorld world = copying(1, 5);
         assertThat(world.acknowledges(5, "leftover")).isTrue();
@@ -195,20 +250,7 @@ class GrowthTest {
         world.raiseTo(5, 2);
         world.awaitEnd();
         world.isolate(5);
-        ClientWrite sloppy = new ClientWrite(
-                "",
-                Bytes.utf8("k"),
-                Bytes.utf8("v"),
-                Bytes.EMPTY,
-                Consistency.DEFAULT,
-                OptionalInt.empty(),
-                OptionalInt.empty(),
-                false,
-                false,
-                Bytes.EMPTY,
-                1,
-                Mode.SLOPPY);
-        assertThat(answer(world.write(1, sloppy)).report().fallbacks()).isEqualTo(1);
+        assertThat(answer(world.write(1, SLOPPY)).report().fallbacks()).isEqualTo(1);
 
         world.heal();
         world.pass(Duration.ofSeconds(60));

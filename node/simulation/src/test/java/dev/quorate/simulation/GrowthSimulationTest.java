@@ -5,7 +5,14 @@ import static dev.quorate.core.Seeds.seeds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.simulation.plan.GrowthPlans;
+import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.PlanGenerator;
+import dev.quorate.simulation.plan.TypePlans;
+import dev.quorate.simulation.workload.GrowthWorkload;
+import dev.quorate.simulation.workload.Moment;
+import dev.quorate.simulation.workload.RegisterWorkload;
+import dev.quorate.simulation.world.Fault;
+import dev.quorate.simulation.world.SimRandom;
 import dev.quorate.simulation.world.Subject;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -17,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The mistakes that chance hardly ever reveals are only in {@code GrowthTracesTest}. */
 class GrowthSimulationTest {
     private static final int SEEDS = 40;
+    private static final int SEEDS_WITH_TYPES = 10;
     private static final CatchingSeeds CATCHING = CatchingSeeds.of(GrowthSimulationTest.class);
 
     @Test
@@ -39,6 +47,44 @@ class GrowthSimulationTest {
                 assertThat(sweep.counter(counter)).as(counter).isPositive();
             }
         }
+    }
+
+    @Test
+    void latestValuesCountersAndSetsKeepTheirGuarantees() {
+        for (long seed : seeds(SEEDS_WITH_TYPES)) {
+            Plan plan = TypePlans.withMergingClients(GrowthPlans.plan(seed), SimRandom.fork(seed, "types", 0));
+
+            assertThat(Simulation.run(plan, new Subject()).violations())
+                    .as("seed %d", seed)
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void aLinearizableBucketStaysLinearizableAmongItsFormerOwners() {
+        for (long seed : seeds(SEEDS_WITH_TYPES)) {
+            Plan plan = GrowthPlans.plan(seed);
+            int replicas = plan.first().firstReplicas().ring();
+            if (replicas == 1 && losesADisk(plan)) {
+                continue;
+            }
+            List<Moment> steps = Moment.scatter(
+                    SimRandom.fork(seed, "types", 0), 60, plan.first().setup().chaosNanos());
+
+            // I7 and I16 expect every owner of a slot to hold all its buckets.
+            assertThat(Simulation.run(plan.plus(new RegisterWorkload(replicas, 1, steps)), new Subject())
+                            .violations())
+                    .as("seed %d", seed)
+                    .filteredOn(violation -> !List.of("I7", "I16").contains(violation.invariant()))
+                    .isEmpty();
+        }
+    }
+
+    private static boolean losesADisk(Plan plan) {
+        return plan.workloads().stream()
+                .flatMap(workload -> workload.steps().stream())
+                .anyMatch(step -> step instanceof GrowthWorkload.Disturbance disturbance
+                        && disturbance.fault().kind() == Fault.Kind.REDUNDANT_DISK_WIPED);
     }
 
     @ParameterizedTest

@@ -10,6 +10,7 @@ final class ExchangeProgress {
     private long leafComparisons;
     private long compared;
     private long pulled;
+    private long pulledBytes;
     private long pushed;
     private long pushedBytes;
     private long refused;
@@ -44,8 +45,9 @@ final class ExchangeProgress {
         return leafComparisons;
     }
 
-    void onePulled() {
+    void onePulled(int bytes) {
         pulled++;
+        pulledBytes += bytes;
     }
 
     void onePushed(int bytes) {
@@ -80,6 +82,10 @@ final class ExchangeProgress {
 
     long pulled() {
         return pulled;
+    }
+
+    long pulledBytes() {
+        return pulledBytes;
     }
 
     long pushed() {

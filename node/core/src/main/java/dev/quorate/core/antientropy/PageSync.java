@@ -59,8 +59,9 @@ final class PageSync {
 
     void begin() {
         for (KeyedObject record : synced.records()) {
-            exchange.progress().onePulled();
-            bytes += record.object().encoded().length();
+            int length = record.object().encoded().length();
+            exchange.progress().onePulled(length);
+            bytes += length;
             merge(record);
         }
         for (KeyHash hash : synced.wanted()) {

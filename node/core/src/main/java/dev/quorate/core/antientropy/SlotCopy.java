@@ -91,6 +91,11 @@ public final class SlotCopy {
         return exchange.progress().pulled();
     }
 
+    /** Bytes of records fetched so far. */
+    public long fetchedBytes() {
+        return exchange.progress().pulledBytes();
+    }
+
     /** Bytes of records sent so far. */
     public long bytes() {
         return exchange.progress().pushedBytes();

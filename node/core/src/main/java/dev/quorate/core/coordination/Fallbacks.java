@@ -36,11 +36,11 @@ final class Fallbacks {
 
     /**
      * Every member except the first {@code replicas} of the key's row and leaving nodes. Empty if the owner is no
-     * member any more: then its row has changed meanwhile.
+     * member any more, or a cancelled growth has left fewer replicas: then the row has changed meanwhile.
      */
     List<NodeId> of(KeyHash hash, int replicas, NodeId owner) {
         SlotTable table = ring.table();
-        if (replicas == table.members().size() || !table.contains(owner)) {
+        if (replicas == table.members().size() || replicas > table.width() || !table.contains(owner)) {
             return List.of();
         }
         int slot = hash.slot(table.log2Slots());

@@ -372,6 +372,11 @@ public final class RingState {
         return growth;
     }
 
+    /** The width of the rows without the added owners, until all of these have copied their slots and serve reads. */
+    public int servingWidth() {
+        return growth.phase() == Growth.GrowthPhase.COPYING ? growth.formerWidth() : table.width();
+    }
+
     public StagedReplicas stagedReplicas() {
         return stagedReplicas;
     }

@@ -27,6 +27,7 @@ final class GrowMove {
     private boolean running;
     private long retryAtNanos;
     private long fetchedKeys;
+    private long fetchedBytes;
     private String problem = "";
 
     GrowMove(LocalReplica local, Move move) {
@@ -84,6 +85,7 @@ final class GrowMove {
             running = false;
             copy = null;
             fetchedKeys += over.fetchedKeys();
+            fetchedBytes += over.fetchedBytes();
             sourcesLeft.remove(source);
             problem = over.isComplete() ? "" : "the copy from " + source + " is incomplete: " + over.problem();
             if (!over.isComplete()) {
@@ -116,7 +118,7 @@ final class GrowMove {
                 move.to(),
                 begun ? TransferStatus.State.RECEIVING : TransferStatus.State.WAITING,
                 fetchedKeys + (copy == null ? 0 : copy.fetchedKeys()),
-                0,
+                fetchedBytes + (copy == null ? 0 : copy.fetchedBytes()),
                 -1,
                 -1,
                 unreachable.isEmpty() ? problem : "the old owner " + unreachable.get(0) + " is not reachable");

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param from the old owner; null for a purge
  * @param to the new owner; null for a purge
  * @param keys records sent so far by the old owner; stored so far by the new one; left of a purge
- * @param bytes sent so far by the old owner
+ * @param bytes sent so far by the old owner; fetched so far by an added one
  * @param keysLeft records that may still have to be sent, as far as known
  * @param millisLeft estimated from the pace so far; -1 if unknown
  * @param problem why it does not go on; empty if it does

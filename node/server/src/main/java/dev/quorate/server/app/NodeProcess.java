@@ -323,7 +323,10 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     private void connectAndServe(ClusterSettings cluster) throws IOException, IdentityException, InterruptedException {
-        RingLog ringLog = new RingLog(self);
+        RingLog ringLog = new RingLog(
+                self,
+                settings.origin() instanceof NodeSettings.Founding
+                        && cluster.ring().table().width() == 1);
         onEachLoop(index -> servers.get(index).peers().start());
         runOnLoop(() -> {
             network.start(servers.stream().map(LoopServer::peers).toList());

@@ -16,9 +16,12 @@ final class RingLog {
     private static final Logger LOG = LoggerFactory.getLogger(RingLog.class);
 
     private final NodeId self;
+    private boolean watchesFoundingFile;
 
-    RingLog(NodeId self) {
+    /** @param fileHasOneReplica whether the node was started from a founding file whose ring has one replica */
+    RingLog(NodeId self, boolean fileHasOneReplica) {
         this.self = self;
+        this.watchesFoundingFile = fileHasOneReplica;
     }
 
     void started(RingState ring) {
@@ -33,6 +36,18 @@ final class RingLog {
                 ring.active().size(),
                 ring.voters(),
                 ring.moves().size());
+        warnOnceOfOutgrownFile(ring);
+    }
+
+    /** On an empty disk, the node cannot tell such a file from that of a new cluster. So the operator has to know beforehand. */
+    private void warnOnceOfOutgrownFile(RingState ring) {
+        if (watchesFoundingFile && ring.servingWidth() > 1) {
+            watchesFoundingFile = false;
+            LOG.warn(
+                    "the cluster has {} replicas, and the founding file of {} has one: never start it from this file with an empty storage.dir, because it could report keys as absent. After the loss of its disk, start it with 'join'",
+                    ring.servingWidth(),
+                    self);
+        }
     }
 
     /** From level 3 on, the buckets of the file no longer count. An operator who has edited them has to learn that. */
@@ -108,6 +123,7 @@ final class RingLog {
                     },
                     now.table().width());
         }
+        warnOnceOfOutgrownFile(now);
         int left = now.moves().size();
         int were = before.moves().size();
         if (left > were) {

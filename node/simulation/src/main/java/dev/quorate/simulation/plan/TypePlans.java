@@ -32,7 +32,12 @@ public final class TypePlans {
 
     public static Plan plan(long seed, int mostLoops) {
         SimRandom random = SimRandom.fork(seed, "types", 0);
-        Plan plan = base(seed, mostLoops, random);
+        return withMergingClients(base(seed, mostLoops, random), random);
+    }
+
+    /** Adds clients of the types latest, counter and set, and what their clusters need. */
+    public static Plan withMergingClients(Plan base, SimRandom random) {
+        Plan plan = base;
         for (ClusterSpec cluster : plan.clusters()) {
             plan = plan.withCluster(fitForTypes(cluster));
         }
@@ -84,7 +89,8 @@ public final class TypePlans {
                         Objects.requireNonNullElse(tuning.antiEntropyInterval(), Duration.ofSeconds(2))),
                 cluster.mostLoops(),
                 cluster.faults(),
-                cluster.changes());
+                cluster.changes(),
+                cluster.firstReplicas());
     }
 
     /** Two linked clusters with clients of one type, through so many restarts, and partitions within and between them. */

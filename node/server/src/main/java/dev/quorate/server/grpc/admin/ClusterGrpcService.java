@@ -131,7 +131,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
                 .setRingVersion(ring.version().packed())
                 .setNode(cluster.node().toString())
                 .setSlots(table.slots())
-                .setReplicas(table.width())
+                .setReplicas(ring.servingWidth())
                 .setMoves(ring.moves().size())
                 .setLevel(ring.level())
                 .setNextNodeNumber(ring.nextNodeNumber())

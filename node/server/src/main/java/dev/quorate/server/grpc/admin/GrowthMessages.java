@@ -51,10 +51,6 @@ record GrowthMessages(NodeCore core) {
                 switched ? GrowthChanges.oldOwnersBehind(ring, core.whole()::ringOf) : unreachableOwners(ring.table());
         response.setGrowth(
                 message(growth, ring.table()).setReadsSwitched(switched).addAllWaitsFor(ProtoValues.names(awaited)));
-        if (!switched) {
-            // The added copies protect nothing yet.
-            response.setReplicas(growth.formerWidth());
-        }
     }
 
     GetPlanResponse addedTo(GetPlanResponse response, RingPlan plan) {

@@ -55,7 +55,7 @@ record Overview(
                 .setEpoch(ring.version().epoch())
                 .setLevel(ring.level())
                 .setSlots(ring.table().slots())
-                .setReplicas(ring.table().width())
+                .setReplicas(ring.servingWidth())
                 .addAllMoves(flows())
                 .addAllLinks(links);
         members.forEach(member -> message.addNodes(node(member)));
@@ -199,7 +199,7 @@ record Overview(
         if (ring.paused() && !ring.moves().isEmpty()) {
             all.add(condition("Moves of data between nodes are paused.", "kvctl cluster resume"));
         }
-        if (!ring.staged().isEmpty()) {
+        if (!ring.staged().isEmpty() || !ring.stagedReplicas().isEmpty()) {
             Problem.Builder staged = condition("Staged changes wait for you to commit them.", "kvctl cluster plan");
             ring.staged().keySet().forEach(id -> staged.addNodes(id.toString()));
             all.add(staged);
@@ -220,7 +220,7 @@ record Overview(
                 .toList();
         int lacking = 0;
         for (int slot = 0; slot < ring.table().slots() && !missing.isEmpty(); slot++) {
-            List<NodeId> owners = ring.table().owners(slot);
+            List<NodeId> owners = ring.table().owners(slot).subList(0, ring.servingWidth());
             lacking += 2 * owners.stream().filter(missing::contains).count() >= owners.size() ? 1 : 0;
         }
         return lacking;

@@ -7,9 +7,11 @@ import com.google.protobuf.util.Durations;
 import dev.quorate.core.membership.MemberView;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotTable;
+import dev.quorate.core.ring.StagedReplicas;
 import dev.quorate.proto.admin.v1.GetLoadResponse;
 import dev.quorate.proto.admin.v1.LinkLoad;
 import dev.quorate.proto.admin.v1.LinkState;
@@ -37,6 +39,7 @@ class OverviewTest {
 
     private final SortedMap<NodeId, NodeLoad> reports = new TreeMap<>();
     private final SortedMap<NodeId, MemberView> gossip = new TreeMap<>();
+    private RingState ring = RING;
 
     private static NodeLoad.Builder ready() {
         return NodeLoad.newBuilder().setState("READY");
@@ -47,7 +50,7 @@ class OverviewTest {
     }
 
     private GetLoadResponse picture() {
-        return new Overview(IDS.get(0), RING, List.copyOf(RING.active()), reports, gossip)
+        return new Overview(IDS.get(0), ring, List.copyOf(ring.active()), reports, gossip)
                 .toMessage()
                 .build();
     }
@@ -95,6 +98,32 @@ class OverviewTest {
         assertThat(picture().getProblems(0).getText())
                 .startsWith("n1 cannot reach a majority of the replicas in 2 of 2 slots");
         assertThat(picture().getProblems(1).getNodesList()).containsExactly("n2", "n3");
+    }
+
+    @Test
+    void addedReplicasCountOnlyWhenReadsUseThem() {
+        report(1, ready().addUnreachable("n2").addUnreachable("n3"));
+        Growth copying =
+                new Growth(Growth.GrowthPhase.COPYING, ring.version().next().epoch(), 1, new TreeMap<>(), 0);
+        ring = ring.edit().growth(copying).build();
+
+        assertThat(picture().getReplicas()).isEqualTo(1);
+        assertThat(picture().getProblems(0).getText()).doesNotContain("strict reads");
+
+        ring = ring.edit()
+                .growth(copying.switched(ring.version().next().epoch()))
+                .build();
+
+        assertThat(picture().getReplicas()).isEqualTo(3);
+        assertThat(picture().getProblems(0).getText()).contains("strict reads");
+    }
+
+    @Test
+    void stagedReplicasWaitForACommit() {
+        IDS.forEach(id -> report(id.number(), ready()));
+        ring = ring.edit().stage(new StagedReplicas(5, new TreeMap<>())).build();
+
+        assertThat(picture().getProblemsList()).extracting(Problem::getNext).containsExactly("kvctl cluster plan");
     }
 
     @Test
