@@ -193,7 +193,8 @@ public final class Links {
                 catalog,
                 links.values().stream()
                         .flatMap(link -> Stream.ofNullable(link.remote.lastGreeting()))
-                        .toList());
+                        .toList(),
+                context.local().node().ring().state().level());
     }
 
     /** Null while that cluster is unreachable, has no link to this one, or has too low a level. */

@@ -140,6 +140,13 @@ public final class UserChange {
                     link.name(),
                     link.name());
             if (users.source().is(link)) {
+                Check.argument(
+                        proposed
+                                || theirs.supersedes(users.source())
+                                || users.shareable().equals(theirs.users().shareable()),
+                        "%s reports other users, but no later ring than the one that they were taken from. If a node is cut off there, bring it back."
+                                + " If that cluster was started from older copies, check its users, run 'kvctl user follow --stop' here, and follow again",
+                        link.name());
                 return refreshed(users, link, theirs);
             }
             List<String> lost = users.shareable().stream()

@@ -40,7 +40,19 @@ class FollowedUsersTest {
         commit(UserChange.refresh(EAST, east(3, SHOP)));
 
         assertThat(step(UserChange.refresh(EAST, east(2, SHOP, THIEF)))).isEqualTo(Step.Done.INSTANCE);
-        assertThat(step(UserChange.follow(EAST, east(2, SHOP, THIEF), true))).isEqualTo(Step.Done.INSTANCE);
+        assertThat(step(UserChange.follow(EAST, east(2, SHOP, THIEF), true))).isInstanceOf(Step.Not.class);
+    }
+
+    @Test
+    void followingAgainSaysWhyTheUsersOfAClusterThatWentBackAreNotTaken() {
+        commit(UserChange.follow(EAST, east(9, SHOP, THIEF), false));
+        assertThat(step(UserChange.follow(EAST, east(9, SHOP, THIEF), false))).isEqualTo(Step.Done.INSTANCE);
+        assertThat(step(UserChange.follow(EAST, east(4, SHOP), false)).toString())
+                .contains("older copies", "--stop");
+
+        commit(UserChange.stopFollowing());
+        commit(UserChange.follow(EAST, east(4, SHOP), true));
+        assertThat(ring.users().users()).containsExactly(SHOP);
     }
 
     @Test
