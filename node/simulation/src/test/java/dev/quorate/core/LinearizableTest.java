@@ -155,6 +155,35 @@ class LinearizableTest {
     }
 
     @Test
+    void aWriteThatGetsNoVotesReportsMissingReplicas() {
+        world.refuse(ConsensusWorld.rounds(A, B).or(ConsensusWorld.rounds(A, C)));
+
+        assertThat(failure(write(A, put("v"))).kind()).isEqualTo(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE);
+    }
+
+    @Test
+    void aNodeThatReachesNoOwnerSaysThatAMajorityIsRequired() {
+        world.isolate(D, E);
+
+        assertThat(failure(write(D, put("v"))).details()).containsEntry("required", "2");
+    }
+
+    /** All repetitions by gRPC have the same number, so that number does not show whether another one went elsewhere. */
+    @Test
+    void aRetryDoesNotShareTheRefusalOfAFirstAttemptThatAnotherRetryOvertook() {
+        world.makeRivals();
+        ClientWrite swap =
+                ClientCalls.identified(KEY, "new", answer(write(B, put("old"))).contextToken(), "id", 1);
+        Runnable release = world.park(ConsensusWorld.rounds(A, B).or(ConsensusWorld.rounds(A, C)));
+        ClientCalls.begun(send(A, swap));
+        long version = answer(write(B, swap.inLaterAttempt())).version();
+        CompletableFuture<Result<ClientAnswer>> third = send(A, swap.inLaterAttempt());
+        release.run();
+
+        assertThat(answer(await(third)).version()).isEqualTo(version);
+    }
+
+    @Test
     void aContextMakesACompareAndSetUnlessItIsCarried() {
         Bytes absent = answer(get(D, null)).contextToken();
         ClientAnswer first = answer(write(D, ManualCluster.put(KEY, "a", absent)));

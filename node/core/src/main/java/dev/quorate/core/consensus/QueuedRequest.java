@@ -51,8 +51,11 @@ final class QueuedRequest {
     private void timeOut(Key key, KeyHash hash) {
         boolean reads = operation instanceof RegisterOperation.ReadValue;
         fail(registers
-                .withoutMajority(reads ? Failure.Kind.QUORUM_NOT_MET : Failure.Kind.OVERLOADED, key, hash)
-                .with("cause", "no majority of the key's owners agreed before the deadline"));
+                .withoutMajority(
+                        reads ? Failure.Kind.QUORUM_NOT_MET : Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE, key, hash)
+                .with(
+                        "cause",
+                        "no majority agreed before the deadline, as owners are unreachable, recovering or slow"));
     }
 
     /** Ends the request without a chosen state. */

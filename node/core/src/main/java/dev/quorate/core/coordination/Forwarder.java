@@ -196,7 +196,7 @@ final class Forwarder {
                         lastFailure != null
                                 ? lastFailure
                                 : Failure.of(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE)
-                                        .with("required", 1)
+                                        .with("required", ownTurn == null ? 1 : owners.size() / 2 + 1)
                                         .with("alive", 0)
                                         .with("replicas", nearOnly ? datacenter.near(owners) : owners)));
                 return;

@@ -111,7 +111,7 @@ public record ClientWrite(
                 null);
     }
 
-    /** The same write as a later attempt: an earlier one may have been applied. */
+    /** The same write as a later attempt: an earlier one may have been applied. The number 2 would claim that there was only one (consensus.md P9). */
     public ClientWrite inLaterAttempt() {
         return new ClientWrite(
                 bucket,
@@ -124,7 +124,7 @@ public record ClientWrite(
                 returnSiblings,
                 ifAbsent,
                 requestId,
-                Math.max(2, attempt),
+                Math.max(3, attempt),
                 mode,
                 ifCurrent,
                 expireAfter,

@@ -408,7 +408,7 @@ public final class StatusMapping {
                         "Not enough replicas alive: needed " + d.or("required", "more") + ", reachable "
                                 + d.or("alive", "fewer") + d.in(" of ", "replicas", "")
                                 + d.in(" (unreachable: ", "unreachable", ")") + d.in("; ", "cause", "")
-                                + ". Nothing was written: wait for the nodes, or use a smaller R or W.");
+                                + ". Nothing was written: wait for the nodes, or use a smaller R or W unless the bucket is linearizable.");
             case NODE_DRAINING ->
                 unavailable(
                         1,
@@ -512,7 +512,7 @@ public final class StatusMapping {
                         Code.DEADLINE_EXCEEDED,
                         "The deadline passed" + d.in(" while waiting for ", "node", "") + d.in(": ", "cause", "")
                                 + ". A write may have been applied: read the key, or repeat the write with the same"
-                                + " request_id.");
+                                + " request_id and a higher attempt.");
         };
     }
 

@@ -150,8 +150,9 @@ class StatusMappingTest {
                                 .with("replicas", "n1,n2,n3")
                                 .with("unreachable", "n2: refused"))
                         .getMessage())
-                .isEqualTo("Not enough replicas alive: needed 2, reachable 1 of n1,n2,n3 (unreachable: n2: refused)."
-                        + " Nothing was written: wait for the nodes, or use a smaller R or W.");
+                .isEqualTo(
+                        "Not enough replicas alive: needed 2, reachable 1 of n1,n2,n3 (unreachable: n2: refused)."
+                                + " Nothing was written: wait for the nodes, or use a smaller R or W unless the bucket is linearizable.");
     }
 
     @Test
