@@ -247,7 +247,7 @@ final class FakeBuckets implements AutoCloseable {
 
     private GetClusterResponse cluster() {
         GetClusterResponse.Builder cluster =
-                collection.toBuilder().setNode("n1").setLevel(level);
+                collection.toBuilder().setNode("n1").setLevel(level).setReplicas(replicas);
         cluster.addMembersBuilder().setId("n1").setReachable(true).setAdminAddress(endpoint());
         return cluster.build();
     }
