@@ -109,12 +109,12 @@ final class Planner {
         private final RingState ring;
         private final IntToLongFunction slotBytes;
         private final long bytesPerSecond;
-        private final SortedMap<NodeId, Tally> tallies = new TreeMap<>();
+        private final SortedMap<NodeId, NodeTally> tallies = new TreeMap<>();
         private final SortedMap<NodeId, SortedMap<NodeId, RingPlan.Traffic>> traffic = new TreeMap<>();
         private final List<RingPlan.PlannedMove> moves = new ArrayList<>();
         private long bytes;
 
-        private static final class Tally {
+        private static final class NodeTally {
             private int gives;
             private int gets;
             private long bytesHeld;
@@ -169,8 +169,8 @@ final class Planner {
                     draft.begins);
         }
 
-        private Tally tally(NodeId node) {
-            return tallies.computeIfAbsent(node, absent -> new Tally());
+        private NodeTally tally(NodeId node) {
+            return tallies.computeIfAbsent(node, absent -> new NodeTally());
         }
 
         private void count(int slot, NodeId from, NodeId to) {
@@ -211,7 +211,7 @@ final class Planner {
 
         private Duration estimate() {
             double most = 0;
-            for (Tally tally : tallies.values()) {
+            for (NodeTally tally : tallies.values()) {
                 double moving = Math.max(tally.bytesGot, tally.bytesSent) * 1000.0 / bytesPerSecond;
                 double agreeing = Math.max(tally.gives, tally.gets)
                         * (double) (draft.begins == null ? MILLIS_PER_MOVE : MILLIS_PER_ADDED_REPLICA);
@@ -228,7 +228,7 @@ final class Planner {
                 if (!statusBefore.isActive()) {
                     continue;
                 }
-                Tally tally = tally(entry.id());
+                NodeTally tally = tally(entry.id());
                 int slotsBefore = ring.table().slotsOf(entry.id());
                 int target = draft.target().targets().getOrDefault(entry.id(), 0);
                 shares.add(new RingPlan.NodeShare(
@@ -249,7 +249,7 @@ final class Planner {
             return shares;
         }
 
-        private String because(NodeEntry entry, Tally tally, int slotsBefore, int target) {
+        private String because(NodeEntry entry, NodeTally tally, int slotsBefore, int target) {
             StagedChange change = draft.changes.get(entry.id());
             String own = change == null ? "" : describe(change);
             if (entry.status() == NodeStatus.JOINING) {

@@ -108,7 +108,7 @@ class MergingLawTest {
                 .isEqualTo("0101020304050b0700" + "0101060812" + "0000");
     }
 
-    private List<VersionedObject> states(BucketType type, Random random) {
+    List<VersionedObject> states(BucketType type, Random random) {
         StoredRecord[] replicas = new StoredRecord[3];
         int[] boots = new int[3];
         List<VersionedObject> states = new ArrayList<>();

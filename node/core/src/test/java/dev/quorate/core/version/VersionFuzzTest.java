@@ -7,10 +7,12 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.version.StoredRecord.OwnInterval;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
@@ -45,6 +47,28 @@ class VersionFuzzTest {
                         },
                         MalformedException.class)
                 .from(encodings(any -> any.object().encoded()));
+    }
+
+    @Test
+    void latestValuesAndCounters() throws Exception {
+        VersionRules rules = new VersionRules((kept, dropped) -> {});
+        List<VersionedObject> valid = new ArrayList<>(new MergingLawTest().states(BucketType.LATEST, new Random(1)));
+        for (VersionedObject counter : new MergingLawTest().states(BucketType.COUNTER, new Random(1))) {
+            valid.add(rules.counters()
+                    .fold(new StoredRecord(KEY, counter, null), new Tally.Cut(0, 10))
+                    .object());
+        }
+        Fuzzing.of(
+                        bytes -> {
+                            VersionedObject object = VersionedObject.decode(Bytes.owning(bytes));
+                            VersionedObject held = valid.get(object.counter() == null ? 0 : valid.size() - 1);
+                            rules.readContext(rules.merge(held, rules.merge(object, held)));
+                            rules.relation(object, held);
+                        },
+                        MalformedException.class)
+                .from(valid.stream()
+                        .map(object -> object.encoded().toByteArray())
+                        .toList());
     }
 
     @Test

@@ -149,6 +149,12 @@ final class NewCharter implements Founder.Charters {
                 .map(bucket -> bucket.fitted(formerWidth, width))
                 .toList();
         ring.buckets(new BucketCatalog(shared, catalog.dropped()));
+        if (catalog.hasCounters()) {
+            // The counters will bring the cuts of former clusters, whose numbers must stay taken (rules.md N4).
+            family.ifPresent(other -> ring.links(other.ring().linksEver().stream()
+                    .filter(link -> !link.isActive())
+                    .toList()));
+        }
 
         ClusterSettings charter = new ClusterSettings(
                 new NodeId(1),

@@ -5,7 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.replica.ReplicationConfig;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.ClusterLink;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.RingState;
 import dev.quorate.proto.admin.v1.InitClusterRequest;
+import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.NettyEventLoop;
 import dev.quorate.server.tls.TransportSecurity;
@@ -37,9 +43,32 @@ class NewCharterTest {
         assertThat(charter("").isOwn(drawn(charter("")))).isFalse();
     }
 
+    @Test
+    void aClusterWithCountersInheritsTheRemovedLinksOfItsFamily() {
+        ClusterSettings west = ClusterSettings.decode(drawn(charter("")).unsafeArray());
+        ClusterLink removed = new ClusterLink("east", "east-id", 2, List.of());
+        ClusterLink active = new ClusterLink("north", "north-id", 3, List.of("h:1"));
+        Bucket views =
+                new Bucket("views", 1000, 1, 1, 1, Bucket.BlindWrites.OVERWRITE_SEEN).withType(BucketType.COUNTER, 0);
+        RingState ring = west.ring()
+                .edit()
+                .buckets(west.ring().buckets().with(views))
+                .links(List.of(removed, active))
+                .build();
+        InitClusterRequest like = InitClusterRequest.newBuilder()
+                .setFamily(ByteString.copyFrom(NewCharter.familyOf(west, ring)))
+                .build();
+
+        assertThat(ClusterSettings.decode(drawn(charter(like)).unsafeArray())
+                        .ring()
+                        .linksEver())
+                .containsExactly(removed);
+    }
+
     private static Bytes drawn(NewCharter charter) {
-        return charter.draw(List.of(
-                        JoinCodec.newcomer(MembershipGrpcServiceTest.request().build())))
+        return charter.draw(List.of(JoinCodec.newcomer(MembershipGrpcServiceTest.request()
+                        .setLevel(Feature.LATEST_LEVEL)
+                        .build())))
                 .charter();
     }
 
@@ -48,6 +77,10 @@ class NewCharterTest {
                 .setSlots(4)
                 .setAdminTokenSha256(ByteString.copyFromUtf8(tokenHash))
                 .build();
+        return charter(request);
+    }
+
+    private NewCharter charter(InitClusterRequest request) {
         return new NewCharter(request, ReplicationConfig.DEFAULTS, TransportSecurity.none(loop, new LoopMetrics()));
     }
 }
