@@ -223,7 +223,12 @@ final class Round {
         return timedOut;
     }
 
-    /** Whether so many disks are full that no majority remains. */
+    /** Whether the others have voted in time, and this node has not. */
+boolean lacksOnlyOwnVote() {
+return timedOut && awaitsOwnVote && agreeing.size() >= majority;
+}
+
+/** Whether so many disks are full that no majority remains. */
     boolean lacksSpace() {
         return full > 0 && voters.size() - full < majority;
     }

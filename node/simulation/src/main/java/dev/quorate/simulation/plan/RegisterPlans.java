@@ -2,6 +2,7 @@ package dev.quorate.simulation.plan;
 
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.simulation.workload.GrowthWorkload;
 import dev.quorate.simulation.workload.KeyValueWorkload;
 import dev.quorate.simulation.workload.Moment;
 import dev.quorate.simulation.workload.RegisterWorkload;
@@ -44,14 +45,22 @@ public final class RegisterPlans {
 
     public static Plan plan(long seed, int mostLoops) {
         SimRandom random = SimRandom.fork(seed, "linearizable", 0);
-        Plan plan = switch (Math.floorMod(seed, 5)) {
+        Plan plan = switch (Math.floorMod(seed, 7)) {
             case 0 -> withCollectionAndLinks(seed, mostLoops);
+            case 1 -> whileGrowing(seed, mostLoops);
             default -> withAllFaults(seed, mostLoops, random);
         };
-        int replicas = plan.first().setup().n();
-        List<Moment> steps = Moment.scatter(
-                random, random.between(60, 140), plan.first().setup().chaosNanos());
-        return plan.plus(new RegisterWorkload(replicas, random.pick(FIRST_VERSIONS), steps));
+        return withClients(plan, random.between(60, 140), random);
+    }
+
+    /** Adds a few clients of a linearizable bucket to another plan, unless its disks lose votes. */
+    static Plan addTo(Plan plan) {
+        return losesDisks(plan.first()) ? plan : withClients(plan, 30, SimRandom.fork(plan.seed(), "linearizable", 0));
+    }
+
+    private static Plan withClients(Plan plan, long count, SimRandom random) {
+        List<Moment> steps = Moment.scatter(random, count, plan.first().setup().chaosNanos());
+        return plan.plus(new RegisterWorkload(random.pick(FIRST_VERSIONS), steps));
     }
 
     /** The clients of the default bucket stay, so that links and collection have keys of both types. */
@@ -65,12 +74,26 @@ public final class RegisterPlans {
                         .toList());
     }
 
+    private static Plan whileGrowing(long seed, int mostLoops) {
+        Plan usual = GrowthPlans.plan(seed, mostLoops);
+        return new Plan(
+                usual.clusters(),
+                usual.links(),
+                usual.workloads().stream()
+                        .filter(GrowthWorkload.class::isInstance)
+                        .toList());
+    }
+
+    private static boolean losesDisks(ClusterSpec cluster) {
+        return cluster.faults().stream().anyMatch(fault -> PlanGenerator.AMNESIA.contains(fault.kind()));
+    }
+
     private static Plan withAllFaults(long seed, int mostLoops, SimRandom random) {
         ClusterSpec usual = PlanGenerator.plan(seed, mostLoops).first();
         Setup setup = usual.setup();
-        boolean losesDisks = usual.faults().stream().anyMatch(fault -> PlanGenerator.AMNESIA.contains(fault.kind()));
+
         // Otherwise the clocks differ by up to a day, and jump.
-        boolean collects = !losesDisks && random.chance(0.6);
+        boolean collects = !losesDisks(usual) && random.chance(0.6);
         List<Fault> faults = new ArrayList<>();
         for (Fault fault : usual.faults()) {
             boolean installs = fault.kind() == Fault.Kind.NEW_RELEASE || fault.kind() == Fault.Kind.FORMER_RELEASE;

@@ -34,25 +34,29 @@ public record BucketWorkload(List<Moment> steps) implements Workload<Moment> {
         return new Clients() {
             @Override
             public void afterHealing() {
-                stage.world()
-                        .passWhile(
-                                () -> dropIfNarrow(stage.fleet().first()),
-                                PATIENCE.toNanos(),
-                                DROP_ATTEMPTS * PATIENCE.toNanos())
-                        .ifPresent(text -> stage.findings().violated(Violation.AVAILABILITY, "", text));
+                dropIfNarrow(stage, TEMPORARY);
             }
         };
     }
 
     /** The hash trees of a slot's owners differ while it has keys that only some of them own, which I7 and I16 would report. */
-    private static Optional<String> dropIfNarrow(SimCluster cluster) {
-        Bucket known = cluster.ring().latest().buckets().named(TEMPORARY);
+    static void dropIfNarrow(Stage stage, String name) {
+        stage.world()
+                .passWhile(
+                        () -> askToDrop(stage.fleet().first(), name),
+                        PATIENCE.toNanos(),
+                        DROP_ATTEMPTS * PATIENCE.toNanos())
+                .ifPresent(text -> stage.findings().violated(Violation.AVAILABILITY, "", text));
+    }
+
+    private static Optional<String> askToDrop(SimCluster cluster, String name) {
+        Bucket known = cluster.ring().latest().buckets().named(name);
         if (known == null || known.n() == cluster.ring().table().width()) {
             return Optional.empty();
         }
-        cluster.onAny(process ->
-                process.core().whole().topology().dropBucket(TEMPORARY, known.id(), PATIENCE, outcome -> {}));
-        return Optional.of("the healed cluster does not drop the bucket " + TEMPORARY);
+        cluster.onAny(
+                process -> process.core().whole().topology().dropBucket(name, known.id(), PATIENCE, outcome -> {}));
+        return Optional.of("the healed cluster does not drop the bucket " + name);
     }
 
     private static void createOrDrop(Stage stage, SimProcess process, SimRandom random) {

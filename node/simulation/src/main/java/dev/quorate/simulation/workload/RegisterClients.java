@@ -77,7 +77,10 @@ final class RegisterClients {
                 .findFirst()
                 .orElseThrow();
         this.random = stage.world().random("registers", cluster.number());
-        this.expiring = random.pick(List.of(0.0, 0.3, 0.9));
+        // Collection within seconds needs clocks that agree on an expiry.
+        this.expiring = cluster.deployment().lifecycle() == Deployment.Lifecycle.COLLECTING
+                ? 0
+                : random.pick(List.of(0.0, 0.3, 0.9));
         for (Use use : Use.values()) {
             uses.addAll(Collections.nCopies(random.pick(List.of(0, 1, 1, 3)), use));
         }
@@ -260,6 +263,10 @@ final class RegisterClients {
 
     /** The healed cluster must serve every key. By now the ended ones are collected, so this also shows that their versions go on growing. */
     void probe() {
+        Bucket present = cluster.ring().latest().buckets().named(BUCKET);
+        if (present != null && present.n() != bucket.n()) {
+            violated(RegisterHistory.LINEARIZABLE, 0, "the bucket's N has changed to " + present.n());
+        }
         scan();
         unserved = histories.size();
         IntStream.range(0, histories.size()).forEach(key -> incrementAtRest(key, LAST_ATTEMPTS));

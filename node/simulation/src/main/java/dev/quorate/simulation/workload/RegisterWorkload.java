@@ -5,25 +5,24 @@ import dev.quorate.core.model.Mode;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.simulation.world.ClusterSpec;
+import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimRandom;
 import java.util.List;
 
 /**
  * At each step, a few {@link RegisterClients} use a key of a linearizable bucket at nearly the same time. Linked clusters have the same bucket and the same
  * names for their keys, and each has a history of its own.
- *
- * @param mostReplicas limits the bucket's N, which is otherwise that of the cluster's setup
  */
-public record RegisterWorkload(int mostReplicas, long firstVersion, List<Moment> steps) implements Workload<Moment> {
+public record RegisterWorkload(long firstVersion, List<Moment> steps) implements Workload<Moment> {
     @Override
     public RegisterWorkload withSteps(List<Moment> fewer) {
-        return new RegisterWorkload(mostReplicas, firstVersion, fewer);
+        return new RegisterWorkload(firstVersion, fewer);
     }
 
     @Override
     public List<Bucket> buckets(ClusterSpec cluster, int firstId) {
         return List.of(new MajorityBucket(RegisterClients.BUCKET, Bytes.utf8("mirror"), 0)
-                .with(firstId, Math.min(mostReplicas, cluster.setup().n()), Mode.STRICT)
+                .with(firstId, cluster.firstReplicas().ring(), Mode.STRICT)
                 .withType(BucketType.LINEARIZABLE, firstVersion));
     }
 
@@ -37,9 +36,25 @@ public record RegisterWorkload(int mostReplicas, long firstVersion, List<Moment>
         stage.schedule(steps, () -> random.pick(all).step());
         return new Clients() {
             @Override
+            public void afterHealing() {
+                if (isNarrow(stage.fleet().first())) {
+                    all.forEach(RegisterClients::probe);
+                    BucketWorkload.dropIfNarrow(stage, RegisterClients.BUCKET);
+                }
+            }
+
+            @Override
             public void probe() {
-                all.forEach(RegisterClients::probe);
+                if (!isNarrow(stage.fleet().first())) {
+                    all.forEach(RegisterClients::probe);
+                }
             }
         };
+    }
+
+    /** Whether the ring has grown, so that the bucket has fewer replicas than the others. */
+    private static boolean isNarrow(SimCluster cluster) {
+        return cluster.settings().spec().firstReplicas().ring()
+                < cluster.setup().n();
     }
 }
