@@ -146,16 +146,16 @@ class LinearizableTest {
     }
 
     @Test
-void theNextOwnerTakesAWriteIfTheLogOfTheFirstOneHangs() {
-world.node(A).storage.holdSyncs();
-RegisterCall call = world.call(D, INCREMENT);
-world.pass(PATIENCE);
+    void theNextOwnerTakesAWriteIfTheLogOfTheFirstOneHangs() {
+        world.node(A).storage.holdSyncs();
+        RegisterCall call = world.call(D, INCREMENT);
+        world.pass(PATIENCE);
 
-assertThat(call.ending()).isEqualTo(Ending.DONE);
-}
+        assertThat(call.ending()).isEqualTo(Ending.DONE);
+    }
 
-@Test
-void aMinorityRefusesReadsAndWrites() {
+    @Test
+    void aMinorityRefusesReadsAndWrites() {
         world.isolate(A, D, E);
 
         assertThat(failure(write(D, put("v"))).kind()).isEqualTo(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE);

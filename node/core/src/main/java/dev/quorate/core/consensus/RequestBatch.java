@@ -274,12 +274,14 @@ final class RequestBatch {
         highestHeard = Math.max(highestHeard, round.highestHeard());
         if (round.hasTimedOut()) {
             patience = patience.multipliedBy(2);
-}
-if (round.lacksOnlyOwnVote()) {
-standBack(Failure.of(Failure.Kind.OVERLOADED).with("node", node.self()).with("cause", "its log is slow to sync"));
-} else {
-pause();
-}
+        }
+        if (round.lacksOnlyOwnVote()) {
+            standBack(Failure.of(Failure.Kind.OVERLOADED)
+                    .with("node", node.self())
+                    .with("cause", "its log is slow to sync"));
+        } else {
+            pause();
+        }
     }
 
     /** A rival needs about as long as this attempt took, so the random pause begins there, and doubles (consensus.md P7). */

@@ -224,11 +224,11 @@ final class Round {
     }
 
     /** Whether the others have voted in time, and this node has not. */
-boolean lacksOnlyOwnVote() {
-return timedOut && awaitsOwnVote && agreeing.size() >= majority;
-}
+    boolean lacksOnlyOwnVote() {
+        return timedOut && awaitsOwnVote && agreeing.size() >= majority;
+    }
 
-/** Whether so many disks are full that no majority remains. */
+    /** Whether so many disks are full that no majority remains. */
     boolean lacksSpace() {
         return full > 0 && voters.size() - full < majority;
     }
