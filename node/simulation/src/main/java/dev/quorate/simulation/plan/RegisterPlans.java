@@ -77,9 +77,14 @@ public final class RegisterPlans {
     private static Plan whileGrowing(long seed, int mostLoops) {
         Plan usual = GrowthPlans.plan(seed, mostLoops);
         GrowthWorkload growth = (GrowthWorkload) usual.workloads().get(0);
-// A bucket that keeps its one replica has no redundant disk, however far the ring has grown.
-boolean redundant = usual.first().firstReplicas().ring() > 1;
-return new Plan(usual.clusters(), usual.links(), List.of(growth.withSteps(growth.steps().stream().filter(step -> redundant || step.fault().kind() != Fault.Kind.REDUNDANT_DISK_WIPED).toList())));
+        // A bucket that keeps its one replica has no redundant disk, however far the ring has grown.
+        boolean redundant = usual.first().firstReplicas().ring() > 1;
+        return new Plan(
+                usual.clusters(),
+                usual.links(),
+                List.of(growth.withSteps(growth.steps().stream()
+                        .filter(step -> redundant || step.fault().kind() != Fault.Kind.REDUNDANT_DISK_WIPED)
+                        .toList())));
     }
 
     private static boolean losesDisks(ClusterSpec cluster) {
