@@ -5,6 +5,7 @@ import dev.quorate.simulation.plan.LifecyclePlans;
 import dev.quorate.simulation.plan.LinkPlans;
 import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.PlanGenerator;
+import dev.quorate.simulation.plan.RegisterPlans;
 import dev.quorate.simulation.plan.TypePlans;
 import dev.quorate.simulation.world.SimLoops;
 import java.util.List;
@@ -20,7 +21,8 @@ import picocli.CommandLine.Command;
             SimCommand.OfLinks.class,
             SimCommand.OfLifecycle.class,
             SimCommand.OfGrowth.class,
-            SimCommand.OfTypes.class
+            SimCommand.OfTypes.class,
+            SimCommand.OfLinearizable.class
         },
         sortOptions = false,
         description = {
@@ -116,17 +118,40 @@ public final class SimCommand extends SweepCommand {
             description = "Run clusters with faults and links, and check the guarantees of the bucket types.")
     static final class OfTypes extends SweepCommand {
         OfTypes() {
-            super("sim types", List.of("counter", "removals_", "sim_", "tombstones_"));
+            super("sim types", List.of("consensus_", "counter", "removals_", "sim_", "tombstones_"));
         }
 
         @Override
         Plan plan(long seed) {
-            return TypePlans.plan(seed);
+            return RegisterPlans.addTo(TypePlans.plan(seed));
         }
 
         @Override
         Plan plan(long seed, int mostLoops) {
-            return TypePlans.plan(seed, mostLoops);
+            return RegisterPlans.addTo(TypePlans.plan(seed, mostLoops));
+        }
+    }
+
+    /** {@code kvctl sim linearizable}. */
+    @Command(
+            name = "linearizable",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description =
+                    "Run clusters with faults, and check that the history of each linearizable key has a sequential order.")
+    static final class OfLinearizable extends SweepCommand {
+        OfLinearizable() {
+            super("sim linearizable", List.of("consensus_", "sim_", "tombstones_"));
+        }
+
+        @Override
+        Plan plan(long seed) {
+            return RegisterPlans.plan(seed);
+        }
+
+        @Override
+        Plan plan(long seed, int mostLoops) {
+            return RegisterPlans.plan(seed, mostLoops);
         }
     }
 

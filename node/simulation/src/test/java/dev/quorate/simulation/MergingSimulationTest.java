@@ -17,7 +17,7 @@ class MergingSimulationTest {
     void noSeedBreaksAnInvariant() {
         Sweep sweep = new Sweep();
         for (long seed : Seeds.seeds(30)) {
-            RunReport report = Simulation.run(TypePlans.plan(seed), new Subject());
+            RunReport report = Simulation.run(new SimCommand.OfTypes().plan(seed), new Subject());
             assertThat(report.violations())
                     .as(new SimCommand.OfTypes().replay(report.plan()))
                     .isEmpty();

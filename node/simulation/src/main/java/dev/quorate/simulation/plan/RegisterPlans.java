@@ -54,7 +54,7 @@ public final class RegisterPlans {
     }
 
     /** Adds a few clients of a linearizable bucket to another plan, unless its disks lose votes. */
-    static Plan addTo(Plan plan) {
+    public static Plan addTo(Plan plan) {
         return losesDisks(plan.first()) ? plan : withClients(plan, 30, SimRandom.fork(plan.seed(), "linearizable", 0));
     }
 

@@ -47,9 +47,11 @@ import dev.quorate.core.ring.RingUpdate.RingDelta;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.ring.StagedChange;
 import dev.quorate.core.version.Actor;
+import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.MalformedException;
+import dev.quorate.core.version.RegisterState;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.Tally;
 import dev.quorate.core.version.VersionedObject;
@@ -181,8 +183,23 @@ class PeerCodecLawTest {
         }
     }
 
+    private static VersionedObject anyRegister(Random random) {
+        long ballot = random.nextLong(Ballots.TERM_LENGTH, Long.MAX_VALUE);
+        return random.nextBoolean()
+                ? Ballots.promise(ballot)
+                : RegisterState.NOTHING.changedAt(ballot).acceptedAt(ballot);
+    }
+
     static PeerRequest anyRequest(Random random) {
-        return switch (random.nextInt(20)) {
+        return switch (random.nextInt(21)) {
+            case 20 ->
+                new PeerRequest.Vote(
+                        anyKey(random),
+                        random.nextBoolean() ? anyRegister(random) : null,
+                        random.nextLong(),
+                        random.nextLong(),
+                        random.nextBoolean() ? PeerRequest.Vote.BALLOTS_ONLY : random.nextInt(2),
+                        random.nextBoolean());
             case 13 ->
                 new PeerRequest.PrepareRing(anyBallot(random), anyRing(random).version());
             case 14 -> new PeerRequest.AcceptRing(anyBallot(random), anyRing(random));
@@ -327,7 +344,10 @@ class PeerCodecLawTest {
     }
 
     static PeerReply anyReply(Random random) {
-        return switch (random.nextInt(21)) {
+        return switch (random.nextInt(22)) {
+            case 21 ->
+                new PeerReply.VoteCast(
+                        Ballots.of(anyRegister(random)), random.nextBoolean() ? anyRegister(random) : null);
             case 20 ->
                 new PeerReply.VotesRecalled(
                         anyBallot(random),
@@ -503,7 +523,9 @@ class PeerCodecLawTest {
     }
 
     private static Sibling.Content anyKind(Random random) {
-        return Sibling.Content.values()[random.nextInt(Sibling.Content.values().length)];
+        // The other kinds hold states, which random bytes are not.
+        return List.of(Sibling.Content.VALUE, Sibling.Content.TOMBSTONE, Sibling.Content.COMPRESSED)
+                .get(random.nextInt(3));
     }
 
     private static VersionedObject anyObject(Random random) {
