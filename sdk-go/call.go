@@ -170,6 +170,11 @@ func (c *call) leavesSlowNode(a *attempt) bool {
 	if !c.hasBetterNode() || c.pinnedTo != nil || !c.client.budget.available() {
 		return false
 	}
+	// Another owner may be unable to tell the outcome of a linearizable write, so that
+	// waits for a node that is only busy.
+	if isWrite(c.request) && !c.node.avoided.Load() && c.client.ring.Load().typeOf(c.bucket) == typeLinearizable {
+		return a.withdraw()
+	}
 	return a.withdraw() || !isWrite(c.request) || c.mayRepeatAnywhere() || c.terms.canRestart()
 }
 

@@ -165,6 +165,9 @@ export class Call<R extends Request> {
     if (node.messagesReceived === messagesBefore) node.avoid();
     const other = this.route.choose(this.host.ring);
     const mayBeApplied = attempt.boot !== undefined && isWrite(this.request);
+    // Another owner may be unable to tell the outcome of a linearizable write, so that
+    // waits for a node that is only busy.
+    if (mayBeApplied && !node.troubled && this.host.ring.typeOf(this.scope.bucket) === 'linearizable') return false;
     const wait = {
       pinned: this.pinnedBoot !== undefined,
       hasBudget: this.host.budget.available,

@@ -126,6 +126,9 @@ class Call(Generic[Response]):
         if not promising or self._only_boot is not None or not router.state.budget.available:
             return False
         may_have_written = attempt.boot is not None and isinstance(self._request, _WRITES)
+        # Another owner may be unable to tell the outcome of a linearizable write, so that waits for a node that is only busy.
+        if may_have_written and not slow.troubled and router.state.ring.types.get(self.target.bucket) is BucketType.LINEARIZABLE:
+            return False
         return not may_have_written or self._may_repeat_anywhere(router) or self._retries.can_start_over()
 
     def _may_repeat_anywhere(self, router: Router) -> bool:
