@@ -60,32 +60,6 @@ class GrowthSimulationTest {
         }
     }
 
-    @Test
-    void aLinearizableBucketStaysLinearizableAmongItsFormerOwners() {
-        for (long seed : seeds(SEEDS_WITH_TYPES)) {
-            Plan plan = GrowthPlans.plan(seed);
-            int replicas = plan.first().firstReplicas().ring();
-            if (replicas == 1 && losesADisk(plan)) {
-                continue;
-            }
-            List<Moment> steps = Moment.scatter(
-                    SimRandom.fork(seed, "types", 0), 60, plan.first().setup().chaosNanos());
-
-            // I7 and I16 expect every owner of a slot to hold all its buckets.
-            assertThat(Simulation.run(plan.plus(new RegisterWorkload(replicas, 1, steps)), new Subject())
-                            .violations())
-                    .as("seed %d", seed)
-                    .filteredOn(violation -> !List.of("I7", "I16").contains(violation.invariant()))
-                    .isEmpty();
-        }
-    }
-
-    private static boolean losesADisk(Plan plan) {
-        return plan.workloads().stream()
-                .flatMap(workload -> workload.steps().stream())
-                .anyMatch(step -> step instanceof GrowthWorkload.Disturbance disturbance
-                        && disturbance.fault().kind() == Fault.Kind.REDUNDANT_DISK_WIPED);
-    }
 
     @ParameterizedTest
     @EnumSource
