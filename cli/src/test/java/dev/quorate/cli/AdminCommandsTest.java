@@ -115,6 +115,13 @@ class AdminCommandsTest {
     }
 
     @Test
+    void statusDoesNotTakeAnotherNodeAtItsAddressForADeadMember() {
+        node.hasAddressOfFirst = true;
+
+        assertThat(kvctl("cluster", "status").out()).containsPattern("n1 +UNREACHABLE .* n2 answers at its address");
+    }
+
+    @Test
     void statusAsksEveryMemberAndExitsWithFiveWhenOneIsMissing() {
         Run run = kvctl("cluster", "status");
         assertThat(run.exitCode()).isEqualTo(5);

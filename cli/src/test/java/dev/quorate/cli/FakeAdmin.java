@@ -81,6 +81,8 @@ final class FakeAdmin implements AutoCloseable {
     private static final String NOBODY = "127.0.0.1:1";
     private final Server server;
 
+    volatile boolean hasAddressOfFirst;
+
     FakeAdmin() {
         try {
             server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
@@ -410,7 +412,7 @@ final class FakeAdmin implements AutoCloseable {
                                     .setSlotsLeaving(left)
                                     .setClientAddress("h1:7400")
                                     .setPeerAddress("h1:7401")
-                                    .setAdminAddress(NOBODY)
+                                    .setAdminAddress(hasAddressOfFirst ? endpoint() : NOBODY)
                                     .setDatacenter("dc1")
                                     .setRack("r1")
                                     .setHost("h1")

@@ -205,6 +205,9 @@ public final class ClusterStatusCommand extends KvctlCommand {
         try {
             GetNodeStatusResponse status = admin.callAt(member.getAdminAddress(), Stubs::getNodeStatus);
             GetClusterResponse seen = admin.callAt(member.getAdminAddress(), Stubs::getCluster);
+            if (!member.getReachable() && !seen.getNode().equals(member.getId())) {
+                return new MemberReport(member, null, List.of(), seen.getNode() + " answers at its address");
+            }
             collection.add(seen);
             security.add(member.getId(), admin.callAt(member.getAdminAddress(), SecurityReport::ask));
             List<Member> views = seen.getMembersList().stream()
