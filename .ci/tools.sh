@@ -35,12 +35,13 @@ apt_get() {
 install_from_debian() {
     local packages
     mapfile -t packages < <(missing_packages)
-    [ ${#packages[@]} = 0 ] && has promtool && return
+    [ ${#packages[@]} = 0 ] && has promtool && has etcd && return
     # This also fails for a source that is not needed here, so the installation is tried in any case.
     apt_get update
     [ ${#packages[@]} = 0 ] || apt_get install -y --no-install-recommends "${packages[@]}" >/dev/null
-    # Only unpacked: installing the package would start a server. From Debian 13 on, promtool has a package of its own.
-    has promtool || (cd "$tools" && { apt_get download promtool 2>/dev/null || apt_get download prometheus; } && dpkg -x ./*.deb .)
+    # Only unpacked: installing these packages would start servers. From Debian 13 on, promtool has a package of its own.
+    has promtool || (cd "$tools" && { apt_get download promtool 2>/dev/null || apt_get download prometheus; } && dpkg -x ./prom*.deb .)
+    has etcd || (cd "$tools" && apt_get download etcd-server && dpkg -x ./etcd-server*.deb .)
 }
 
 # Installs what it can, and ends the script if anything is still missing.

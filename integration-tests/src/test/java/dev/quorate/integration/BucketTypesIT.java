@@ -94,8 +94,11 @@ final class BucketTypesIT {
     void aKeyGoesOnWhenItsFirstOwnerIsKilled() throws Exception {
         Bucket<String> contested = bucket("contested");
         contested.increment("orphan", 7);
-        ClusterNode first =
-                cluster.node(Integer.parseInt(contested.owners("orphan").get(0).substring(1)));
+        String owner = contested.owners("orphan").get(0);
+        ClusterNode first = cluster.nodes().stream()
+                .filter(node -> owner.endsWith(node.clientAddress()))
+                .findFirst()
+                .orElseThrow();
 
         first.kill();
         long killedNanos = System.nanoTime();
