@@ -42,8 +42,8 @@ type Lease struct {
 // [ReasonPreconditionFailed] if another holder has it. The lease expires ttl after its last renewal.
 // The context limits only this call, and the bucket's options do not apply.
 //
-// If the outcome of its write is unknown, Lease reads the key, which can outlast the context
-// by [Config.Timeout].
+// If the outcome of its write is unknown, Lease reads the key, and if half of ttl has passed, it renews
+// the lease. Each can outlast the context by [Config.Timeout].
 func (b Bucket[T]) Lease(ctx context.Context, key string, ttl time.Duration) (*Lease, error) {
 	if ttl < time.Second {
 		return nil, invalidRequest(key, "a lease lasts at least 1s, not %v; nothing was written", ttl)
@@ -64,6 +64,11 @@ func (b Bucket[T]) Lease(ctx context.Context, key string, ttl time.Duration) (*L
 	if l.fence == 0 {
 		return nil, keyError(key, ReasonWrongBucketType,
 			errors.New("the bucket was replaced by one that is not linearizable; no lease is held"))
+	}
+	if l.timeLeft() < ttl/2 {
+		if err := l.restart(context.WithoutCancel(ctx)); err != nil {
+			return nil, err
+		}
 	}
 	l.lifetime, l.end = context.WithCancel(b.client.lifetime)
 	l.expiry = time.AfterFunc(time.Until(l.endsAt), l.end)
@@ -160,6 +165,21 @@ func (l *Lease) create(ctx context.Context) (uint64, error) {
 			return 0, err
 		}
 	}
+}
+
+// restart renews a lease that was granted late, and so may have another holder already.
+func (l *Lease) restart(ctx context.Context) error {
+	ctx, cancel := context.WithDeadline(ctx, l.bucket.client.deadline(ctx))
+	defer cancel()
+	ttl := l.bucket.options.TTL
+	l.endsAt = time.Now().Add(ttl)
+	own, cause := l.replace(ctx, mutation{key: l.key, value: l.value})
+	if own && l.timeLeft() >= ttl/2 {
+		return nil
+	}
+	err := newError(ReasonDeadline, "taking the lease used over half of its %v; choose a longer ttl", ttl)
+	err.Key, err.OutcomeUnknown, err.cause = l.key, true, cause
+	return err
 }
 
 // replace writes the value again, or deletes it. It returns false if the key no longer holds it.

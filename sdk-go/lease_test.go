@@ -1,6 +1,7 @@
 package quorate
 
 import (
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -42,10 +43,33 @@ func TestALeaseIsAwaitedAndNeverTakesTheValueOfAnother(t *testing.T) {
 	expectEqual(t, value, "rival")
 }
 
+func TestALeaseThatWasGrantedLateIsRenewedBeforeItsUse(t *testing.T) {
+	t.Parallel()
+	var puts atomic.Uint64
+	names := fakeNode{
+		describe: func(topology *kvpb.Topology) {
+			topology.Buckets[0].Type = kvpb.BucketType_BUCKET_TYPE_LINEARIZABLE
+		},
+		perform: func(operation *kvpb.PipelineRequest_Operation, answer *kvpb.PipelineResponse_Outcome) {
+			if operation.GetGet() != nil {
+				answer.Outcome = &kvpb.PipelineResponse_Outcome_Get{Get: &kvpb.GetResponse{}}
+				return
+			}
+			if puts.Add(1) == 1 {
+				time.Sleep(time.Second)
+			}
+			answer.Outcome = &kvpb.PipelineResponse_Outcome_Put{Put: &kvpb.PutResponse{Version: puts.Load()}}
+		},
+	}.start(t, Config{})
+	_, err := names.AwaitLease(t.Context(), "key", time.Second)
+	noError(t, err)
+	expectEqual(t, puts.Load() > 1, true)
+}
+
 func TestALeaseEndsWhenItCannotBeRenewed(t *testing.T) {
 	t.Parallel()
 	n, client := startTyped(t)
-	lease, err := client.Bucket("names").Lease(t.Context(), "key", time.Second)
+	lease, err := client.Bucket("names").AwaitLease(t.Context(), "key", time.Second)
 	noError(t, err)
 	n.fail(1000, ReasonStorageFull)
 	<-lease.Context().Done()

@@ -1,5 +1,6 @@
 import asyncio
 import queue
+import time
 from collections.abc import Awaitable
 from typing import Any
 
@@ -96,8 +97,17 @@ class TypesTest(NodeTestCase):
         await self.assert_fails(self.names.lease("key", HOUR), "PRECONDITION_FAILED")
         self.assertEqual(len(self.node.writes), 1)
 
+    async def test_a_lease_that_was_granted_late_is_renewed_before_its_use(self) -> None:
+        def delay(outcome: Any) -> None:
+            if outcome.HasField("put") and len(self.node.writes) == 1:
+                time.sleep(1)
+
+        self.node.before_answer = delay
+        await self.names.lease("key", 1, wait=PATIENCE_SECONDS)
+        self.assertGreater(len(self.node.writes), 1)
+
     async def test_a_lease_ends_when_it_cannot_be_renewed(self) -> None:
-        lease = await self.names.lease("key", 1)
+        lease = await self.names.lease("key", 1, wait=PATIENCE_SECONDS)
         self.node.refusals = ["STORAGE_FULL"] * 1000
         await asyncio.wait_for(lease.ended(), PATIENCE_SECONDS)
         self.assertFalse(lease.held)

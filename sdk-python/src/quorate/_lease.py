@@ -43,6 +43,21 @@ class Claim:
         if not self.fence:
             raise self.new_target().error("WRONG_BUCKET_TYPE", "the bucket was replaced by one that is not linearizable; no lease is held")
         self.ends_at = sent_at + self.ttl
+        if self._is_half_over():
+            await self._restart()
+
+    def _is_half_over(self) -> bool:
+        return self.ends_at - time.monotonic() < self.ttl / 2
+
+    async def _restart(self) -> None:
+        """Renews a lease that was granted late, and so may have another holder already."""
+        self.ends_at = time.monotonic() + self.ttl
+        with suppress(QuorateError):
+            if await self.replace(extend=True) and not self._is_half_over():
+                return
+        error = self.new_target().error("DEADLINE", f"taking the lease used over half of its {self.ttl} s; choose a longer ttl")
+        error.outcome_unknown = True
+        raise error
 
     async def replace(self, *, extend: bool) -> bool:
         """Writes the value again, or deletes it. Returns False if the key no longer holds it."""

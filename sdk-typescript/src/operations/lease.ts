@@ -59,7 +59,7 @@ class Claim implements Lease {
       throw new QuorateError('WRONG_BUCKET_TYPE', message, this.origin.key);
     }
     this.fence = fence;
-    this.countFrom(sentAt);
+    this.countFrom(this.isHalfOver(sentAt) ? await this.restart() : sentAt);
     void this.keep();
     return this;
   }
@@ -74,6 +74,20 @@ class Claim implements Lease {
   async release(): Promise<void> {
     this.end();
     await this.replace(undefined);
+  }
+
+  private isHalfOver(sentAt: number): boolean {
+    return performance.now() - sentAt > this.ttl / 2;
+  }
+
+  /** Renews a lease that was granted late, and so may have another holder already. Returns its new start. */
+  private async restart(): Promise<number> {
+    const sentAt = performance.now();
+    if ((await this.replace(this.value).catch(() => false)) && !this.isHalfOver(sentAt)) return sentAt;
+    const message = `taking the lease used over half of its ${this.ttl} ms; choose a longer ttl`;
+    const error = new QuorateError('DEADLINE', message, this.origin.key);
+    error.outcomeUnknown = true;
+    throw error;
   }
 
   private countFrom(sentAt: number): void {

@@ -10,20 +10,25 @@ import dev.quorate.sdk.QuorateException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A command that may run only while a lease is held. The command always ends before the lease is released, also when a signal ends kvctl. */
 final class LeasedProcess implements AutoCloseable {
     private static final long POLL_MILLIS = 50;
 
+    /** A look for children reads the machine's whole process table. */
+    private static final int POLLS_PER_LOOK = 10;
+
+    /** A process that a signal has ended exits with this plus the signal's number. */
+    private static final int SIGNAL_BASE = 128;
+
     private final Lease lease;
     private final Duration grace;
     private final Terminal terminal;
     private final Thread onExit = new Thread(this::end, "end of the lease");
+    private final ProcessTree tree = new ProcessTree();
     private @Nullable Process process;
     private boolean ended;
 
@@ -39,7 +44,10 @@ final class LeasedProcess implements AutoCloseable {
     int run(List<String> command) throws InterruptedException {
         Process started = start(command);
         Duration needed = grace.plusMillis(POLL_MILLIS);
-        while (!started.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+        for (long polls = 0; !started.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS); polls++) {
+            if (polls % POLLS_PER_LOOK == 0) {
+                tree.addWithDescendants(started.toHandle());
+            }
             if (lease.remaining().compareTo(needed) <= 0) {
                 throw lost("the command was ended");
             }
@@ -95,8 +103,10 @@ final class LeasedProcess implements AutoCloseable {
             return;
         }
         ended = true;
-        if (process != null && process.isAlive()) {
-            stop(process.toHandle());
+        // Ctrl-C reaches the command too. A shell ends at once then, but its background jobs ignore that signal.
+        if (process != null && (process.isAlive() || process.exitValue() > SIGNAL_BASE || !lease.isHeld())) {
+            tree.addWithDescendants(process.toHandle());
+            tree.stop(grace);
         }
         try {
             lease.release();
@@ -104,24 +114,6 @@ final class LeasedProcess implements AutoCloseable {
             terminal.err()
                     .println("warning: the lease was not released, and ends with its TTL: " + failure.getMessage());
         }
-    }
-
-    // The children are listed first, since they get another parent when theirs ends.
-    private void stop(ProcessHandle root) {
-        List<ProcessHandle> tree = withDescendants(root).toList();
-        tree.forEach(ProcessHandle::destroy);
-        CompletableFuture.allOf(tree.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new))
-                .completeOnTimeout(null, grace.toNanos(), TimeUnit.NANOSECONDS)
-                .join();
-        tree.stream()
-                .filter(ProcessHandle::isAlive)
-                .flatMap(LeasedProcess::withDescendants)
-                .toList()
-                .forEach(ProcessHandle::destroyForcibly);
-    }
-
-    private static Stream<ProcessHandle> withDescendants(ProcessHandle parent) {
-        return Stream.concat(Stream.of(parent), parent.descendants());
     }
 
     @Override
