@@ -31,6 +31,10 @@ final class LmdbFile {
 
     private LmdbFile() {}
 
+    static Path in(Path dataDirectory) {
+        return dataDirectory.resolve("lmdb").resolve(NAME);
+    }
+
     private record Meta(long lastPage, long transaction, int pageBytes) {}
 
     /** Returns if the file is absent, new or sound; throws {@link CorruptStorageException} otherwise. */

@@ -10,7 +10,6 @@ import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.storage.WriteBatch.TableMutation;
 import dev.quorate.server.log.CommitLog;
-import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.log.FatalErrors;
 import dev.quorate.server.log.LogAppender;
@@ -152,8 +151,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
             return storage;
         } catch (LmdbException failure) {
             lock.close();
-            throw new CorruptStorageException(
-                    "LMDB in " + config.directory() + " cannot be used: " + failure.getMessage(), failure);
+            throw LmdbDamage.cannotOpen(LmdbFile.in(config.directory()), failure);
         } catch (IOException | RuntimeException failure) {
             lock.close();
             throw failure;

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
@@ -96,6 +97,10 @@ final class LmdbTables {
     private final @Nullable Object fileKey;
     private final NativeCalls calls = new NativeCalls();
     private final NativeCalls.Gate writes = calls.newGate();
+
+    @SuppressWarnings("UnusedVariable") // Native code refers to it.
+    private LmdbDamage.@Nullable AssertionHandler assertionHandler;
+
     private volatile boolean severalLoops;
     // Up to the last page that was ever used, and of that what the trees hold.
     private volatile long extentBytes;
@@ -150,7 +155,7 @@ final class LmdbTables {
             if (full != null) {
                 throw new IOException(message + full.getMessage() + ". Next: free space, or enlarge storage.map", full);
             }
-            throw new CorruptStorageException(message + failure.getMessage(), failure);
+            throw LmdbDamage.cannotOpen(file, failure);
         }
         DiskLogFiles.syncDirectory(directory);
         long format = tables.fact(FORMAT_KEY, FIRST_FORMAT);
@@ -163,6 +168,11 @@ final class LmdbTables {
                             + Feature.LATEST_LEVEL + ". Next: install the release that wrote it");
         }
         return tables;
+    }
+
+    /** {@code stop} has to end the process, or LMDB aborts it. */
+    void onFailedAssertion(Consumer<CorruptStorageException> stop) {
+        assertionHandler = LmdbDamage.onAssertion(env, file, stop);
     }
 
     /** The LSN up to which these tables hold every batch; 0 when new. */

@@ -4,9 +4,11 @@ import dev.quorate.core.model.Check;
 import dev.quorate.core.storage.StorageFailedException;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.server.log.CommitLog;
+import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.log.FatalErrors;
 import dev.quorate.server.log.LogFiles;
+import dev.quorate.server.system.DamageAdvice;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,6 +78,7 @@ final class SharedStorage {
             throw failure;
         }
         try {
+            tables.onFailedAssertion(damage -> fatalErrors.stopProcess("use of LMDB", damage));
             this.flusher = new Flusher(tables, disk, new FlushEvents());
             this.room = flusher.room();
             CommitLog.Recovery recovery = newLog == null
@@ -192,11 +195,19 @@ final class SharedStorage {
         }
     }
 
-    private void fatal(String what, Throwable cause) {
+    private void fatal(String what, Throwable thrown) {
         if (!failed.compareAndSet(false, true)) {
             return;
         }
-        LOG.error("the storage in {} has to stop: {} failed", config.directory(), what, cause);
+        Throwable cause = LmdbDamage.explain(LmdbFile.in(config.directory()), thrown);
+        if (!(cause instanceof CorruptStorageException)) {
+            LOG.error(
+                    "the storage in {} has to stop: {} failed: {}. Next: check the disk, and start the node again. If the disk is broken, {}",
+                    config.directory(),
+                    what,
+                    cause.toString(),
+                    DamageAdvice.START_EMPTY);
+        }
         StorageFailedException failure = new StorageFailedException(what + " failed: " + cause.getMessage(), cause);
         try {
             loops.forEach(loop -> loop.failed(failure));
