@@ -2,6 +2,32 @@
 rule_files: [alerts.yaml]
 evaluation_interval: 1m
 tests:
+  # A rolling restart stops a node every three minutes. The last one does not come back.
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_members_down{job="quorate", instance="a"}', values: 0x20}
+      - {series: 'quorate_members_local_unreachable{job="quorate", instance="a"}', values: 0x20}
+      - {series: 'quorate_members_shutdown{job="quorate", instance="a"}', values: 1x20}
+      - {series: 'process_uptime_seconds{job="quorate", instance="b"}', values: _x3 30+60x17}
+      - {series: 'process_uptime_seconds{job="quorate", instance="c"}', values: _x6 30+60x14}
+      - {series: 'process_uptime_seconds{job="quorate", instance="d"}', values: _x9 30+60x11}
+    alert_rule_test:
+      - {alertname: QuorateNodeUnreachable, eval_time: 8m}
+      - {alertname: QuorateNodeUnreachable, eval_time: 12m}
+      - alertname: QuorateNodeUnreachable
+        eval_time: 17m
+        exp_alerts:
+          - exp_labels: {job: quorate, severity: critical}
+            exp_annotations:
+              summary: A node is down, or some nodes cannot reach it.
+              next: kvctl cluster status
+  # A large node takes hours to refill.
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_recovering_slots{job="quorate", instance="a"}', values: 9x130}
+      - {series: 'quorate_anti_entropy_keys_pulled_total{job="quorate", instance="a"}', values: 0+60000x130}
+    alert_rule_test:
+      - {alertname: QuorateRecoveryLong, eval_time: 2h}
   - interval: 1m
     input_series:
       - {series: 'up{job="quorate", instance="a"}', values: 1x5 0x9}
@@ -120,7 +146,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: quorate, instance: a, severity: warning}
             exp_annotations:
-              summary: a has been restoring its data for an hour. Stop no other node.
+              summary: a has hardly advanced in restoring its data for an hour. Stop no other node.
               next: kvctl repair status
   - interval: 1m
     input_series:

@@ -10,7 +10,10 @@ groups:
           summary: "{{ $labels.instance }} does not answer Prometheus."
           next: kvctl cluster status
       - alert: QuorateNodeUnreachable
-        expr: max by (job) (quorate_members_down + quorate_members_local_unreachable + quorate_members_shutdown) > 0
+        # In a rolling restart some node is always shut down, but each start of a node begins the wait again.
+        expr: >-
+          max by (job) (quorate_members_down + quorate_members_local_unreachable) > 0
+          or (max by (job) (quorate_members_shutdown) > 0 unless min by (job) (process_uptime_seconds) < 120)
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -63,11 +66,11 @@ groups:
           summary: "{{ $labels.instance }} has kept hints for more than an hour. Start or replace their owner."
           next: kvctl hints ls
       - alert: QuorateRecoveryLong
-        expr: quorate_recovering_slots > 0
+        expr: quorate_recovering_slots > 0 unless rate(quorate_anti_entropy_keys_pulled_total[10m]) > 1
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has been restoring its data for an hour. Stop no other node."
+          summary: "{{ $labels.instance }} has hardly advanced in restoring its data for an hour. Stop no other node."
           next: kvctl repair status
       - alert: QuorateDamagedRecords
         expr: increase(quorate_records_damaged_total[1h]) + increase(quorate_scrub_records_damaged_total[1h]) > 0

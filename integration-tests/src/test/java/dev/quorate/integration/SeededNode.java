@@ -131,6 +131,12 @@ final class SeededNode {
         return process.exitValue();
     }
 
+    /** In good order, as by SIGTERM. */
+    void shutDown() throws InterruptedException {
+        process.destroy();
+        assertThat(awaitEnd()).as(this::log).isZero();
+    }
+
     void kill() {
         if (process != null) {
             process.destroyForcibly().onExit().join();

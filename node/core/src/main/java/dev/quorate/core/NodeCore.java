@@ -51,7 +51,19 @@ public final class NodeCore {
      * others.
      */
     public CompletionStage<Void> recall() {
-        return whole().recall();
+        return whole().recall(false);
+    }
+
+    /** As {@link #recall}, for a disk that the operator has declared an older copy (rules.md A21 to A23). */
+    public CompletionStage<Void> recallOldCopy() {
+        return whole().recall(true);
+    }
+
+    /** Asks peers whether this node has run since its disk was written, and recovers if so (rules.md A24). Call it before {@link #serve}. */
+    public CompletionStage<Void> checkForOldCopy() {
+        CompletableFuture<Void> asked = new CompletableFuture<>();
+        whole().membership().askAboutSelf(() -> asked.complete(null));
+        return asked;
     }
 
     /**

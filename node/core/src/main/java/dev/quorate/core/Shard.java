@@ -38,6 +38,7 @@ import dev.quorate.core.scaling.WorkSample;
 import dev.quorate.core.storage.HybridClockMark;
 import dev.quorate.core.storage.LeafRebuild;
 import dev.quorate.core.storage.ShardEntries;
+import dev.quorate.core.storage.Storage;
 import dev.quorate.core.transfer.Transfers;
 import dev.quorate.core.version.Actor;
 import java.time.Duration;
@@ -152,6 +153,16 @@ public final class Shard {
 
     void withdraw() {
         state = NodeState.OLD_COPY;
+    }
+
+    /** The disk is an older copy. Completes when a later start knows that as well. */
+    CompletionStage<Storage.Durable> recoverOldCopy() {
+        if (replica.rules().oldCopiesRecover()) {
+            replica.recovering().beginAll();
+            antiEntropy.recoverSoon();
+        }
+        transfers.restartMoves();
+        return node.storage().barrier();
     }
 
     void useBoot(long boot) {

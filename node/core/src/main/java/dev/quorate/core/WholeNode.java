@@ -60,6 +60,7 @@ public final class WholeNode implements NodeServices {
     private final LifecycleConfig lifecycle;
     private final PermitQueue outgoing;
     private final PermitQueue incoming;
+    private final CompletableFuture<Void> loaded = new CompletableFuture<>();
 
     // By loop, without the first.
     private final SortedMap<Integer, RemoteNode> remotes = new TreeMap<>();
@@ -141,20 +142,32 @@ public final class WholeNode implements NodeServices {
         return state;
     }
 
-    CompletionStage<Void> recall() {
+    CompletionStage<Void> recall(boolean oldCopy) {
         return topology.load()
+                .thenRun(() -> {
+                    if (oldCopy) {
+                        // Before the shards have loaded, since voters answer from now on.
+                        topology.distrustVotes();
+                    }
+                })
                 .thenCompose(done ->
                         ShardEntries.divide(node.storage(), node.loop(), node.ring(), shards.ranges(), Shard::divide))
                 .thenRun(this::publishFacts)
                 .thenCompose(done -> shards.call(Shard::recall))
+                .thenCompose(done -> oldCopy ? recoverOldCopy() : CompletableFuture.completedFuture(null))
                 .thenCompose(done -> {
-                    CompletableFuture<Void> counted = new CompletableFuture<>();
                     shards.ask(shard -> shard.replica().holdsRecords(), holding -> {
                         topology.diskLoaded(holding.contains(true));
-                        counted.complete(null);
+                        loaded.complete(null);
                     });
-                    return counted;
+                    return loaded;
                 });
+    }
+
+    private CompletionStage<Void> recoverOldCopy() {
+        topology.distrustVotes();
+        publishFacts();
+        return shards.call(Shard::recoverOldCopy).thenRun(() -> {});
     }
 
     private void withdraw() {
@@ -321,6 +334,12 @@ public final class WholeNode implements NodeServices {
                 });
             }
             return load;
+        }
+
+        @Override
+        public void foundOldCopy() {
+            // A failed log ends the process.
+            var unused = loaded.thenCompose(done -> recoverOldCopy());
         }
 
         @Override

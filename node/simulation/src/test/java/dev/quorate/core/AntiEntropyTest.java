@@ -60,6 +60,28 @@ class AntiEntropyTest {
     }
 
     @Test
+    void aNodeThatLearnsFromGossipThatItIsAnOlderCopyRecovers() {
+        Runnable restore = cluster.node(1).storage.snapshot();
+        cluster.node(1).startAs(5);
+        cluster.pass(Duration.ofSeconds(5));
+        missedBy(3, "k");
+        cluster.node(2).disconnect();
+        restore.run();
+        cluster.node(1).startAs(2);
+        cluster.pass(Duration.ofSeconds(3));
+
+        var read = cluster.get(new NodeId(1), "k", 2);
+        cluster.pass(Duration.ofSeconds(10));
+        assertThat(ClientCalls.failure(read)).as("not an absence").isNotNull();
+
+        cluster.node(2).reconnect();
+        cluster.pass(Duration.ofSeconds(20));
+        assertThat(cluster.node(1).core().shard().replica().recovering().count())
+                .isZero();
+        assertThat(records(1)).isOne();
+    }
+
+    @Test
     void hintsAreDeliveredBeforeReplicasAreCompared() {
         missedByAnUnreachableReplica(3, "a", "b", "c");
         cluster.hold(message -> {

@@ -39,6 +39,8 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** One slot of a ring with five nodes moves to another node, step by step. */
 class TransferTest {
@@ -170,6 +172,47 @@ class TransferTest {
         cluster.pass(SOON);
         assertThat(cluster.committedRing().table().owners(slot)).contains(to);
         assertThat(value(to)).isEqualTo("v");
+    }
+
+    /** The copy has the marker of the move, but not all that was acknowledged under it (rules.md A23). */
+    @ParameterizedTest
+    @CsvSource({"true, w", "false, v"})
+    void aReceiverThatFindsItsDiskAnOlderCopyReceivesEverythingAgain(boolean findsOut, String received) {
+        put("k", "v");
+        reach(TransferStatus.State.FLIPPING);
+        Runnable restore = node(to).storage.snapshot();
+        node(to).startAs(5);
+        put("k", "w");
+        cluster.pass(Duration.ofSeconds(2));
+        assertThat(value(to)).isEqualTo("w");
+
+        restore.run();
+        node(to).startAs(findsOut ? 2 : 6);
+        cluster.pass(SOON);
+        cluster.stopRegister(false);
+        cluster.pass(SOON);
+        cluster.allAdoptTheRing();
+        cluster.pass(SOON);
+
+        assertThat(cluster.committedRing().table().owners(slot)).contains(to);
+        assertThat(value(to)).isEqualTo(received);
+    }
+
+    @Test
+    void anOldOwnerThatFindsItsDiskAnOlderCopyDoubtsItsMove() {
+        put("k", "v");
+        Runnable restore = node(from).storage.snapshot();
+        reach(TransferStatus.State.FLIPPING);
+        node(from).startAs(5);
+        cluster.pass(SOON);
+
+        restore.run();
+        node(from).startAs(2);
+        var asked = node(from).core().checkForOldCopy();
+        cluster.deliver();
+
+        assertThat(asked).isCompleted();
+        assertThat(state()).isEqualTo(TransferStatus.State.FLIPPING);
     }
 
     @Test

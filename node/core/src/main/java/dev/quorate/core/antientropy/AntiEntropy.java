@@ -15,6 +15,7 @@ import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.RateRange;
 import dev.quorate.core.storage.LeafSums;
+import dev.quorate.core.storage.MerkleTree;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,7 +77,7 @@ public final class AntiEntropy {
             BackgroundThrottle throttle,
             Duration hintsBeginAfter,
             Predicate<NodeId> hintsUnderWay) {
-        this.side = new ExchangeSide(local, replicaSide, config, throttle);
+        this.side = new ExchangeSide(local, new SharedTree(local), replicaSide, config, throttle);
         this.local = local;
         this.node = local.node();
         this.hintsBeginAfter = hintsBeginAfter;
@@ -88,7 +89,7 @@ public final class AntiEntropy {
                 BackgroundActivity.RECOVERY,
                 new RateRange(keys, RECOVERY_SPEEDUP * keys),
                 new RateRange(bytes, RECOVERY_SPEEDUP * bytes));
-        this.responder = new ExchangeResponder(local);
+        this.responder = new ExchangeResponder(local, side.tree());
         this.scrub = new Scrub(side, this::repairSoon);
         Duration fine = side.config().interval().dividedBy(4);
         this.tick = fine.compareTo(LONGEST_TICK) < 0 ? fine : LONGEST_TICK;
@@ -158,12 +159,17 @@ public final class AntiEntropy {
         node.timers().after(Duration.ZERO, this::tick);
     }
 
+    /** Slots have begun to recover although the ring has not changed. */
+    public void recoverSoon() {
+        peers.values().stream().filter(Partner::readsWait).forEach(Partner::soon);
+    }
+
     /** Answers a peer that leads an exchange. Returns false if the request does not belong to an exchange. */
     public boolean onPeerRequest(NodeId from, PeerRequest request, Consumer<PeerReply> answer) {
         if (request instanceof PeerRequest.CompareRoots roots) {
-            responder.compareRoots(roots, answer);
+            responder.compareRoots(from, roots, answer);
         } else if (request instanceof PeerRequest.CompareLeaves leaves) {
-            responder.compareLeaves(leaves, answer);
+            responder.compareLeaves(from, leaves, answer);
         } else if (request instanceof PeerRequest.SyncRange range) {
             responder.syncRange(from, range, answer);
         } else {
@@ -250,6 +256,11 @@ public final class AntiEntropy {
         return (long) (node.random().nextDouble() * most.toNanos());
     }
 
+    /** The root that this node shows to that peer. */
+    public MerkleTree.Root rootFor(NodeId peer, int slot) {
+        return side.tree().root(peer, slot);
+    }
+
     public RepairStatus status() {
         List<RepairStatus.PeerStatus> all = new ArrayList<>();
         peers.values().forEach(peer -> all.add(peer.status()));
@@ -279,6 +290,7 @@ public final class AntiEntropy {
         private long exchanges;
         private long comparedKeys;
         private long pulledKeys;
+        private long countedPulled;
         private long pushedKeys;
         private String problem = "";
 
@@ -287,7 +299,16 @@ public final class AntiEntropy {
             this.shared = shared;
         }
 
+        /** Also during an exchange, which may take hours: an alert tells by this counter whether a recovery advances. */
+        private void countPulled(ExchangeProgress progress) {
+            pulled.add(progress.pulled() - countedPulled);
+            countedPulled = progress.pulled();
+        }
+
         void look() {
+            if (exchange != null) {
+                countPulled(exchange.progress());
+            }
             boolean was = reachable;
             reachable = node.peers().reachable(id);
             long nowNanos = node.clock().nanos();
@@ -341,6 +362,7 @@ public final class AntiEntropy {
                     : new Exchange(side, id, pending, orderOfRecovering(), this::ended);
             Check.state(exchange == null, "a second exchange with %s", id);
             exchange = begun;
+            countedPulled = 0;
             repairUnderWay |= repairAsked;
             repairAsked = false;
             underWay++;
@@ -364,7 +386,7 @@ public final class AntiEntropy {
                 pushedKeys += progress.pushed();
                 leafComparisons.add(progress.leafComparisons());
                 compared.add(progress.compared());
-                pulled.add(progress.pulled());
+                countPulled(progress);
                 pushed.add(progress.pushed());
             }
             long nowNanos = node.clock().nanos();

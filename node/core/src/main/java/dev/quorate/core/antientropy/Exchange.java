@@ -157,7 +157,7 @@ final class Exchange {
             if (local.recovering().countsFrom(slot, peer)) {
                 counts.put(slot, node.ring().state().rowEpoch(slot));
             }
-            MerkleTree.Root root = local.root(slot);
+            MerkleTree.Root root = side.tree().root(peer, slot);
             roots.add(new SlotRoot(slot, root.xor(), root.count()));
         }
         call(new PeerRequest.CompareRoots(node.table().log2Slots(), roots), reply -> {
@@ -209,7 +209,7 @@ final class Exchange {
             return;
         }
         int end = Math.min(side.endLeaf(slot), from + LEAVES_PER_MESSAGE);
-        List<LeafHash> mine = local.leaves(from, end);
+        List<LeafHash> mine = side.tree().leaves(peer, from, end);
         progress.leavesCompared();
         call(new PeerRequest.CompareLeaves(from, end, mine), reply -> {
             if (!(reply instanceof PeerReply.LeavesCompared compared)) {

@@ -18,7 +18,9 @@ import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.StoredRecord;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -40,14 +42,16 @@ final class ExchangeResponder {
     private final LocalReplica local;
     private final NodeContext node;
     private final Ownership ownership;
+    private final SharedTree tree;
 
-    ExchangeResponder(LocalReplica local) {
+    ExchangeResponder(LocalReplica local, SharedTree tree) {
+        this.tree = tree;
         this.local = local;
         this.node = local.node();
         this.ownership = local.ownership();
     }
 
-    void compareRoots(PeerRequest.CompareRoots request, Consumer<PeerReply> answer) {
+    void compareRoots(NodeId from, PeerRequest.CompareRoots request, Consumer<PeerReply> answer) {
         if (request.log2Slots() != node.table().log2Slots()) {
             // The same slot number is another part of the ring here: one of the two nodes does not know yet that the
             // slots were split.
@@ -62,7 +66,7 @@ final class ExchangeResponder {
         }
         List<Integer> differing = new ArrayList<>();
         for (SlotRoot theirs : request.roots()) {
-            MerkleTree.Root mine = local.root(theirs.slot());
+            MerkleTree.Root mine = tree.root(from, theirs.slot());
             if (mine.xor() != theirs.xor() || mine.count() != theirs.count()) {
                 differing.add(theirs.slot());
             }
@@ -70,8 +74,8 @@ final class ExchangeResponder {
         afterBarrier(answer, new PeerReply.RootsCompared(differing));
     }
 
-    void compareLeaves(PeerRequest.CompareLeaves request, Consumer<PeerReply> answer) {
-        List<LeafHash> mine = local.leaves(request.firstLeaf(), request.endLeaf());
+    void compareLeaves(NodeId from, PeerRequest.CompareLeaves request, Consumer<PeerReply> answer) {
+        List<LeafHash> mine = tree.leaves(from, request.firstLeaf(), request.endLeaf());
         List<LeafHash> differing = new ArrayList<>();
         List<LeafHash> theirs = request.leaves();
         int i = 0;
@@ -91,6 +95,13 @@ final class ExchangeResponder {
                 i++;
                 j++;
             }
+        }
+        if (!differing.isEmpty()) {
+            // The peer may pass on the leaves of a linked cluster, which include the keys of every bucket.
+            Set<LeafHash> listed = new HashSet<>(theirs);
+            MerkleTree whole = local.tree();
+            differing.removeIf(
+                    own -> listed.contains(new LeafHash(own.leaf(), whole.xor(own.leaf()), whole.count(own.leaf()))));
         }
         afterBarrier(answer, new PeerReply.LeavesCompared(differing));
     }

@@ -13,7 +13,11 @@ import java.util.function.Consumer;
 
 /** This node's side of all its exchanges: the leaves that it shows, and how records enter and leave. Confined to the event loop. */
 record ExchangeSide(
-        LocalReplica local, ReplicaSide replicaSide, AntiEntropyConfig config, BackgroundThrottle throttle) {
+        LocalReplica local,
+        SharedTree tree,
+        ReplicaSide replicaSide,
+        AntiEntropyConfig config,
+        BackgroundThrottle throttle) {
 
     int firstLeaf(int slot) {
         return MerkleTree.firstLeaf(slot, local.node().table().log2Slots());

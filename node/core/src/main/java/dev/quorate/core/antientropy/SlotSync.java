@@ -83,7 +83,7 @@ final class SlotSync {
         });
     }
 
-    /** These leaves differ although no record does: this node's leaf or the peer's does not match its records. */
+    /** These leaves differ although no record does: this node's leaf or the peer's does not match its records, or its share of narrow buckets is not known yet. */
     private void rebuild(List<Integer> unexplained, int index) {
         if (exchange.hasEnded()) {
             return;

@@ -51,6 +51,7 @@ final class Gossip {
 
     private static final double VISITS_THE_DEAD = 0.1;
     private static final int DIRECT_A_ROUND = 2;
+    private static final int ASKED_ABOUT_SELF = 3;
 
     private final NodeContext node;
     private final MembershipConfig config;
@@ -180,6 +181,42 @@ final class Gossip {
         });
     }
 
+    /** A member answers an empty digest with all that it knows, and learns nothing from it. */
+    void askAboutSelf(Runnable done) {
+        TreeSet<NodeId> asked = new TreeSet<>();
+        for (int i = 0; i < members.size() && asked.size() < ASKED_ABOUT_SELF; i++) {
+            if (i != members.self() && members.isPresent(i) && node.peers().reachable(members.id(i))) {
+                asked.add(members.id(i));
+            }
+        }
+        if (asked.isEmpty()) {
+            done.run();
+        }
+        PeerRequest question = new PeerRequest.GossipRound(new GossipDigest(new int[0], new long[0], new long[0]));
+        for (NodeId peer : List.copyOf(asked)) {
+            Runnable over = () -> {
+                if (asked.remove(peer) && asked.isEmpty()) {
+                    done.run();
+                }
+            };
+            node.peers()
+                    .call(
+                            peer,
+                            question,
+                            config.interval(),
+                            reply -> {
+                                if (reply instanceof PeerReply.GossipReply received) {
+                                    received.news().items().stream()
+                                            .filter(item ->
+                                                    item.node() == node.self().number())
+                                            .forEach(this::compareWithOwn);
+                                }
+                                over.run();
+                            },
+                            failure -> over.run());
+        }
+    }
+
     /** Sends all that is known of these members. Needs no acknowledgement: the next exchange would send it as well. */
     void tell(int index, List<Integer> about) {
         tell(index, about, () -> {});
@@ -248,15 +285,19 @@ final class Gossip {
         for (GossipNews.Item item : news.items()) {
             int index = members.indexOf(item.node());
             if (index == members.self()) {
-                Announcement said = item.announcement();
-                if (said == null) {
-                    own.knownElsewhere(item.heartbeat(), Heartbeat.NEVER);
-                } else {
-                    own.quotedElsewhere(item.heartbeat(), said);
-                }
+                compareWithOwn(item);
             } else if (index >= 0 && members.isPresent(index)) {
                 take(from, index, item.heartbeat(), item.announcement());
             }
+        }
+    }
+
+    private void compareWithOwn(GossipNews.Item item) {
+        Announcement said = item.announcement();
+        if (said == null) {
+            own.knownElsewhere(item.heartbeat(), Heartbeat.NEVER);
+        } else {
+            own.quotedElsewhere(item.heartbeat(), said);
         }
     }
 

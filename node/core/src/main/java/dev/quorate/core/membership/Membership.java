@@ -49,6 +49,9 @@ public final class Membership implements PeerCalls.Verdicts {
 
         /** Another node has announced this packed version. */
         void heardOfRing(NodeId node, long version);
+
+        /** Peers know a later state of this node than its disk has. */
+        default void foundOldCopy() {}
     }
 
     private final MembershipConfig config;
@@ -131,6 +134,11 @@ public final class Membership implements PeerCalls.Verdicts {
 
     private FailureDetector detector() {
         return detector;
+    }
+
+    /** Compares what a few reachable members know of this node with its own state. It announces nothing. */
+    public void askAboutSelf(Runnable done) {
+        gossip.askAboutSelf(done);
     }
 
     /** Starts gossip, which runs until the process ends. Nodes that start together begin at different moments. */

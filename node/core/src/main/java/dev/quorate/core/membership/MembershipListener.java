@@ -16,8 +16,11 @@ public interface MembershipListener {
     default void judged(NodeId member, Verdict before, Verdict now, List<NodeId> accusers) {}
 
     /**
-     * Other nodes knew a later heartbeat of this node than it had reached: it was restored from an older copy, or runs
+     * Other nodes knew a later heartbeat of this node than it had reached: it has a new disk or an older copy, or runs
      * twice.
      */
     default void rolledBack(long own, long known) {}
+
+    /** Follows {@link #rolledBack} unless the disk is new. The node recovers its slots. */
+    default void foundOldCopy(long own, long known) {}
 }

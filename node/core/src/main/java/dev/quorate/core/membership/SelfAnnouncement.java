@@ -38,6 +38,9 @@ final class SelfAnnouncement {
 
     private static final int LOAD_STEP = 10;
 
+    /** In the first minutes of a directory's first start, a later heartbeat is that of the lost disk whose place it takes. */
+    private static final long END_OF_NEW_DISK = Heartbeat.of(1, 300);
+
     private final NodeContext node;
     private final ClusterView view;
     private final int self;
@@ -210,6 +213,10 @@ final class SelfAnnouncement {
         renewing = true;
         rolledBack.increment();
         listener.rolledBack(heartbeat(), known);
+        if (heartbeat() >= END_OF_NEW_DISK) {
+            listener.foundOldCopy(heartbeat(), known);
+            host.foundOldCopy();
+        }
         Watched.whenComplete(boots.renewAbove(Heartbeat.startNo(known)), node.loop(), (boot, failure) -> {
             renewing = false;
             // Without a new boot number writes are refused. The next gossip tries again, after the pause.

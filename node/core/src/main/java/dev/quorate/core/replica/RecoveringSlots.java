@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The slots of which this node may have lost acknowledged writes, because it started on an empty disk. It accepts
+ * The slots of which this node may have lost acknowledged writes, because it started on an empty disk or an older copy. It accepts
  * writes for them, but answers no reads until it has completed an exchange with every other owner (rules.md A7). An
  * absence that it reported would count towards R, and could hide a write of whose W replicas this node was one.
  *
@@ -67,6 +67,8 @@ public final class RecoveringSlots {
     private final SortedSet<Long> done = new TreeSet<>();
     private final Metrics.Counter takenOver;
     private boolean loaded;
+    // Whether the slots recover because the disk is an older copy.
+    private boolean oldCopy;
 
     /**
      * @param enabled false if no slot ever counts as recovering
@@ -135,6 +137,24 @@ public final class RecoveringSlots {
         }
     }
 
+    /** The disk is an older copy, so each slot may lack writes that this node acknowledged (rules.md A21). */
+    public void beginAll() {
+        oldCopy = true;
+        exchangedWith.clear();
+        markOwned();
+        node.commitWithoutWaiting(batch());
+    }
+
+    private void markOwned() {
+        for (int slot = 0; slot < node.table().slots(); slot++) {
+            recovering.set(
+                    slot,
+                    isInRange(slot)
+                            && node.table().owns(node.self(), slot)
+                            && node.table().width() > 1);
+        }
+    }
+
     private void markTakenOver(RingState state) {
         for (Move move : state.moves()) {
             if (takesOver(move) && !done.contains(move.id()) && state.table().owns(node.self(), move.slot())) {
@@ -173,13 +193,7 @@ public final class RecoveringSlots {
             return node.storage().scan(Table.DATA, Storage.KeyRange.ALL, ANY).thenCompose(page -> {
                 boolean empty = page.entries().isEmpty() && page.resumeAfter() == null;
                 if (empty) {
-                    for (int slot = 0; slot < node.table().slots(); slot++) {
-                        recovering.set(
-                                slot,
-                                isInRange(slot)
-                                        && node.table().owns(node.self(), slot)
-                                        && node.table().width() > 1);
-                    }
+                    markOwned();
                     loaded = true;
                 }
                 return empty
@@ -306,6 +320,13 @@ public final class RecoveringSlots {
      * it before the exchange begins.
      */
     public boolean countsFrom(int slot, NodeId peer) {
+        long theirs = whole.ringOf(peer);
+        if (oldCopy
+                && recovering.get(slot)
+                && (theirs == 0 || theirs > node.ring().state().version().packed())) {
+            // The ring of the copy may lack owners that have acknowledged writes together with this node.
+            return false;
+        }
         long since = replacesSince(slot);
         return since == 0 || knows(peer, since);
     }
@@ -402,6 +423,7 @@ public final class RecoveringSlots {
         }
         exchangedWith.remove(slot);
         recovering.clear(slot);
+        oldCopy &= !recovering.isEmpty();
         Move takeover = takeover(slot);
         if (takeover != null) {
             done.add(takeover.id());

@@ -62,6 +62,11 @@ public class SafetyRules {
         return versions;
     }
 
+    /** Whether an older copy of a disk answers no reads of a slot until it has completed an exchange with every other owner (rules.md A21). */
+    public boolean oldCopiesRecover() {
+        return true;
+    }
+
     public TransferRules transfers() {
         return transfers;
     }

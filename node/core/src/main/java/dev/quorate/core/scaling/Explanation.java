@@ -80,8 +80,7 @@ final class Explanation {
                             ? data + "."
                             : data + ", and its traffic on " + Math.max(1, decision.neededForTraffic()) + ".");
         }
-        int least = Math.max(settings.least(), decision.ring().table().width());
-        sentences.add("It must have at least " + Words.nodes(least)
+        sentences.add("It must have at least " + Words.nodes(decision.least())
                 + (settings.isOn() ? " and at most " + settings.most() : "") + ".");
         if (decision.reserved() > 0) {
             sentences.add("The setting --at-least asks for " + Words.nodes(decision.reserved()) + " until "

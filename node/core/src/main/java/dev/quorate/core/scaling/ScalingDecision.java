@@ -61,8 +61,15 @@ public final class ScalingDecision {
         return Math.max(demand.nodesForTraffic(rate), demand.nodesForDisks());
     }
 
+    /** The setting has a default of three, which must not make a smaller cluster without autoscaling look too small. */
+    int least() {
+        return Math.max(
+                settings.isOn() ? settings.least() : Math.min(settings.least(), nodes()),
+                ring.table().width());
+    }
+
     private int bounded(int wanted) {
-        int least = Math.max(Math.max(settings.least(), ring.table().width()), reserved());
+        int least = Math.max(least(), reserved());
         return Math.min(settings.isOn() ? settings.most() : Integer.MAX_VALUE, Math.max(least, wanted));
     }
 

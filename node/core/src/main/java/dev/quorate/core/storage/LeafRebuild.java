@@ -7,12 +7,14 @@ import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.version.CorruptRecordException;
 import dev.quorate.core.version.RecordCodec;
+import dev.quorate.core.version.StoredRecord;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -110,9 +112,9 @@ public final class LeafRebuild {
     public CompletionStage<Void> rebuildAll() {
         LeafSums found = new LeafSums();
         return new WholeTable(storage, loop, Table.DATA, PAGE, entry -> {
-                    OptionalLong digest = digestOf(entry);
-                    if (digest.isPresent()) {
-                        found.add(MerkleTree.leafOf(KeyHash.fromBytes(entry.key())), digest.getAsLong(), 1);
+                    Digest digest = digestOf(entry);
+                    if (digest != null) {
+                        found.add(MerkleTree.leafOf(KeyHash.fromBytes(entry.key())), digest.value(), 1);
                     }
                 })
                 .read()
@@ -140,19 +142,22 @@ public final class LeafRebuild {
         return durable.thenAccept(done -> {});
     }
 
-    /** Empty for a record with a wrong checksum. */
-    private OptionalLong digestOf(Storage.Entry entry) {
+    private record Digest(int bucketId, long value) {}
+
+    /** Null for a record with a wrong checksum. */
+    private @Nullable Digest digestOf(Storage.Entry entry) {
         try {
-            return OptionalLong.of(tree.digest(
-                    KeyHash.fromBytes(entry.key()), codec.decode(entry.value()).object()));
+            StoredRecord record = codec.decode(entry.value());
+            return new Digest(record.key().bucketId(), tree.digest(KeyHash.fromBytes(entry.key()), record.object()));
         } catch (CorruptRecordException damaged) {
-            return OptionalLong.empty();
+            return null;
         }
     }
 
     private final class LeafScan {
         private final int leaf;
         private final Consumer<Rebuilt> done;
+        private final SortedMap<Integer, MerkleTree.Root> byBucket = new TreeMap<>();
         private int attempts;
         private long xor;
         private int records;
@@ -168,6 +173,7 @@ public final class LeafRebuild {
             xor = 0;
             records = 0;
             damaged = 0;
+            byBucket.clear();
             tree.watch(leaf);
             scan(rangeOf(leaf));
         }
@@ -179,9 +185,11 @@ public final class LeafRebuild {
                     return;
                 }
                 for (Storage.Entry entry : page.entries()) {
-                    OptionalLong digest = digestOf(entry);
-                    if (digest.isPresent()) {
-                        xor ^= digest.getAsLong();
+                    Digest digest = digestOf(entry);
+                    if (digest != null) {
+                        xor ^= digest.value();
+                        byBucket.merge(
+                                digest.bucketId(), new MerkleTree.Root(digest.value(), 1), MerkleTree.Root::plus);
                         records++;
                     } else {
                         damaged++;
@@ -205,6 +213,7 @@ public final class LeafRebuild {
                 }
                 return;
             }
+            tree.narrow().replace(leaf, byBucket);
             LeafDelta delta = new LeafDelta(leaf, xor ^ tree.xor(leaf), records - tree.count(leaf));
             boolean sound = delta.xor() == 0 && delta.count() == 0;
             if (sound && !suspects.contains(leaf)) {

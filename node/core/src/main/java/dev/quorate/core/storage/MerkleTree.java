@@ -19,6 +19,7 @@ public final class MerkleTree {
     private final Storage storage;
     private final ObjectDigest digests;
     private final LeafSums leaves = new LeafSums();
+    private final NarrowSums narrow = new NarrowSums();
     // Changes since a leaf is watched. Only used for look-ups: their order is never visible.
     private final Map<Integer, Integer> watched = new HashMap<>();
 
@@ -41,6 +42,10 @@ public final class MerkleTree {
                     ? CompletableFuture.completedFuture(null)
                     : load(range.after(page.resumeAfter()));
         });
+    }
+
+    public NarrowSums narrow() {
+        return narrow;
     }
 
     public static int leafOf(KeyHash hash) {
@@ -129,5 +134,9 @@ public final class MerkleTree {
     }
 
     /** The sum over all records of a range. */
-    public record Root(long xor, long count) {}
+    public record Root(long xor, long count) {
+        Root plus(Root other) {
+            return new Root(xor ^ other.xor, count + other.count);
+        }
+    }
 }

@@ -210,8 +210,10 @@ public final class ReplicaTable {
             WriteBatch batch, KeyHash hash, @Nullable StoredRecord before, @Nullable StoredRecord after) {
         LeafDelta delta =
                 tree.delta(hash, before == null ? null : before.object(), after == null ? null : after.object());
-        if (delta != null) {
+        StoredRecord either = after == null ? before : after;
+        if (delta != null && either != null) {
             tree.add(delta);
+            tree.narrow().add(either.key().bucketId(), delta.leaf(), delta.xor(), delta.count());
             batch.andAdd(delta);
         }
     }

@@ -33,6 +33,9 @@ final class Acceptor {
     private static final Bytes ACCEPTED = Bytes.utf8("ring-accepted");
     private static final byte SURE = 0;
     private static final byte FORGETFUL = 1;
+    /** The votes are those of an older copy of the disk. */
+    private static final byte OUTDATED = 2;
+
     private static final int BALLOT_BYTES = Integer.BYTES + Long.BYTES + Integer.BYTES;
 
     private final RegisterRules rules;
@@ -61,7 +64,8 @@ final class Acceptor {
                     forgetful = mayHaveVoted && rules.forgetfulVotersAbstain();
                     if (bytes != null) {
                         promised = ballot(bytes);
-                        forgetful = bytes.at(BALLOT_BYTES) == FORGETFUL;
+                        written = bytes.at(BALLOT_BYTES);
+                        forgetful = written != SURE;
                     }
                 })
                 .thenCompose(done -> storage.get(Table.META, ACCEPTED))
@@ -77,6 +81,17 @@ final class Acceptor {
     /** Whether the voter abstains because it may have lost its memory. */
     boolean isForgetful() {
         return forgetful;
+    }
+
+    /** The disk is an older copy, which may lack the latest votes (rules.md A22). */
+    void markOutdated() {
+        forgetful = true;
+        written = OUTDATED;
+        store(WriteBatch.put(Table.META, PROMISED, promisedBytes()), () -> {});
+    }
+
+    boolean isOutdated() {
+        return forgetful && written == OUTDATED;
     }
 
     Ballot promised() {
@@ -132,13 +147,16 @@ final class Acceptor {
             return;
         }
         promised = outbidding.compareTo(promised) > 0 ? outbidding : promised;
-        accepted = acceptedBallot;
-        value = ring;
+        // An older copy may have accepted a ring that no other voter has.
+        if (acceptedBallot.compareTo(accepted) >= 0) {
+            accepted = acceptedBallot;
+            value = ring;
+        }
         // A promise made before this is durable must not be stored together with the mark of a lost memory.
         written = SURE;
         WriteBatch batch = WriteBatch.put(Table.META, PROMISED, promisedBytes());
-        if (ring != null) {
-            batch.andPut(Table.META, ACCEPTED, bytes(accepted, RingCodec.encode(ring)));
+        if (value != null) {
+            batch.andPut(Table.META, ACCEPTED, bytes(accepted, RingCodec.encode(value)));
         }
         store(batch, () -> {
             forgetful = false;

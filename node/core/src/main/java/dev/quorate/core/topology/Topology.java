@@ -70,9 +70,21 @@ public final class Topology {
         return keeper.load().thenCompose(done -> acceptor.load(mayHaveVoted)).thenRun(() -> {
             loaded = true;
             if (acceptor.isForgetful()) {
-                new VoteRecall(context.self(), keeper, acceptor, proposer, context.timers(), context.random()).begin();
+                recallVotes();
             }
         });
+    }
+
+    /** The disk is an older copy: this node abstains until it has recalled its votes from the other voters (rules.md A22). */
+    public void distrustVotes() {
+        if (!acceptor.isForgetful()) {
+            acceptor.markOutdated();
+            recallVotes();
+        }
+    }
+
+    private void recallVotes() {
+        new VoteRecall(context.self(), keeper, acceptor, proposer, context.timers(), context.random()).begin();
     }
 
     /** @param first the ring of the founding file, or the one with which this node was admitted */

@@ -119,10 +119,20 @@ final class VoteRecall {
                 && known.version().isFirst()
                 && recalled.keySet().containsAll(others)) {
             acceptor.remember(ballot, Ballot.NONE, null, this::pause);
+        } else if (acceptor.isOutdated()
+                && recalled.keySet().containsAll(others)
+                && (ring == null || allAnswered(ring))) {
+            // No further vote is left anywhere, as when all nodes start from copies.
+            acceptor.remember(ballot, accepted, ring, this::pause);
         } else {
             acceptedElsewhere = ring;
             pause();
         }
+    }
+
+    private boolean allAnswered(RingState ring) {
+        return Proposer.votersOf(List.of(ring)).stream()
+                .allMatch(voter -> voter.equals(self) || recalled.containsKey(voter));
     }
 
     /** A node whose ring is later than ours, and may have other voters. */

@@ -297,6 +297,17 @@ final class MoveTarget {
                 over.add(slot);
             }
         });
+        unmark(over);
+    }
+
+    /** In an older copy of the disk, a marker does not prove that the acknowledged data is there (rules.md A23). */
+    void forgetUnfinished() {
+        unmark(markers.keySet().stream()
+                .filter(slot -> !local.ownership().owns(slot))
+                .toList());
+    }
+
+    private void unmark(List<Integer> over) {
         if (over.isEmpty()) {
             return;
         }

@@ -185,6 +185,17 @@ public final class Transfers implements ChangeForwarder {
         }
     }
 
+    /** The disk is an older copy, which does not know how far its moves have come since (rules.md A23). */
+    public void restartMoves() {
+        target.forgetUnfinished();
+        takeUp(node.ring().state(), null);
+        for (MoveSource source : sources.values()) {
+            if (!source.isRunning() && !source.isGone()) {
+                doubt(source);
+            }
+        }
+    }
+
     /** Call once the node serves. */
     public void start() {
         started = true;

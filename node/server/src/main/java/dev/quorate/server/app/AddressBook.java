@@ -9,6 +9,9 @@ import dev.quorate.server.config.Address;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.grpc.peer.PeerProof;
 import dev.quorate.server.grpc.peer.PeerRoute;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -26,6 +29,7 @@ final class AddressBook {
     private final Address peer;
     private final Address admin;
     private final List<Address> seeds;
+    private final InetSocketAddress listening;
     private final SortedMap<NodeId, NodeSettings.MemberSettings> founders = new TreeMap<>();
     private int clientPort;
     private int peerPort;
@@ -40,6 +44,7 @@ final class AddressBook {
         this.client = own.client().advertised();
         this.peer = own.peer().advertised();
         this.admin = own.admin().advertised();
+        this.listening = settings.listen().peer().resolve();
         this.seeds = settings.origin().match(founding -> List.of(), NodeSettings.Joining::seeds);
         if (settings.origin() instanceof NodeSettings.Founding founding) {
             founding.members().forEach(founder -> founders.put(founder.id(), founder));
@@ -86,7 +91,24 @@ final class AddressBook {
 
     /** Peer addresses of unspecified members, to try while no peer is reachable; a founding node has none. */
     List<String> seeds() {
-        return seeds.stream().map(Address::toString).toList();
+        return seeds.stream()
+                .filter(seed -> !seed.equals(peer))
+                .map(Address::toString)
+                .toList();
+    }
+
+    /** Whether a connection to that socket would reach this node, whatever name it was resolved from. */
+    boolean isOwnPeerPort(InetSocketAddress socket) {
+        if (listening.isUnresolved() || !listening.getAddress().isAnyLocalAddress()) {
+            return socket.equals(listening);
+        }
+        try {
+            return socket.getPort() == listening.getPort()
+                    && (socket.getAddress().isLoopbackAddress()
+                            || NetworkInterface.getByInetAddress(socket.getAddress()) != null);
+        } catch (SocketException unknown) {
+            return false;
+        }
     }
 
     /** The route to each other active node. Call on the loop. */

@@ -10,6 +10,7 @@ import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.config.Tuning;
 import dev.quorate.server.grpc.join.JoinClient;
 import dev.quorate.server.grpc.peer.ClusterSettings;
+import dev.quorate.server.system.DamageAdvice;
 import dev.quorate.server.system.DurableFile;
 import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.IdentityFile;
@@ -46,7 +47,8 @@ final class ClusterSettingsLoader {
         if (known.isEmpty() && Files.exists(directory.resolve(IdentityFile.NAME))) {
             throw new IdentityException(
                     directory + " has the data of a founding node, and the configuration has 'join':"
-                            + " set storage.dir to an empty directory");
+                            + " start it with its founding file, or set storage.dir to an empty directory. If it never had a founding file, its file '"
+                            + JoinedFile.SETTINGS.fileName() + "' is lost: " + DamageAdvice.START_EMPTY);
         }
         if (known.isPresent()) {
             IdentityFile.check(directory, known.get().clusterId(), known.get().node());
@@ -126,11 +128,11 @@ final class ClusterSettingsLoader {
                         + "' on this node need dictionary "
                         + ZstdDictionary.id(kept.get()) + ", and the configuration names "
                         + (bucket.compresses() ? "dictionary " + ZstdDictionary.id(bucket.dictionary()) : "none")
-                        + ". If the other nodes use dictionary " + ZstdDictionary.id(kept.get())
+                        + ". If this is the only node, or the other nodes use dictionary "
+                        + ZstdDictionary.id(kept.get())
                         + " too, configure it again: " + file.toAbsolutePath()
                         + " is a copy; for another dictionary, use another bucket. If they do not, this node was"
-                        + " started with a wrong file before: start it with an empty storage.dir, and it gets its data"
-                        + " from the others");
+                        + " started with a wrong file before: " + DamageAdvice.START_EMPTY);
             }
         }
     }

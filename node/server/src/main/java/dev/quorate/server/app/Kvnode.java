@@ -12,6 +12,7 @@ import dev.quorate.server.system.Daemons;
 import dev.quorate.server.system.HostLookup;
 import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.LogSetup;
+import dev.quorate.server.system.RecoverFile;
 import dev.quorate.server.tls.TransportSecurity;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -165,7 +166,11 @@ public final class Kvnode extends CommandBase {
 
     /** Ends the process without an orderly stop: its state may be wrong, and recovery needs only what is on disk. */
     private static void die(String what, Throwable cause) {
-        LoggerFactory.getLogger(Kvnode.class).error("kvnode ends because of an error: {}", what, cause);
+        if (cause instanceof CorruptStorageException) {
+            LoggerFactory.getLogger(Kvnode.class).error("kvnode ends: {}", cause.getMessage());
+        } else {
+            LoggerFactory.getLogger(Kvnode.class).error("kvnode ends because of an error: {}", what, cause);
+        }
         LogSetup.flush();
         Runtime.getRuntime().halt(EXIT_FAILURE);
     }
@@ -184,7 +189,11 @@ public final class Kvnode extends CommandBase {
             if (options.isEmpty()) {
                 throw usageError("Missing option --config FILE, or --seeds");
             }
-            return run(options.settings(stderr()), stdout());
+            NodeSettings settings = options.settings(stderr());
+            if (options.recover) {
+                new RecoverFile(settings.storage().directory()).create();
+            }
+            return run(settings, stdout());
         }
     }
 

@@ -101,6 +101,7 @@ final class LoopPeers implements PeerEvents, PeerGrpcService.Greetings {
     }
 
     void findMembers() {
+        adapters.transport.skipSeedsAt(addressBook::isOwnPeerPort);
         adapters.transport.start(identity, this, addressBook.peers(), addressBook.seeds());
     }
 
@@ -138,6 +139,11 @@ final class LoopPeers implements PeerEvents, PeerGrpcService.Greetings {
         } catch (RuntimeException defect) {
             context.defects().note("loss of the connection to " + peer, defect);
         }
+    }
+
+    @Override
+    public boolean isShuttingDown(NodeId peer) {
+        return isFirst && network.isShuttingDown(peer);
     }
 
     @Override

@@ -46,6 +46,7 @@ import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.IdentityFile;
 import dev.quorate.server.system.LogSetup;
 import dev.quorate.server.system.NettyEventLoop;
+import dev.quorate.server.system.RecoverFile;
 import dev.quorate.server.tls.TransportSecurity;
 import io.grpc.BindableService;
 import io.grpc.Server;
@@ -189,6 +190,7 @@ public final class NodeProcess implements AutoCloseable {
             ClusterSettings cluster = loader.obtain(loop, security, access);
             this.self = cluster.node();
             named.accept(self);
+            loop.rename("node-" + self);
             this.settings = loader.effective(cluster);
             loader.keepDictionaries(cluster);
             IdentityFile identity = loader.identity(cluster, loop);
@@ -213,8 +215,15 @@ public final class NodeProcess implements AutoCloseable {
             metrics.gauge("log_lines_lost", "Log lines lost: standard error too slow", LogSetup::lostLines);
             this.health = new NodeHealth(loop.loops(), core, this::serves);
 
-            await("load its state", core::recall);
+            RecoverFile recover = new RecoverFile(settings.storage().directory());
+            boolean oldCopy = recover.exists();
+            await("load its state", oldCopy ? core::recallOldCopy : core::recall);
             forOneLoop = core::forOneLoop;
+            if (oldCopy) {
+                recover.consume(onLoop(core.whole().ring()::table).width());
+                LOG.info(
+                        "this node starts from an older copy, and answers no reads of a slot until it has compared it with the other owners");
+            }
             runOnLoop(() -> access.nodeIs(self, core.whole().topology()));
             runOnLoop(network::followOwnRing);
             runOnLoop(monitoring::start);
@@ -346,6 +355,7 @@ public final class NodeProcess implements AutoCloseable {
         // quorum.
         awaitZero(index -> index == 0 ? network.untriedPeers() : 0, PEERS_LIMIT);
         requireWelcome(cluster);
+        await("ask its peers about its last run", core::checkForOldCopy);
         await("start serving", core::serve);
         requireWelcome(cluster);
         runOnLoop(() -> ringLog.started(core.whole().ring().state()));

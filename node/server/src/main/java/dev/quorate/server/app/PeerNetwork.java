@@ -1,6 +1,7 @@
 package dev.quorate.server.app;
 
 import dev.quorate.core.NodeCore;
+import dev.quorate.core.membership.MemberView;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.Loops;
 import dev.quorate.core.ring.CurrentRing;
@@ -18,6 +19,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Keeps the streams of all loops in line with the ring, and stops a node that is no longer welcome. Confined to the first event loop. */
 final class PeerNetwork {
@@ -79,6 +81,11 @@ final class PeerNetwork {
         if (!context.security().objection().isEmpty()) {
             stopServing(context.security().objection());
         }
+    }
+
+    boolean isShuttingDown(NodeId peer) {
+        return core.whole().membership().members().stream()
+                .anyMatch(member -> member.node().equals(peer) && member.verdict() == MemberView.Verdict.SHUTDOWN);
     }
 
     int untriedPeers() {
@@ -168,7 +175,8 @@ final class PeerNetwork {
         // Peers do not send this node the ring without it. Its answers would come from outside the cluster.
         if (goneBecause.isEmpty()) {
             goneBecause = words;
-            LOG.error("this node stops serving: {}", words);
+            LOG.atLevel(goneAs() == NodeStatus.LEFT ? Level.INFO : Level.ERROR)
+                    .log("this node stops serving: {}", words);
             core.drain();
         }
     }

@@ -46,6 +46,12 @@ final class RunOptions {
     @Nullable
     Path directory;
 
+    @Option(
+            names = "--recover",
+            description =
+                    "The data directory is an older copy, such as a snapshot: answer no reads from it until it has caught up with the other replicas.")
+    boolean recover;
+
     private record Given(String option, String variable, String value) {}
 
     boolean isEmpty() {

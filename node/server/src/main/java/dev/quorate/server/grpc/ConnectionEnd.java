@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record ConnectionEnd(
         Reason reason, String text, @Nullable NodeStatus status) {
+    /** With these words a node of any release ends its streams when it is stopped in good order. */
+    public static final String SHUTTING_DOWN = "The node is shutting down.";
+
     public ConnectionEnd(Reason reason, String text) {
         this(reason, text, null);
     }
@@ -70,6 +73,10 @@ public record ConnectionEnd(
             message = cause.getMessage();
         }
         return String.valueOf(message);
+    }
+
+    public boolean isShutdown() {
+        return reason == Reason.CLOSED && text.endsWith(SHUTTING_DOWN);
     }
 
     public static ConnectionEnd closed(String text) {

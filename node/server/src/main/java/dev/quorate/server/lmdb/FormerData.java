@@ -5,6 +5,7 @@ import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.server.system.DurableFile;
 import dev.quorate.server.system.IdentityFile;
 import dev.quorate.server.system.JoinedFile;
+import dev.quorate.server.system.RecoverFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -32,8 +33,9 @@ public final class FormerData {
 
     private static final String LEAVERS = "left-n[0-9]*";
 
-    private static final String OWN_FILES = "{log,lmdb,bucket-*.zdict," + IdentityFile.NAME + "," + JoinedFile.UUID_NAME
-            + "," + JoinedFile.SETTINGS.fileName() + "," + JoinedFile.VOTES.fileName() + "}";
+    private static final String OWN_FILES =
+            "{log,lmdb,bucket-*.zdict," + RecoverFile.NAME + "," + IdentityFile.NAME + "," + JoinedFile.UUID_NAME + ","
+                    + JoinedFile.SETTINGS.fileName() + "," + JoinedFile.VOTES.fileName() + "}";
 
     private FormerData() {}
 

@@ -7,6 +7,7 @@ import dev.quorate.server.system.SystemClock;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.MultiCollector;
@@ -112,6 +113,7 @@ public final class PrometheusText implements AutoCloseable {
             target = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
             new JvmMemoryMetrics().bindTo(target);
             new ProcessorMetrics().bindTo(target);
+            new UptimeMetrics().bindTo(target);
             collections = new JvmGcMetrics();
             collections.bindTo(target);
             MultiCollector ours = this::snapshots;

@@ -1,8 +1,8 @@
 package dev.quorate.server.system;
 
 /**
- * What an operator does about a data directory that the node cannot repair. It never advises a copy of the directory, because a node that starts from
- * an older copy serves old values and deleted ones.
+ * What an operator does about a data directory that the node cannot repair. It never advises a copy of the directory, because an empty one
+ * is accepted at any time, and needs no further option to be safe.
  */
 public final class DamageAdvice {
     /** Follows "Next: " in a message. A node that cannot read its files does not know the size of its cluster, so this covers every size. */

@@ -121,7 +121,8 @@ public final class IdentityFile implements BootSource {
     }
 
     private static Identity read(Path file) throws IOException, IdentityException {
-        String text = Files.readString(file, StandardCharsets.UTF_8);
+        // Files.readString would report damaged bytes as a failure to read.
+        String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
         Matcher parts = FORM.matcher(text);
         if (!parts.matches()
                 || !parts.group(6).equals(checksum(text.substring(0, parts.start(6) - "crc32c ".length())))) {

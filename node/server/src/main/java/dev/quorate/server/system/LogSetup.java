@@ -48,6 +48,9 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         root.addAppender(appender);
         context.getLogger("io.grpc").setLevel(Level.WARN);
         context.getLogger("io.netty").setLevel(Level.WARN);
+        // It warns on a machine without a hardware address, which only the names of channels would use.
+        context.getLogger("io.grpc.netty.shaded.io.netty.util.internal.MacAddressUtil")
+                .setLevel(Level.ERROR);
         // Whatever logging.level says.
         context.getLogger("audit").setLevel(Level.INFO);
         ForwardedLog.install();

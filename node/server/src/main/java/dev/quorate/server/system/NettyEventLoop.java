@@ -42,7 +42,7 @@ public final class NettyEventLoop implements EventLoop {
     private static final Duration QUIET = Duration.ZERO;
     private static final Duration STOP_LIMIT = Duration.ofSeconds(2);
 
-    private final String threadName;
+    private String threadName;
     private final int index;
     private final MultiThreadIoEventLoopGroup group;
     private final SingleThreadEventLoop loop;
@@ -83,6 +83,12 @@ public final class NettyEventLoop implements EventLoop {
         this.group = new MultiThreadIoEventLoopGroup(1, threads, handlers);
         this.loop = (SingleThreadEventLoop) group.next();
         this.loops = new Loops(Loops.FIRST, List.of(this), new LoopRules());
+    }
+
+    /** For a node that learns its id when it joins. Call before {@link #addSiblings}. */
+    public void rename(String name) {
+        threadName = name;
+        execute(() -> Thread.currentThread().setName(name));
     }
 
     /** Call once, on the first loop's object, before the node serves. They stop with it. */

@@ -48,6 +48,13 @@ class IdentityFileTest {
     Path dir;
 
     @Test
+    void bytesThatAreNoTextAreReportedAsDamage(@TempDir Path damaged) throws Exception {
+        Files.write(damaged.resolve(IdentityFile.NAME), new byte[] {-1, -1});
+        assertThatThrownBy(() -> IdentityFile.check(damaged, "any", new NodeId(1)))
+                .hasMessageEndingWith(DamageAdvice.START_EMPTY);
+    }
+
+    @Test
     void everyStartTakesANewBoot() throws Exception {
         Set<Long> boots = new HashSet<>();
         String uuid = IdentityFile.open(dir, CLUSTER, NODE, HERE).nodeUuid();

@@ -15,8 +15,9 @@ import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.simulation.world.SimDisk;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -76,10 +77,14 @@ final class HashTreeWitness {
     /** I7: null if all owners of each key have the same siblings and equal hash trees; otherwise a difference. */
     @Nullable
     String difference(
-            SlotTable table, SortedMap<Integer, List<Shard>> trees, SortedSet<Bytes> keys, Holdings holdings) {
-        for (Bytes at : keys) {
+            SlotTable table,
+            SortedMap<Integer, List<Shard>> trees,
+            SortedMap<Bytes, List<NodeId>> keys,
+            Holdings holdings) {
+        for (Map.Entry<Bytes, List<NodeId>> key : keys.entrySet()) {
+            Bytes at = key.getKey();
             KeyHash hash = KeyHash.fromBytes(at);
-            List<NodeId> owners = table.owners(hash.slot(table.log2Slots()));
+            List<NodeId> owners = key.getValue();
             long first = digest(holdings.held(owners.get(0), at), hash);
             for (NodeId owner : owners) {
                 if (digest(holdings.held(owner, at), hash) != first) {
@@ -88,22 +93,25 @@ final class HashTreeWitness {
             }
         }
         for (int slot = 0; slot < table.slots(); slot++) {
-            int from = MerkleTree.firstLeaf(slot, table.log2Slots());
-            int end = MerkleTree.endLeaf(slot, table.log2Slots());
-            List<NodeId> owners = table.owners(slot);
-            MerkleTree.Root first = null;
-            for (NodeId owner : owners) {
-                MerkleTree.Root root = null;
-                for (Shard shard : trees.getOrDefault(owner.number(), List.of())) {
-                    if (shard.replica().range().contains(from, LeafSums.DEPTH)) {
-                        root = shard.replica().tree().root(from, end);
+            for (NodeId one : table.owners(slot)) {
+                for (NodeId other : table.owners(slot)) {
+                    if (one.compareTo(other) < 0
+                            && !Objects.equals(
+                                    shownRoot(trees, one, other, slot), shownRoot(trees, other, one, slot))) {
+                        return one + " and " + other + " have equal records, but their trees of slot " + slot
+                                + " differ";
                     }
                 }
-                if (first != null && !first.equals(root)) {
-                    return owner + " and " + owners.get(0) + " have equal records, but their trees of slot " + slot
-                            + " differ";
-                }
-                first = root;
+            }
+        }
+        return null;
+    }
+
+    private static MerkleTree.@Nullable Root shownRoot(
+            SortedMap<Integer, List<Shard>> trees, NodeId owner, NodeId peer, int slot) {
+        for (Shard shard : trees.getOrDefault(owner.number(), List.of())) {
+            if (shard.replica().ownership().isInRange(slot)) {
+                return shard.antiEntropy().rootFor(peer, slot);
             }
         }
         return null;

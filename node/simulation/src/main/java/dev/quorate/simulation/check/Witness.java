@@ -541,9 +541,9 @@ final class Witness {
     /** I7: null if all owners of each key have the same siblings and equal hash trees; otherwise a difference. */
     @Nullable
     String difference(SlotTable table, SortedMap<Integer, List<Shard>> treesOfMachines) {
-        TreeSet<Bytes> all = new TreeSet<>();
+        SortedMap<Bytes, List<NodeId>> all = new TreeMap<>();
         for (int number = 1; number < machines.length; number++) {
-            all.addAll(machines[number].held.keySet());
+            machines[number].held.forEach((at, record) -> all.put(at, ring.ownersInBucket(record.key())));
         }
         return trees.difference(table, treesOfMachines, all, (owner, at) -> machines[owner.number()].held.get(at));
     }

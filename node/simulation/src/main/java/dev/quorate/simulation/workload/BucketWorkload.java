@@ -5,13 +5,10 @@ import dev.quorate.core.model.Mode;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.topology.Topology;
-import dev.quorate.simulation.check.Violation;
-import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimProcess;
 import dev.quorate.simulation.world.SimRandom;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /** Each step creates or drops a bucket in the first cluster, and writes to it. I19 demands that dropped records go. */
 public record BucketWorkload(List<Moment> steps) implements Workload<Moment> {
@@ -19,7 +16,6 @@ public record BucketWorkload(List<Moment> steps) implements Workload<Moment> {
     static final String TEMPORARY = "temporary";
 
     private static final int KEYS = 4;
-    private static final int DROP_ATTEMPTS = 20;
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     @Override
@@ -31,32 +27,7 @@ public record BucketWorkload(List<Moment> steps) implements Workload<Moment> {
     public Clients start(Stage stage) {
         SimRandom random = stage.world().random("buckets", 0);
         stage.schedule(steps, () -> stage.fleet().first().onAny(process -> createOrDrop(stage, process, random)));
-        return new Clients() {
-            @Override
-            public void afterHealing() {
-                dropIfNarrow(stage, TEMPORARY);
-            }
-        };
-    }
-
-    /** The hash trees of a slot's owners differ while it has keys that only some of them own, which I7 and I16 would report. */
-    static void dropIfNarrow(Stage stage, String name) {
-        stage.world()
-                .passWhile(
-                        () -> askToDrop(stage.fleet().first(), name),
-                        PATIENCE.toNanos(),
-                        DROP_ATTEMPTS * PATIENCE.toNanos())
-                .ifPresent(text -> stage.findings().violated(Violation.AVAILABILITY, "", text));
-    }
-
-    private static Optional<String> askToDrop(SimCluster cluster, String name) {
-        Bucket known = cluster.ring().latest().buckets().named(name);
-        if (known == null || known.n() == cluster.ring().table().width()) {
-            return Optional.empty();
-        }
-        cluster.onAny(
-                process -> process.core().whole().topology().dropBucket(name, known.id(), PATIENCE, outcome -> {}));
-        return Optional.of("the healed cluster does not drop the bucket " + name);
+        return new Clients() {};
     }
 
     private static void createOrDrop(Stage stage, SimProcess process, SimRandom random) {

@@ -5,7 +5,6 @@ import dev.quorate.core.model.Mode;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.simulation.world.ClusterSpec;
-import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimRandom;
 import java.util.List;
 
@@ -36,25 +35,9 @@ public record RegisterWorkload(long firstVersion, List<Moment> steps) implements
         stage.schedule(steps, () -> random.pick(all).step());
         return new Clients() {
             @Override
-            public void afterHealing() {
-                if (isNarrow(stage.fleet().first())) {
-                    all.forEach(RegisterClients::probe);
-                    BucketWorkload.dropIfNarrow(stage, RegisterClients.BUCKET);
-                }
-            }
-
-            @Override
             public void probe() {
-                if (!isNarrow(stage.fleet().first())) {
-                    all.forEach(RegisterClients::probe);
-                }
+                all.forEach(RegisterClients::probe);
             }
         };
-    }
-
-    /** Whether the ring has grown, so that the bucket has fewer replicas than the others. */
-    private static boolean isNarrow(SimCluster cluster) {
-        return cluster.settings().spec().firstReplicas().ring()
-                < cluster.setup().n();
     }
 }

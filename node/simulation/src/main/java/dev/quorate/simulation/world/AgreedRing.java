@@ -119,6 +119,15 @@ public final class AgreedRing {
         return owners(latest, key);
     }
 
+    /** As {@link #owners(Key)}, but only as many as the key's own bucket has now. */
+    public List<NodeId> ownersInBucket(Key key) {
+        return latest.buckets().buckets().stream()
+                .filter(bucket -> bucket.id() == key.bucketId())
+                .findFirst()
+                .map(bucket -> table().owners(slot(key)).subList(0, bucket.n()))
+                .orElseGet(() -> owners(key));
+    }
+
     /** Whether each datacenter has always had as many owners of the key as now, and no owner was removed: D3 needs both. */
     public boolean stayedInItsDatacenters(Key key) {
         List<String> now = datacenters(latest, key);

@@ -21,6 +21,10 @@ public record Fault(
         int side,
         double intensity,
         int pick) {
+    Fault lasting(long nanos) {
+        return new Fault(number, kind, atNanos, nanos, machine, other, side, intensity, pick);
+    }
+
     /** Faults. All end when the cluster is healed. */
     public enum Kind {
         /** The process ends; its machine and disk remain. */
@@ -100,6 +104,8 @@ public record Fault(
         /** A machine starts on an empty disk, if the cluster loses no acknowledged write and no vote by that. */
         REDUNDANT_DISK_WIPED,
         /** A disk is copied. When the fault ends, its machine is started on the copy if the floor has passed that (rules.md G10). */
-        OLD_COPY
+        OLD_COPY,
+        /** A disk is copied. When the fault ends, the operator starts its machine on the copy as recovering (rules.md A21 to A23). */
+        RECOVERED_COPY
     }
 }

@@ -26,7 +26,8 @@ final class Faults {
             Fault.Kind.SWAPPED_DISKS,
             Fault.Kind.WIPED_DISK,
             Fault.Kind.REDUNDANT_DISK_WIPED,
-            Fault.Kind.OLD_COPY);
+            Fault.Kind.OLD_COPY,
+            Fault.Kind.RECOVERED_COPY);
 
     /** The faults of one machine. */
     private static final class Victim {
@@ -169,6 +170,7 @@ final class Faults {
             case REDUNDANT_DISK_WIPED ->
                 redundantDisks.emptyFor(machine, ring.latest()).ifPresent(disk -> startOn(machine, disk, fault));
             case OLD_COPY -> restoreOldCopy(machine, fault);
+            case RECOVERED_COPY -> recoverCopy(machine, fault);
         }
     }
 
@@ -288,6 +290,16 @@ final class Faults {
                 () -> redundantDisks.afterRestoring(machine, copy).ifPresent(disk -> startOn(machine, disk, fault)));
     }
 
+    private void recoverCopy(SimMachine machine, Fault fault) {
+        SimDisk copy = machine.disk().copy();
+        copy.declareOldCopy(true);
+        calendar.later(fault, () -> {
+            if (redundantDisks.empty().isPresent()) {
+                startOn(machine, copy, fault.lasting(fault.durationNanos() / 20));
+            }
+        });
+    }
+
     private void swapDisks(Victim victim, Fault fault) {
         SimMachine machine = victim.machine;
         SimDisk other = victim.spare;
@@ -316,10 +328,10 @@ final class Faults {
             return;
         }
         room.stop(process);
-        // A node on an empty disk completes exchanges with all other owners. A node on an old disk does not know that
-        // it lacks data (rules.md A7).
+        // A node on an empty disk completes exchanges with all other owners. A node on an old disk may not know that
+        // it lacks data, unless the operator says so (rules.md A7, A21).
         boolean empty = disk.table(Table.META).isEmpty();
-        room.replaceDisk(machine, disk, empty ? consultedWhenEmpty : 0);
+        room.replaceDisk(machine, disk, empty || disk.isDeclaredOldCopy() ? consultedWhenEmpty : 0);
         if (fault.kind() == Fault.Kind.WIPED_DISK && newDisks.joins(fault, setup.w())) {
             room.end(machine, 1, fault.pick() % 5 == 0);
             calendar.later(fault, () -> newDisks.join(machine, fault));

@@ -12,6 +12,7 @@ import dev.quorate.core.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** The machines of one cluster: starts and ends their processes. The reasons are decided elsewhere. */
@@ -192,7 +193,7 @@ public final class MachineRoom {
             observer.adopted(process.name(), now);
             ring.adopted(now);
         });
-        loop.execute(() -> core.start().whenComplete((ready, failure) -> {
+        loop.execute(() -> start(core, machine.disk()).whenComplete((ready, failure) -> {
             if (failure != null && !storage.failed()) {
                 world.defect(new IllegalStateException("n" + machine.number() + " does not start", failure));
             }
@@ -203,6 +204,19 @@ public final class MachineRoom {
         }
         world.note(lane, 1_000_003L + boot);
         network.connect(process);
+    }
+
+    private CompletionStage<Void> start(NodeCore core, SimDisk disk) {
+        if (!disk.isDeclaredOldCopy()) {
+            return core.start();
+        }
+        return core.recallOldCopy()
+                .thenCompose(durable -> {
+                    disk.declareOldCopy(false);
+                    metrics.met("old_copies_recovered");
+                    return core.checkForOldCopy();
+                })
+                .thenCompose(asked -> core.serve());
     }
 
     private void committing(SimMachine machine, WriteBatch batch) {

@@ -224,7 +224,7 @@ public final class SimCluster implements FaultyPaths.Host {
 
     /** The row of a key, in preference order. */
     public List<NodeId> owners(Key key) {
-        return ring.owners(key);
+        return ring.ownersInBucket(key);
     }
 
     /** The siblings of a key on each of its owners. */

@@ -16,6 +16,7 @@ public final class SimDisk {
     private int starts;
     private long boot;
     private boolean hadSeveralLoops;
+    private boolean declaredOldCopy;
     private @Nullable RingState admitted;
 
     public SimDisk() {
@@ -91,6 +92,15 @@ public final class SimDisk {
 
     void admitted(RingState ring) {
         admitted = ring;
+    }
+
+    /** Whether the operator has asked for a recovery that no process has begun yet. */
+    boolean isDeclaredOldCopy() {
+        return declaredOldCopy;
+    }
+
+    void declareOldCopy(boolean declared) {
+        declaredOldCopy = declared;
     }
 
     boolean hadSeveralLoops() {

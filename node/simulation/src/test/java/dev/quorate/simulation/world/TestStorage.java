@@ -137,6 +137,19 @@ public final class TestStorage implements Storage {
         });
     }
 
+    /** Copies the disk. The result puts that copy back. */
+    public Runnable snapshot() {
+        SimDisk copy = disk.copy();
+        return () -> {
+            for (Table table : Table.values()) {
+                changeOnDisk(table, entries -> {
+                    entries.clear();
+                    entries.putAll(copy.table(table));
+                });
+            }
+        };
+    }
+
     public void clear() {
         for (Table table : Table.values()) {
             clear(table);

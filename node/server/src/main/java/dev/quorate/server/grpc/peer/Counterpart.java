@@ -67,4 +67,17 @@ interface Counterpart {
     void answered(long connection, long operationId, PeerReply reply);
 
     void lost(long connection);
+
+    /** The lost connection was not ended on purpose. */
+    default void broke() {}
+
+    /** Whether the other node has announced its stop. The last words of its stream may be lost in a reset. */
+    default boolean isShuttingDown() {
+        return false;
+    }
+
+    /** Whether the ring says that one of the two nodes is no longer a member. */
+    default boolean hasParted() {
+        return false;
+    }
 }

@@ -80,8 +80,22 @@ record MemberCounterpart(NodeId peer, ClusterIdentity identity, PeerEvents event
     }
 
     @Override
-    public void lost(long connection) {
+    public void broke() {
         transport.connectionsLost.increment();
+    }
+
+    @Override
+    public boolean isShuttingDown() {
+        return events.isShuttingDown(peer);
+    }
+
+    @Override
+    public boolean hasParted() {
+        return identity.ring().state().isGone(peer) || identity.ring().state().isGone(identity.self());
+    }
+
+    @Override
+    public void lost(long connection) {
         events.onConnectionLost(peer, connection);
     }
 

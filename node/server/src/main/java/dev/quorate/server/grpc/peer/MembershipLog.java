@@ -31,9 +31,17 @@ public final class MembershipLog implements MembershipListener {
 
     @Override
     public void rolledBack(long own, long known) {
+        LOG.info(
+                "this node takes a boot number above that of its former process, whose heartbeat was {}",
+                Heartbeat.text(known));
+    }
+
+    @Override
+    public void foundOldCopy(long own, long known) {
         LOG.error(
                 "other nodes have heartbeat {} of this node, which has only reached {}: an older copy of its data was restored, or it"
-                        + " runs twice. It takes a new boot number",
+                        + " runs twice. It answers no reads of a slot until it has compared it with the other owners. Next: stop no other"
+                        + " node until this one is READY. If this line repeats, stop one of the two processes. See \"Start a node from an older copy\" in docs/disk.md",
                 Heartbeat.text(known),
                 Heartbeat.text(own));
     }

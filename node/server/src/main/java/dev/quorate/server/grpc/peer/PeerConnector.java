@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Keeps a connection to one peer. Without a connection, it tries each known address of the peer in turn, and begins again after a pause that grows to about one
@@ -34,6 +35,12 @@ final class PeerConnector {
     private static final Duration LAST_RETRY = Duration.ofSeconds(1);
     private static final Duration LOOKUP_LIMIT = Duration.ofSeconds(5);
     private static final long PATIENCE_NANOS = Duration.ofSeconds(2).toNanos();
+
+    /** Nodes that start together do not reach each other at first. */
+    private static final long START_PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
+
+    /** For a peer that was stopped in good order; as long as the alert QuorateNodeUnreachable waits. */
+    private static final long RESTART_PATIENCE_NANOS = Duration.ofMinutes(5).toNanos();
 
     /** Never reused in this process, so that a late answer from an earlier connection can be recognised. */
     private static final AtomicLong LAST_CONNECTION = new AtomicLong();
@@ -72,6 +79,7 @@ final class PeerConnector {
     private int peerLoops;
 
     private long downSinceNanos;
+    private long patienceNanos = START_PATIENCE_NANOS;
 
     PeerConnector(Counterpart peer, PeerRoute route, PeerGrpcTransport transport) {
         this.peer = peer;
@@ -151,7 +159,16 @@ final class PeerConnector {
         });
     }
 
+    /** Whether the present address is a seed, at which any node may answer, or none. */
+    private boolean isGuess() {
+        return !route.addresses().contains(address) && !address.equals(reported) && !address.equals(found);
+    }
+
     private void dial(InetSocketAddress socket) {
+        if (isGuess() && transport.isOwn(socket)) {
+            next();
+            return;
+        }
         Optional<String> objection = peer.objectionTo(socket);
         if (objection.isPresent()) {
             failed(ConnectionEnd.mismatch(address + objection.get()));
@@ -275,7 +292,7 @@ final class PeerConnector {
             if (!stopped && ended.missedItsLoop()) {
                 open(ended.address, ended.socketAddress, ended.encrypted);
             } else if (!stopped && ended.leavesPlaintext()) {
-                reasons.add(ConnectionEnd.closed(end.text()));
+                note(ConnectionEnd.closed(end.text()));
                 open(ended.address, ended.socketAddress, false);
             } else {
                 failed(end);
@@ -284,8 +301,14 @@ final class PeerConnector {
         }
         because = end.toString();
 
+        boolean intended = stopped || end.isShutdown() || peer.isShuttingDown() || peer.hasParted();
+        patienceNanos = intended ? RESTART_PATIENCE_NANOS : PATIENCE_NANOS;
+        if (!intended) {
+            countLoss();
+        }
         if (!stopped && reportsChanges()) {
-            LOG.warn("{} lost, connection {}: {}", peer, ended.number(), end);
+            LOG.atLevel(intended ? Level.INFO : Level.WARN)
+                    .log("{} lost, connection {}: {}", peer, ended.number(), end);
         }
         downSinceNanos = context.clock().nanos();
         peer.lost(ended.number());
@@ -293,8 +316,28 @@ final class PeerConnector {
         pause();
     }
 
+    /** If the first loop loses the peer too, it judges the cause, and stops the connectors of the other loops. */
+    private void countLoss() {
+        if (reportsChanges()) {
+            peer.broke();
+        } else {
+            context.loop().after(Duration.ofNanos(PATIENCE_NANOS), () -> {
+                if (!stopped) {
+                    peer.broke();
+                }
+            });
+        }
+    }
+
+    /** What a seed answers says nothing about this peer. */
+    private void note(ConnectionEnd end) {
+        if (!isGuess() || reasons.isEmpty()) {
+            reasons.add(end);
+        }
+    }
+
     private void failed(ConnectionEnd end) {
-        reasons.add(end);
+        note(end);
         if (!stopped) {
             next();
         }
@@ -306,9 +349,8 @@ final class PeerConnector {
         refused = reasons.stream().anyMatch(end -> end.reason() != ConnectionEnd.Reason.CLOSED);
         peer.unreachable();
         peer.changed();
-        // Nodes that start together do not reach each other at first, which needs no log line.
-        boolean worthTelling = refused && reportsChanges() || context.clock().nanos() - downSinceNanos > PATIENCE_NANOS;
-        if (!stopped && worthTelling && outage.isWorthALine(because)) {
+        boolean worthTelling = refused && reportsChanges() || context.clock().nanos() - downSinceNanos > patienceNanos;
+        if (!stopped && !peer.hasParted() && worthTelling && outage.isWorthALine(because)) {
             LOG.warn(
                     "{} is unreachable{}{}: {}. This node keeps trying, and logs this at growing intervals",
                     peer,

@@ -11,6 +11,11 @@ public interface PeerEvents {
 
     void onConnectionLost(NodeId peer, long connection);
 
+    /** Whether gossip says that the peer stops in good order. Only the first loop knows. */
+    default boolean isShuttingDown(NodeId peer) {
+        return false;
+    }
+
     /** The peer's greeting has this version of the ring. */
     void onRingVersion(NodeId peer, long packedVersion);
 

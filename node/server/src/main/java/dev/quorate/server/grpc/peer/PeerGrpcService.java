@@ -9,6 +9,7 @@ import dev.quorate.core.runtime.Metrics;
 import dev.quorate.proto.peer.v1.ExchangeRequest;
 import dev.quorate.proto.peer.v1.ExchangeResponse;
 import dev.quorate.proto.peer.v1.ReplicaServiceGrpc;
+import dev.quorate.server.grpc.ConnectionEnd;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.system.LogRateLimits;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -151,6 +152,6 @@ public final class PeerGrpcService extends ReplicaServiceGrpc.ReplicaServiceImpl
 
     /** Ends all streams. Call on the loop. */
     public void endStreams() {
-        new ArrayList<>(open).forEach(stream -> stream.end("The node is shutting down."));
+        new ArrayList<>(open).forEach(stream -> stream.end(ConnectionEnd.SHUTTING_DOWN));
     }
 }

@@ -8,6 +8,7 @@ import dev.quorate.core.runtime.Metrics;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.system.HostLookup;
 import dev.quorate.server.system.LogRateLimits;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps a stream from one event loop to each other member, with a new {@link PeerConnection} whenever the last one has ended. */
@@ -38,6 +40,7 @@ public final class PeerGrpcTransport implements PeerTransport {
     private final SortedMap<NodeId, PeerConnector> connectors = new TreeMap<>();
     private @Nullable PeerEvents events;
     private List<String> seeds = List.of();
+    private Predicate<InetSocketAddress> own = socket -> false;
     private @Nullable PeerGrpcService service;
     /** Null unless the transport runs. */
     private @Nullable BiFunction<NodeId, PeerRoute, PeerConnector> newConnector;
@@ -52,7 +55,7 @@ public final class PeerGrpcTransport implements PeerTransport {
         this.requestsSent = metrics.counter("peer_requests_sent_total", "Requests sent");
         this.answersCarried = metrics.counter("peer_answers_carried_total", "Answers sent in messages of requests");
         this.connectionsEstablished = metrics.counter("peer_links_established_total", "Connections established");
-        this.connectionsLost = metrics.counter("peer_links_lost_total", "Connections lost");
+        this.connectionsLost = metrics.counter("peer_links_lost_total", "Connections lost without an orderly stop");
         this.queueFull =
                 metrics.counter("peer_requests_refused_total", "Requests not sent: queue full (limits.peerQueue)");
         this.tooLarge = metrics.counter("peer_requests_too_large_total", "Requests not sent: too large");
@@ -135,6 +138,15 @@ public final class PeerGrpcTransport implements PeerTransport {
     PeerConnection connectionTo(NodeId peer) {
         PeerConnector connector = connectors.get(peer);
         return connector == null ? null : connector.connection();
+    }
+
+    /** All nodes have the same seeds, so one of them may be this node. Call before {@link #start}. */
+    public void skipSeedsAt(Predicate<InetSocketAddress> ownPeerPort) {
+        own = ownPeerPort;
+    }
+
+    boolean isOwn(InetSocketAddress socket) {
+        return own.test(socket);
     }
 
     /** Empty while any peer is reachable. */

@@ -8,6 +8,7 @@ import dev.quorate.core.node.Loops;
 import dev.quorate.core.peer.ClusterGreeting;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.version.MalformedException;
@@ -176,7 +177,12 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
         Optional<ConnectionEnd> objection =
                 service.identity.objectionTo(greeting).or(() -> objectionToTwin(greeting));
         if (objection.isPresent()) {
-            if (service.refusalLines.permits(objection.get())) {
+            // A member that looks for another one tries every seed, and logs a wrong address itself.
+            boolean seeksAnother = greeting.getClusterId().equals(service.identity.clusterId())
+                    && greeting.getExpectedNode() != service.identity.self().number();
+            if (!seeksAnother
+                    && objection.get().status() != NodeStatus.LEFT
+                    && service.refusalLines.permits(objection.get())) {
                 LOG.warn("refused a peer's stream: {}", objection.get());
             }
             refuse(StatusMapping.of(objection.get()));
