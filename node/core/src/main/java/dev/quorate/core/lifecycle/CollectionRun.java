@@ -143,7 +143,7 @@ final class CollectionRun {
             return;
         }
         ask(
-                clusters.size(),
+                vouched.stream().mapToInt(each -> clustersOf(each.batch)).max().orElseThrow(),
                 cluster -> new PeerRequest.RaiseFloor(ringsToPass[cluster]),
                 PeerReply.FloorWatched.class,
                 answers -> {
