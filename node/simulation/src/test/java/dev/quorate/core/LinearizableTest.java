@@ -26,6 +26,7 @@ import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.version.Ballots;
+import dev.quorate.core.version.Sibling;
 import dev.quorate.simulation.check.RegisterCall;
 import dev.quorate.simulation.check.RegisterCall.Ending;
 import java.time.Duration;
@@ -239,6 +240,19 @@ class LinearizableTest {
     }
 
     @Test
+    void anUpdateKeepsATouchThatCameAfterItsRead() {
+        answer(write(D, request("old", Bytes.EMPTY, Duration.ofSeconds(2), false)));
+        ClientAnswer read = answer(get(B, null));
+        answer(get(C, Duration.ofSeconds(10)));
+
+        long expiry = Sibling.EPOCH_SECONDS + read.siblings().get(0).expirySeconds();
+        answer(write(D, request("new", read.contextToken(), null, false, OptionalLong.of(expiry))));
+        world.pass(Duration.ofSeconds(6));
+
+        assertThat(values(get(B, null))).containsExactly("new");
+    }
+
+    @Test
     void anIncrementReadsACompressedNumberAndRefusesTextAndOverflow() {
         answer(write(D, put("11111111")));
         assertThat(values(get(E, null))).containsExactly("11111111");
@@ -359,6 +373,11 @@ class LinearizableTest {
     }
 
     private static ClientWrite request(String value, Bytes context, Duration life, boolean carried) {
+        return request(value, context, life, carried, OptionalLong.empty());
+    }
+
+    private static ClientWrite request(
+            String value, Bytes context, Duration life, boolean carried, OptionalLong keptExpiry) {
         return new ClientWrite(
                 "",
                 Bytes.utf8(KEY),
@@ -374,7 +393,7 @@ class LinearizableTest {
                 null,
                 false,
                 life,
-                OptionalLong.empty(),
+                keptExpiry,
                 carried,
                 null);
     }

@@ -85,7 +85,12 @@ final class Transitions {
         if (command.mutation() instanceof Mutation.Increment increment) {
             return increment(write, state, increment.amount(), version);
         }
-        return written(write, state, command.value(), expiryOf(command), version);
+        int expiry = expiryOf(command);
+        if (namesPresentValue && command.expirySeconds() != 0 && state.expirySeconds() != Sibling.NO_EXPIRY) {
+            // A touch keeps the version, so it may have come after the read whose expiry this write keeps.
+            expiry = Math.max(expiry, state.expirySeconds());
+        }
+        return written(write, state, command.value(), expiry, version);
     }
 
     /** 0 if the key must be absent. */
