@@ -46,7 +46,7 @@ func main() {
 		}
 		var found verdict
 		if next.Check {
-			found = check(load.stop())
+			found = check(load.stop(cluster))
 		} else if err := cluster.use(next.Endpoints); err != nil {
 			log.Fatal(err)
 		}

@@ -94,14 +94,16 @@ type verdict struct {
 	Undecided    int    `json:"undecided"`
 	Reused       int    `json:"reused"`
 	Example      string `json:"example"`
+	// Done counts the operations that succeeded, since a cluster that refuses all writes would be linearizable too.
+	Done map[kind]int `json:"done"`
+	// Unversioned counts the values that were read or written without a version.
+	Unversioned int `json:"unversioned"`
 }
 
 func check(keys []*history) verdict {
-	var found verdict
+	found := verdict{Done: map[kind]int{}}
 	for _, key := range keys {
-		if key.reused {
-			found.Reused++
-		}
+		found.count(key)
 		switch porcupine.CheckOperationsTimeout(model, key.operations, time.Minute) {
 		case porcupine.Ok:
 			found.Linearizable++
@@ -113,6 +115,22 @@ func check(keys []*history) verdict {
 		}
 	}
 	return found
+}
+
+func (v *verdict) count(key *history) {
+	if key.reused {
+		v.Reused++
+	}
+	for _, one := range key.operations {
+		in, out := one.Input.(request), one.Output.(response)
+		if out.outcome != done {
+			continue
+		}
+		v.Done[in.kind]++
+		if out.version == 0 && (in.value != 0 || out.value != 0) {
+			v.Unversioned++
+		}
+	}
 }
 
 func describe(key *history) string {

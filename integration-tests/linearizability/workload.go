@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"log"
 	"math"
 	"math/rand/v2"
 	"sync"
@@ -62,9 +63,19 @@ func (w *workload) start(nodes *cluster) {
 	}
 }
 
-func (w *workload) stop() []*history {
+// stop ends with a read of every key. A key that cannot be read ends the program.
+func (w *workload) stop(nodes *cluster) []*history {
 	w.stopping.Store(true)
 	w.groups.Wait()
+	reader := &client{cluster: nodes, bucket: w.bucket, random: rand.New(rand.NewPCG(w.seed, math.MaxUint64))}
+	for _, key := range w.all {
+		reader.key = key.name
+		for began := time.Now(); w.record(reader, key, request{kind: get}) != done; {
+			if time.Since(began) > time.Minute {
+				log.Fatalf("%s cannot be read in the healed cluster", key.name)
+			}
+		}
+	}
 	return w.all
 }
 

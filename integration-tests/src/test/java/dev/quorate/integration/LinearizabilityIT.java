@@ -30,7 +30,10 @@ final class LinearizabilityIT {
     private static final int OPERATIONS = Integer.getInteger("linearizability.operations", 0);
     private static final int FOUNDERS = 4;
     private static final int OPERATIONS_PER_FAULT = 1500;
-    private static final int RATE = 2000;
+    private static final int RATE = 1200;
+    /** After this time a key is used again. Its tombstone is due for collection after ten minutes. */
+    private static final Duration REST = Duration.ofMinutes(13);
+
     private static final Duration PATIENCE = Duration.ofMinutes(4);
 
     @TempDir
@@ -51,11 +54,6 @@ final class LinearizabilityIT {
             cluster.node(3).launchedBy("env", "QUORATE_LOOPS=4");
             cluster.start();
 
-            JsonObject ofSiblings = verdictOn("siblings", this::partition);
-            assertThat(ofSiblings.get("violated").getAsInt())
-                    .as("violated keys with siblings")
-                    .isPositive();
-
             JsonObject verdict = verdictOn("linearizable", OPERATIONS == 0 ? this::eachFault : this::longRun);
             assertThat(verdict.get("violated").getAsInt())
                     .as("violated keys, such as%n%s", verdict.get("example").getAsString())
@@ -63,7 +61,20 @@ final class LinearizabilityIT {
             assertThat(verdict.get("undecided").getAsInt())
                     .as("keys whose check took too long")
                     .isZero();
-            assertThat(verdict.get("linearizable").getAsInt()).isPositive();
+            assertThat(verdict.get("unversioned").getAsInt())
+                    .as("values without a version")
+                    .isZero();
+            assertThat(verdict.getAsJsonObject("done").keySet()).containsOnly("get", "put", "delete", "increment");
+            if (OPERATIONS > 0) {
+                assertThat(verdict.get("reused").getAsInt())
+                        .as("keys that were used again")
+                        .isPositive();
+            }
+
+            JsonObject ofSiblings = verdictOn("siblings", this::partition);
+            assertThat(ofSiblings.get("violated").getAsInt())
+                    .as("violated keys with siblings")
+                    .isPositive();
         }
     }
 
@@ -81,13 +92,14 @@ final class LinearizabilityIT {
 
     private JsonObject verdictOn(String type, Faults faults) throws Exception {
         cluster.administer("bucket", "create", type, "--type", type);
-        String command = "checker/bin/linearizability -bucket %s -ca '%s' -token %s -seed %s -rate %s"
+        String command = "checker/bin/linearizability -bucket %s -ca '%s' -token %s -seed %s -rate %s -rest %ss"
                 .formatted(
                         type,
                         cluster.operator().publicAuthority(),
                         cluster.operator().token(),
                         Long.toUnsignedString(Trial.SEED),
-                        RATE);
+                        RATE,
+                        REST.toSeconds());
         try (DriverProcess started = new DriverProcess(command, folder)) {
             clients = started;
             goOn("the start");
@@ -103,7 +115,8 @@ final class LinearizabilityIT {
     }
 
     private void longRun() throws Exception {
-        while (answered() < OPERATIONS || collected() == 0) {
+        long endNanos = System.nanoTime() + REST.plusMinutes(2).toNanos();
+        while (answered() < OPERATIONS || collected() == 0 || System.nanoTime() - endNanos < 0) {
             eachFault();
             // Collection needs all members, and a ring that stays as it is.
             goOn("a quiet time", OPERATIONS / 10);
