@@ -23,7 +23,9 @@ class DocsTest {
     void everyLinkLeadsSomewhere() throws IOException {
         List<String> broken = new ArrayList<>();
         for (Path page : pages()) {
-            for (String link : found("\\]\\(([^)\\s]+)\\)", page)) {
+            // A generic call in Go looks like a link.
+            String prose = Files.readString(page).replaceAll("(?s)```.*?```", "");
+            for (String link : found("\\]\\(([^)\\s]+)\\)", prose)) {
                 if (!link.matches("[a-z]+:.*")) {
                     String[] parts = link.split("#", 2);
                     Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);

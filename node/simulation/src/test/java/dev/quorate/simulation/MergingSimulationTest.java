@@ -26,8 +26,8 @@ class MergingSimulationTest {
         if (Seeds.runsAllSeeds()) {
             assertThat(List.of(
                             "counters_folded_total",
-                            "counter_retries_unknown_total",
-                            "sim_counter_retries_total",
+                            "counters_retries_unknown_total",
+                            "sim_counters_retries_total",
                             "sim_counter_scans_total",
                             "sim_latest_retries_total",
                             "sim_latest_scans_total",

@@ -68,12 +68,12 @@ final class MergingWrites {
         this.mint = mint;
         this.reads = reads;
         Metrics metrics = local.node().metrics();
-        this.sharesOpened = metrics.counter("counter_shares_opened_total", "Shares opened in counters");
+        this.sharesOpened = metrics.counter("counters_shares_opened_total", "Shares opened in counters");
         this.countersFull =
-                metrics.counter("counter_writes_refused_total", "Writes refused: too many shares in a counter");
+                metrics.counter("counters_writes_refused_total", "Writes refused: too many shares in a counter");
         this.setsFull = metrics.counter("set_adds_refused_total", "Adds refused: the set is full");
         this.unknownRetries =
-                metrics.counter("counter_retries_unknown_total", "Retries in counters whose first attempt is unknown");
+                metrics.counter("counters_retries_unknown_total", "Retries in counters whose first attempt is unknown");
         this.unconfirmed = metrics.counter(
                 "removals_unconfirmed_total", "Removals in sets and counters that read fewer than R owners");
     }
