@@ -356,7 +356,10 @@ final class Witness {
         if (request instanceof PeerRequest.Keyed keyed && !sees(keyed.key())) {
             return;
         }
-        if (reply instanceof PeerReply.Replicated && request instanceof PeerRequest.Replicate replicate) {
+        // The receiver of a link answers for W owners, and need not be one of them. LinkWitness checks that promise.
+        if (reply instanceof PeerReply.Replicated
+                && request instanceof PeerRequest.Replicate replicate
+                && replicate.cause() != PeerRequest.Cause.LINK) {
             acknowledged(process, replicate);
         }
         if (reply instanceof PeerReply.ReadReply read

@@ -29,7 +29,12 @@ public final class Fleet {
         this.lines = new SimLines(world, links, clusters);
         for (ClusterSpec spec : specs) {
             clusters.add(new SimCluster(
-                    world, new NodeSettings(world, spec, buckets.apply(spec)), subject, lines, metrics, situations));
+                    world,
+                    new NodeSettings(world, spec, specs.get(0).setup(), buckets.apply(spec)),
+                    subject,
+                    lines,
+                    metrics,
+                    situations));
         }
     }
 

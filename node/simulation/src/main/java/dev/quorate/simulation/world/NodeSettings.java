@@ -46,8 +46,11 @@ public final class NodeSettings {
     private final Duration ringPatience;
     private final LifecycleConfig lifecycle;
 
-    /** @param moreBuckets follow the default bucket, with ids from 2 */
-    NodeSettings(SimWorld world, ClusterSpec spec, List<Bucket> moreBuckets) {
+    /**
+     * @param ofFirstCluster decides the times of collection, which are no settings and so are equal in linked clusters
+     * @param moreBuckets follow the default bucket, with ids from 2
+     */
+    NodeSettings(SimWorld world, ClusterSpec spec, Setup ofFirstCluster, List<Bucket> moreBuckets) {
         this.spec = spec;
         this.setup = spec.setup();
         this.deployment = spec.deployment();
@@ -90,7 +93,9 @@ public final class NodeSettings {
                 || spec.changes().stream().anyMatch(change -> change.kind() != RingChange.Command.UPGRADE));
         this.transfer = handOvers();
         this.ringPatience = Duration.ofMillis(setup.random("ring patience", 0).between(0, 3_000));
-        this.lifecycle = deployment.collects() ? quickCollection() : LifecycleConfig.DEFAULTS;
+        this.lifecycle = deployment.collects()
+                ? quickCollection(ofFirstCluster.random("collection", 0))
+                : LifecycleConfig.DEFAULTS;
     }
 
     /** @param admitted the ring with which the node took the place of a lost disk; null for a founder */
@@ -205,8 +210,7 @@ public final class NodeSettings {
     }
 
     /** Collection takes seconds instead of minutes, and folds counters with few shares. */
-    private LifecycleConfig quickCollection() {
-        SimRandom random = setup.random("collection", 0);
+    private LifecycleConfig quickCollection(SimRandom random) {
         return new LifecycleConfig(
                 Duration.ofSeconds(2),
                 Duration.ofSeconds(3),
