@@ -82,6 +82,26 @@ class AntiEntropyTest {
     }
 
     @Test
+    void anOlderCopyThatRestartsStillWaitsForTheRingsOfItsPeers() {
+        cluster.node(1).startAs(5);
+        cluster.pass(Duration.ofSeconds(5));
+        cluster.node(2).disconnect();
+        cluster.node(1).startAs(2);
+        cluster.pass(Duration.ofSeconds(3));
+
+        cluster.node(1).startAs(7);
+
+        var recovering = cluster.node(1).core().shard().replica().recovering();
+        assertThat(recovering.contains(0)).isTrue();
+        assertThat(recovering.countsFrom(0, new NodeId(2)))
+                .as("a peer whose ring is not known yet")
+                .isFalse();
+        cluster.node(2).reconnect();
+        cluster.pass(Duration.ofSeconds(20));
+        assertThat(recovering.count()).isZero();
+    }
+
+    @Test
     void hintsAreDeliveredBeforeReplicasAreCompared() {
         missedByAnUnreachableReplica(3, "a", "b", "c");
         cluster.hold(message -> {

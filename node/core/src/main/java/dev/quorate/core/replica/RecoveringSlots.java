@@ -42,7 +42,7 @@ public final class RecoveringSlots {
     private static final Bytes KEY = Bytes.utf8("recovering-slots");
     /**
      * The number of slots to which the bits under {@link #KEY} refer, as a power of two: the slots may be split between
-     * two starts.
+     * two starts. A second byte, which earlier releases ignore, says that the disk is an older copy.
      */
     private static final Bytes CUT = Bytes.utf8("recovering-slots-cut");
 
@@ -187,6 +187,7 @@ public final class RecoveringSlots {
             if (bytes != null) {
                 return node.storage().get(Table.META, CUT).thenApply(cut -> {
                     resume(decode(bytes, cut, node.table().log2Slots()));
+                    oldCopy = cut != null && marksOldCopy(cut) && !recovering.isEmpty();
                     return DiskState.KNOWN;
                 });
             }
@@ -225,11 +226,15 @@ public final class RecoveringSlots {
         BitSet notWhole = (BitSet) recovering.clone();
         lacking.keySet().forEach(notWhole::set);
         return WriteBatch.put(Table.META, KEY, Bytes.owning(notWhole.toByteArray()))
-                .andPut(Table.META, CUT, cut(node.table().log2Slots()));
+                .andPut(Table.META, CUT, cut(node.table().log2Slots(), oldCopy));
     }
 
-    private static Bytes cut(int log2Slots) {
-        return Bytes.owning(new byte[] {(byte) log2Slots});
+    private static Bytes cut(int log2Slots, boolean oldCopy) {
+        return Bytes.owning(oldCopy ? new byte[] {(byte) log2Slots, 1} : new byte[] {(byte) log2Slots});
+    }
+
+    private static boolean marksOldCopy(Bytes cut) {
+        return cut.length() > 1;
     }
 
     private static SlotSet decode(Bytes slots, @Nullable Bytes cut, int log2SlotsNow) {
@@ -251,7 +256,7 @@ public final class RecoveringSlots {
         for (ShardRange range : entries.ranges()) {
             BitSet own = SlotSet.within(range, log2Slots, former).slots();
             entries.put(range, KEY, Bytes.owning(own.toByteArray()));
-            entries.put(range, CUT, cut(log2Slots));
+            entries.put(range, CUT, cut(log2Slots, cuts.stream().anyMatch(RecoveringSlots::marksOldCopy)));
         }
     }
 
