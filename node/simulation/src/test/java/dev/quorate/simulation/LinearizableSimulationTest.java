@@ -46,13 +46,6 @@ class LinearizableSimulationTest {
         }
     }
 
-    /** In this plan, a linked cluster raises its floor more slowly than a run waits. */
-    @Test
-    void theCollectionOfLinearizableKeysWaitsForNoOtherClustersFloor() {
-        assertThat(Simulation.run(RegisterPlans.plan(1309), new Subject()).violations())
-                .isEmpty();
-    }
-
     @Test
     void aSeedRunsTheSameWayTwice() {
         RunReport first = Simulation.run(RegisterPlans.plan(4), new Subject());

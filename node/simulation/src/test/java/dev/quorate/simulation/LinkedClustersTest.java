@@ -336,6 +336,20 @@ class LinkedClustersTest {
     }
 
     @Test
+    void linearizableKeysAreCollectedWithoutTheOtherClustersFloor() {
+        linked(LinkConfig.DEFAULTS);
+        create(east, bucket("names").withType(BucketType.LINEARIZABLE, 0));
+        write(0, "names", "k", null);
+        pass(500);
+        long floor = west.ring().latest().floor();
+
+        pass(600);
+
+        assertThat(metrics.total("tombstones_collected_total")).isEqualTo(3);
+        assertThat(west.ring().latest().floor()).isEqualTo(floor);
+    }
+
+    @Test
     void aLinearizableBucketIsNoProblemUnlessItsNamesakeHasAnotherType() {
         linked(LinkConfig.DEFAULTS);
         create(east, bucket("names").withType(BucketType.LINEARIZABLE, 0));
@@ -556,11 +570,16 @@ class LinkedClustersTest {
     }
 
     private void put(int node, String bucket, String key) {
+        write(node, bucket, key, Bytes.utf8("value"));
+    }
+
+    /** @param value null deletes */
+    private void write(int node, String bucket, String key, Bytes value) {
         SimProcess process = east.serving().get(node);
         ClientWrite put = new ClientWrite(
                 bucket,
                 Bytes.utf8(key),
-                Bytes.utf8("value"),
+                value,
                 Bytes.EMPTY,
                 Consistency.DEFAULT,
                 OptionalInt.empty(),

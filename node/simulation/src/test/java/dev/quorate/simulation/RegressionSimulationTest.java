@@ -266,6 +266,12 @@ class RegressionSimulationTest {
         return PlanGenerator.withLoops(plan, mostLoops);
     }
 
+    /** The receiver's own disk refuses writes, and two other owners store the record. */
+    @Test
+    void theReceiverOfALinkNeedNotCountTowardsW() {
+        assertHolds(new SimCommand.OfTypes().plan(2_001_555));
+    }
+
     private static void assertHolds(Plan plan) {
         assertThat(Simulation.run(plan, new Subject()).violations()).isEmpty();
     }
