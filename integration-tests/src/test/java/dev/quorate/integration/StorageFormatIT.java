@@ -142,6 +142,21 @@ final class StorageFormatIT {
         assertThat(run(KVCTL, "get", "kept")).isEqualTo("forever\n");
     }
 
+    /** Commit c2bc0242 wrote one node. Its counter was deleted once, and its set has lost an item. */
+    @Test
+    void keepsTheBucketTypesAndDictionariesOfFormat6() throws Exception {
+        run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-6.tar.gz");
+        run(KVCTL, "dev", "up");
+
+        assertThat(run(KVCTL, "get", "k", "--bucket", "latest")).isEqualTo("new\n");
+        assertThat(run(KVCTL, "get", "k", "--bucket", "linearizable", "-o", "json"))
+                .contains("\"value\":\"holder\"", "\"version\":\"1025\"");
+        assertThat(run(KVCTL, "incr", "k", "--bucket", "counter")).isEqualTo("42\n");
+        assertThat(run(KVCTL, "set", "members", "k", "--bucket", "set")).isEqualTo("book\nlamp\n");
+        assertThat(run(KVCTL, "get", "k", "--bucket", "packed")).contains("\"customer\":\"c7919\"");
+        assertThat(run(KVCTL, "bucket", "ls")).containsPattern("packed .* yes +siblings, local");
+    }
+
     private String run(String... command) throws IOException, InterruptedException {
         Map<String, String> environment =
                 Map.of("KVCTL_DEV_DIR", folder.toString(), "KVCTL_BUILD", "never", "KVNODE_BUILD", "never");
