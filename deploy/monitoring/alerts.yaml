@@ -66,7 +66,10 @@ groups:
           summary: "{{ $labels.instance }} has kept hints for more than an hour. Start or replace their owner."
           next: kvctl hints ls
       - alert: QuorateRecoveryLong
-        expr: quorate_recovering_slots > 0 unless rate(quorate_anti_entropy_keys_pulled_total[10m]) > 1
+        # Fetched keys are no progress if no slot was finished in 12 hours.
+        expr: >-
+          (quorate_recovering_slots > 0 unless rate(quorate_anti_entropy_keys_pulled_total[10m]) > 1)
+          or (quorate_recovering_slots offset 12h > 0 and changes(quorate_recovering_slots[12h]) == 0)
         for: 1h
         labels: {severity: warning}
         annotations:
