@@ -272,6 +272,12 @@ class RegressionSimulationTest {
         assertHolds(new SimCommand.OfTypes().plan(2_001_555));
     }
 
+    /** The successor has the same siblings as a fallback, and its context lacks only dots of other keys. */
+    @Test
+    void aMoveNeedNotSendARecordThatDiffersOnlyInItsIntervals() {
+        assertHolds(new SimCommand.OfTypes().plan(4_002_341));
+    }
+
     private static void assertHolds(Plan plan) {
         assertThat(Simulation.run(plan, new Subject()).violations()).isEmpty();
     }

@@ -150,6 +150,13 @@ final class DotWitness {
         dotsOfKey.computeIfAbsent(key, absent -> new ArrayList<>()).add(sibling.dot());
     }
 
+    /** Intervals also span the dots of other keys. Replicas with equal siblings may differ in those, and have nothing to exchange. */
+    boolean coversWritesOf(Key key, CausalContext knows, CausalContext promised) {
+        return dotsOfKey.getOrDefault(key.bytes().utf8(), List.of()).stream()
+                .filter(promised::covers)
+                .allMatch(knows::covers);
+    }
+
     private boolean mayBeRewritten(Write put, Dot second) {
         Dot first = dotOfWrite.get(put);
         return first != null && first.actor().node() == second.actor().node() && put.rewritable;

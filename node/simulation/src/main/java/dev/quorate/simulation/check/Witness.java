@@ -405,6 +405,7 @@ final class Witness {
         }
         StoredRecord theirs = machines[line.get(line.size() - 1).number()].held.get(storageKey(key));
         return accountsFor(storageKey(key), theirs, context)
+                || theirs != null && dots.coversWritesOf(key, theirs.object().context(), context)
                 || line.stream().anyMatch(owner -> wasDestroyed(key.bytes().utf8(), owner) || ring.wasRemoved(owner));
     }
 
