@@ -8,10 +8,6 @@ import dev.quorate.simulation.plan.GrowthPlans;
 import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.PlanGenerator;
 import dev.quorate.simulation.plan.TypePlans;
-import dev.quorate.simulation.workload.GrowthWorkload;
-import dev.quorate.simulation.workload.Moment;
-import dev.quorate.simulation.workload.RegisterWorkload;
-import dev.quorate.simulation.world.Fault;
 import dev.quorate.simulation.world.SimRandom;
 import dev.quorate.simulation.world.Subject;
 import java.util.List;
@@ -59,7 +55,6 @@ class GrowthSimulationTest {
                     .isEmpty();
         }
     }
-
 
     @ParameterizedTest
     @EnumSource
