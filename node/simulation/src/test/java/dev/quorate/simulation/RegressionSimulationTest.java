@@ -278,6 +278,12 @@ class RegressionSimulationTest {
         assertHolds(new SimCommand.OfTypes().plan(4_002_341));
     }
 
+    /** A blocking repair holds the read up until the value's longest life is over. */
+    @Test
+    void aLateTouchStoresNothingThatNodesMayForget() {
+        assertHolds(new SimCommand.OfGrowth().plan(4_002_880));
+    }
+
     private static void assertHolds(Plan plan) {
         assertThat(Simulation.run(plan, new Subject()).violations()).isEmpty();
     }

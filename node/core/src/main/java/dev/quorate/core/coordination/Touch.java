@@ -90,6 +90,13 @@ final class Touch implements WriteFanOut.QuorumListener {
             return;
         }
         Key key = command.key();
+        if (local.lifetimes().isWithheld(key, touched)) {
+            // The read took so long that the other owners may have forgotten these values (rules.md E7).
+            GetAnswer read = Objects.requireNonNull(answer);
+            finish(Result.of(
+                    new GetAnswer(local.lifetimes().withExpiredHidden(touched), read.report(), read.partial())));
+            return;
+        }
         StoredRecord held = lookup instanceof Lookup.Found found ? found.record() : null;
         StoredRecord merged = local.rules().versions().merge(held, key, touched);
         List<NodeId> owners = local.ownership().writeOwners(key, hash);
