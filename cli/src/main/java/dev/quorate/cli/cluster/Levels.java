@@ -31,6 +31,9 @@ public final class Levels {
     /** Dictionaries in the ring, local buckets, and users that follow a linked cluster. */
     private static final int CATALOGS = 6;
 
+    /** Sorted runs, and the change feed. */
+    static final int RUNS_AND_CHANGES = 7;
+
     private Levels() {}
 
     static int of(GetClusterResponse cluster) {
@@ -87,6 +90,11 @@ public final class Levels {
     /** As {@link #requireLifecycle}. */
     public static void requireTypes(Topology topology, String feature) {
         require(TYPES, topology, feature);
+    }
+
+    /** As {@link #requireLifecycle}. */
+    public static void requireRunsAndChanges(Topology topology, String feature) {
+        require(RUNS_AND_CHANGES, topology, feature);
     }
 
     private static void require(int level, Topology topology, String feature) {

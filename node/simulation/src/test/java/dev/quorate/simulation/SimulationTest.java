@@ -67,7 +67,7 @@ class SimulationTest {
                         .mapToObj(seed -> PlanGenerator.plan(seed).first().deployment())
                         .filter(deployment -> deployment.formerRelease() != 0)
                         .collect(Collectors.groupingBy(Deployment::level, Collectors.counting())))
-                .containsOnlyKeys(Feature.FIRST_LEVEL, Feature.LATEST_LEVEL - 1)
+                .containsOnlyKeys(Feature.FIRST_LEVEL, Feature.SCALING.level())
                 .allSatisfy((level, plans) -> assertThat(plans).isGreaterThan(30));
     }
 }

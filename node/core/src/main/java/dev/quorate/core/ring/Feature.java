@@ -40,13 +40,17 @@ public enum Feature {
     /** The replicas of the ring and of a bucket can be raised. */
     GROWTH(6),
     /** Buckets may have another type than siblings. */
-    BUCKET_TYPES(6);
+    BUCKET_TYPES(6),
+    /** Nodes keep their records in sorted runs instead of one B-tree. */
+    RUNS(7),
+    /** Buckets can have a change feed. */
+    CHANGES(7);
 
     /** Of every first ring, and of releases that know no levels. */
     public static final int FIRST_LEVEL = 1;
 
     /** The highest level that this release supports. */
-    public static final int LATEST_LEVEL = 6;
+    public static final int LATEST_LEVEL = 7;
 
     private final int level;
 

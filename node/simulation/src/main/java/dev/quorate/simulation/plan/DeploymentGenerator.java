@@ -50,7 +50,7 @@ public final class DeploymentGenerator {
     Plan generate() {
         // With its own random numbers, so that a seed has the same faults and operations at either level.
         boolean previous = SimRandom.fork(base.seed(), "former level", 0).chance(FROM_PREVIOUS_LEVEL);
-        return generate(previous ? Feature.LATEST_LEVEL - 1 : Feature.FIRST_LEVEL);
+        return generate(previous ? Feature.SCALING.level() : Feature.FIRST_LEVEL);
     }
 
     /** @param formerLevel the highest level of the former release, if the plan has an upgrade */
