@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** How hard a backup or restore may press the cluster: its options, the waits that keep the limit, and the waits for nodes that are busy or restart. */
-final class Pace {
+public final class Pace {
     private static final long FIRST_PAUSE_MILLIS = 250;
     private static final long LONGEST_PAUSE_MILLIS = 8_000;
 
@@ -40,6 +40,14 @@ final class Pace {
     /** A request, which is safe to repeat. */
     interface Request<T> {
         T send() throws InterruptedException;
+    }
+
+    /** For a command with options of its own, which needs only the retries. */
+    public static Pace retrying(int retries) {
+        CommandFailure.require(retries >= 0, "--retries must not be negative");
+        Pace pace = new Pace();
+        pace.retries = retries;
+        return pace;
     }
 
     /** Checks the options. */
@@ -88,7 +96,7 @@ final class Pace {
     }
 
     /** For the end of a line of progress. */
-    String remark() {
+    public String remark() {
         return repeated.get() == 0 ? "" : "; " + Backup.count(repeated.get(), "request") + " repeated";
     }
 }

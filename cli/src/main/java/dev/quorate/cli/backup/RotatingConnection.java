@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * The connection of one thread. Each one prefers another node, so that all coordinate a share; and after a failure the next node is preferred, because the
  * one that failed may hang.
  */
-final class RotatingConnection implements AutoCloseable {
+public final class RotatingConnection implements AutoCloseable {
     private static final AtomicInteger TURN = new AtomicInteger();
 
     private final List<Endpoint> endpoints;
@@ -25,11 +25,11 @@ final class RotatingConnection implements AutoCloseable {
     private ClusterConnection connection;
 
     /** Requests that are safe to repeat. */
-    interface Work<T> {
+    public interface Work<T> {
         T over(ClusterConnection connection) throws InterruptedException;
     }
 
-    RotatingConnection(List<Endpoint> endpoints, Duration timeout, Pace pace) {
+    public RotatingConnection(List<Endpoint> endpoints, Duration timeout, Pace pace) {
         this.endpoints = new ArrayList<>(endpoints);
         this.timeout = timeout;
         this.pace = pace;
@@ -37,7 +37,7 @@ final class RotatingConnection implements AutoCloseable {
         connection = new ClusterConnection(this.endpoints, timeout);
     }
 
-    <T> T patiently(Work<T> work) throws InterruptedException {
+    public <T> T patiently(Work<T> work) throws InterruptedException {
         return pace.patiently(() -> {
             try {
                 return work.over(connection);
@@ -50,7 +50,7 @@ final class RotatingConnection implements AutoCloseable {
         });
     }
 
-    ScanResponse scan(ScanRequest request) throws InterruptedException {
+    public ScanResponse scan(ScanRequest request) throws InterruptedException {
         return patiently(
                 cluster -> cluster.call(Effect.READS, stubs -> stubs.kv().scan(request)));
     }

@@ -156,7 +156,7 @@ public final class CopyTarget {
     }
 
     /** By their bytes; of equal values, the one that lives longest. */
-    private static Map<ByteString, Sibling> living(List<Sibling> siblings, Instant now) {
+    public static Map<ByteString, Sibling> living(List<Sibling> siblings, Instant now) {
         Map<ByteString, Sibling> living = new LinkedHashMap<>();
         for (Sibling sibling : siblings) {
             if (sibling.hasValue() && endSeconds(sibling) > now.getEpochSecond()) {

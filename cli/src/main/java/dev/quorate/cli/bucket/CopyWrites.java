@@ -28,12 +28,12 @@ public record CopyWrites(String bucket, TypeName type, Expiry expiry) {
         REMAINING_LIFE
     }
 
-    boolean holdsOneValue() {
+    public boolean holdsOneValue() {
         return type != TypeName.siblings && type != TypeName.set;
     }
 
     /** Two puts of a counter add up unless one has seen the other. So a read must find even the put that failed on all owners but one. */
-    ReadOptions readOptions() {
+    public ReadOptions readOptions() {
         return type == TypeName.counter
                 ? ReadOptions.newBuilder()
                         .setConsistency(Consistency.CONSISTENCY_ALL)
@@ -46,7 +46,7 @@ public record CopyWrites(String bucket, TypeName type, Expiry expiry) {
      * @param wanted by their bytes; at least one
      * @param held what a read with {@link #readOptions} has found in this bucket
      */
-    List<Write> of(ByteString key, Map<ByteString, Sibling> wanted, GetResponse held, Instant now) {
+    public List<Write> of(ByteString key, Map<ByteString, Sibling> wanted, GetResponse held, Instant now) {
         if (type == TypeName.set) {
             return setUpdates(key, wanted, held, now).stream()
                     .map(update -> Write.newBuilder().setUpdateSet(update).build())
