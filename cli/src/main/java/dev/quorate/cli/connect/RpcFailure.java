@@ -5,6 +5,7 @@ import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.sdk.transport.StatusCodes;
 import dev.quorate.sdk.transport.TlsFailure;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -235,7 +236,7 @@ final class RpcFailure extends Exception {
                             + "see the proxy's log, and check that it reaches the nodes with gRPC and TLS 1.3",
                     e);
         }
-        return switch (status.getCode()) {
+        return switch (StatusCodes.of(status)) {
             case UNAVAILABLE, INTERNAL -> unavailable(endpoint, e, connected, doubt);
             case DEADLINE_EXCEEDED ->
                 new RpcFailure(

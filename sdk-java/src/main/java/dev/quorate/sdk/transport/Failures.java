@@ -112,7 +112,7 @@ final class Failures {
                 || cause instanceof UnresolvedAddressException) { // gRPC had to connect anew, and could not
             return Failure.local(Failure.Kind.NOT_CONNECTED, node, address, 0, explain(status), status.getCause());
         }
-        return switch (status.getCode()) {
+        return switch (StatusCodes.of(status)) {
             case UNAVAILABLE, CANCELLED ->
                 Failure.local(
                         Failure.Kind.LOST,

@@ -3,6 +3,7 @@ package dev.quorate.server.grpc;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.server.tls.Handshakes;
 import io.grpc.Status;
+import java.nio.channels.ClosedChannelException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,12 @@ public record ConnectionEnd(
         return cause.contains("Connection reset")
                 ? closed(address + " reset the connection: the process there has probably ended")
                 : closed(address + ": " + cause);
+    }
+
+    /** Also if a write has noticed the lost connection before a read did, which gRPC reports as UNKNOWN. */
+    public static boolean isUnavailable(Throwable thrown) {
+        Status status = Status.fromThrowable(thrown);
+        return status.getCode() == Status.Code.UNAVAILABLE || status.getCause() instanceof ClosedChannelException;
     }
 
     /** What is wrong with TLS between two nodes of one cluster, in words that follow the other's address. */

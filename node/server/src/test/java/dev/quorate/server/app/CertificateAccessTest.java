@@ -15,6 +15,7 @@ import dev.quorate.proto.admin.v1.CreateUserRequest;
 import dev.quorate.proto.admin.v1.User;
 import dev.quorate.proto.admin.v1.UserServiceGrpc;
 import dev.quorate.server.config.Address;
+import dev.quorate.server.grpc.ConnectionEnd;
 import dev.quorate.server.tls.TestCertificates;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
@@ -101,7 +102,7 @@ class CertificateAccessTest {
     void anExpiredAuthorityAdmitsNobody() {
         for (Address port : List.of(node.clientAddress(), node.peerAddress(), node.adminAddress())) {
             assertThatThrownBy(() -> watch(port, expired.issueNode(List.of("a"), now)))
-                    .hasMessageContaining("UNAVAILABLE");
+                    .matches(ConnectionEnd::isUnavailable);
         }
         eventually(() -> assertThat(audit()).contains("OU=authority expired at"));
     }
@@ -112,7 +113,7 @@ class CertificateAccessTest {
                 authority.issueNode(List.of("a"), Instant.now().plusSeconds(10).minus(Authority.NODE_LIFE));
 
         for (Iterator<?> stream : List.of(watch(node.clientAddress(), brief), watch(node.peerAddress(), brief))) {
-            assertThatThrownBy(() -> stream.forEachRemaining(change -> {})).hasMessageContaining("UNAVAILABLE");
+            assertThatThrownBy(() -> stream.forEachRemaining(change -> {})).matches(ConnectionEnd::isUnavailable);
             assertThat(Instant.now()).isAfterOrEqualTo(brief.end());
         }
     }

@@ -21,6 +21,7 @@ import dev.quorate.proto.peer.v1.JoinRequest;
 import dev.quorate.proto.peer.v1.MembershipServiceGrpc;
 import dev.quorate.proto.peer.v1.ReplicaServiceGrpc;
 import dev.quorate.server.config.Address;
+import dev.quorate.server.grpc.ConnectionEnd;
 import dev.quorate.server.tls.Handshakes;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
@@ -118,7 +119,7 @@ class TlsNodeTest {
 
         eventually(() -> secure(admin));
 
-        assertThatThrownBy(() -> watch.forEachRemaining(change -> {})).hasMessageContaining("UNAVAILABLE");
+        assertThatThrownBy(() -> watch.forEachRemaining(change -> {})).matches(ConnectionEnd::isUnavailable);
         assertStored(encrypted, "b");
         for (Address port : ports(nodes.node(2))) {
             assertThat(mismatch(nodes.channel(port))).isEqualTo(Handshakes.Mismatch.REQUIRES_TLS);
@@ -155,11 +156,12 @@ class TlsNodeTest {
         Credential foreign = Authority.create(now).issueNode(List.of("a"), now);
 
         for (Address port : ports(nodes.node(1))) {
-            assertThatThrownBy(() -> health(tls.to(port, authority, expired))).hasMessageContaining("UNAVAILABLE");
+            assertThatThrownBy(() -> health(tls.to(port, authority, expired))).matches(ConnectionEnd::isUnavailable);
         }
         // A client leaves out a certificate whose authority the server has not asked for.
         assertThatThrownBy(() -> health(tls.to(nodes.node(1).peerAddress(), authority, foreign)))
-                .hasMessageMatching("(?s)(UNAVAILABLE|PERMISSION_DENIED).*");
+                .matches(refusal -> ConnectionEnd.isUnavailable(refusal)
+                        || refusal.getMessage().startsWith("PERMISSION_DENIED"));
     }
 
     @Test

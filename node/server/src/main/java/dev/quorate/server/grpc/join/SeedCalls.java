@@ -136,7 +136,7 @@ final class SeedCalls implements SeedTransport {
                     break;
                 }
             } catch (StatusRuntimeException failure) {
-                if (failure.getStatus().getCode() != Status.Code.UNAVAILABLE) {
+                if (!ConnectionEnd.isUnavailable(failure)) {
                     throw failure;
                 }
                 // The words of a node say more than a connection that failed.
