@@ -20,6 +20,7 @@ import dev.quorate.cli.key.PutCommand;
 import dev.quorate.cli.key.ScanCommand;
 import dev.quorate.cli.key.SetGroup;
 import dev.quorate.cli.link.LinkGroup;
+import dev.quorate.cli.node.NodeGroup;
 import dev.quorate.cli.repair.RepairGroup;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
@@ -100,6 +101,7 @@ public final class Kvctl {
             "lock",
             "scan",
             "top",
+            "node",
             "bucket",
             "backup",
             "cert",
@@ -187,6 +189,7 @@ public final class Kvctl {
             case "lock" -> LockCommand.class;
             case "scan" -> ScanCommand.class;
             case "top" -> TopCommand.class;
+            case "node" -> NodeGroup.class;
             case "bucket" -> BucketGroup.class;
             case "cert" -> CertGroup.class;
             case "user" -> UserGroup.class;

@@ -132,7 +132,8 @@ class AdminCommandsTest {
                                 .startsWith("n1    UNREACHABLE     h1:7400  h1    100%  25%    -       -")
                                 .contains("connection refused"),
                         second -> assertThat(second)
-                                .isEqualTo("n2    READY, JOINING  h2:7400  h2    100%  75%    1h1m    5 MiB  -     -"),
+                                .isEqualTo(
+                                        "n2    READY, JOINING  h2:7400  h2    100%  75%    1h1m    5.0 MiB  -     -     -"),
                         gap -> assertThat(gap).isEmpty(),
                         header -> assertThat(header).isEqualTo("SEEN BY  NODE  AS    HEARTBEAT  AGE    ACCUSED BY"),
                         view -> assertThat(view).isEqualTo("n2       n1    DOWN  7.120      12.3s  n2"));
@@ -148,7 +149,7 @@ class AdminCommandsTest {
                                 + "\",\"datacenter\":\"dc1\",\"rack\":\"r1\",\"host\":\"h2\",\"weight\":2.0,\"slots\":4,"
                                 + "\"ledSlots\":3,\"slotsArriving\":0,\"slotsLeaving\":0,\"ringVersion\":0,\"version\":\"0.1.0\",\"level\":1,\"pid\":42,\"uptimeSeconds\":3700,\"appendedLsn\":9,"
                                 + "\"syncedLsn\":8,\"checkpointLsn\":7,\"memoryTableBytes\":6,\"dataFileBytes\":5242880,"
-                                + "\"diskFreeBytes\":4,\"loopBusyPercent\":[],\"durability\":\"sync\",\"sees\":[{\"id\":\"n1\",\"seenAs\":\"DOWN\","
+                                + "\"diskFreeBytes\":4,\"loopBusyPercent\":[],\"durability\":\"sync\",\"liveDataBytes\":5242880,\"sees\":[{\"id\":\"n1\",\"seenAs\":\"DOWN\","
                                 + "\"startNo\":7,\"heartbeat\":120,\"heartbeatAgeSeconds\":12.3,\"accusers\":[\"n2\"],"
                                 + "\"load\":0}]},{\"id\":\"n3\",\"state\":\"GONE\",\"ringStatus\":\"LEFT\",");
         assertThat(kvctl("cluster", "status", "--all").out()).contains("n3    LEFT");

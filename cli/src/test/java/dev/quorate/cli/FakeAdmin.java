@@ -14,6 +14,8 @@ import dev.quorate.proto.admin.v1.ClearPlanResponse;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
 import dev.quorate.proto.admin.v1.CommitPlanRequest;
 import dev.quorate.proto.admin.v1.CommitPlanResponse;
+import dev.quorate.proto.admin.v1.CompactNodeRequest;
+import dev.quorate.proto.admin.v1.CompactNodeResponse;
 import dev.quorate.proto.admin.v1.GetClusterRequest;
 import dev.quorate.proto.admin.v1.GetClusterResponse;
 import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
@@ -73,8 +75,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** One node of a cluster of two on a real socket, client and administration services on one port; the other is dead. */
 final class FakeAdmin implements AutoCloseable {
@@ -82,6 +87,11 @@ final class FakeAdmin implements AutoCloseable {
     private final Server server;
 
     volatile boolean hasAddressOfFirst;
+
+    /** The next answers to GetNodeStatus. After them, the node answers as a release below level 7. */
+    final Queue<GetNodeStatusResponse> statuses = new ConcurrentLinkedQueue<>();
+
+    final AtomicInteger compactions = new AtomicInteger();
 
     FakeAdmin() {
         try {
@@ -463,9 +473,19 @@ final class FakeAdmin implements AutoCloseable {
         }
     }
 
-    private static final class FirstNode extends NodeServiceGrpc.NodeServiceImplBase {
+    private final class FirstNode extends NodeServiceGrpc.NodeServiceImplBase {
+        @Override
+        public void compactNode(CompactNodeRequest request, StreamObserver<CompactNodeResponse> answer) {
+            compactions.incrementAndGet();
+            reply(answer, CompactNodeResponse.getDefaultInstance());
+        }
+
         @Override
         public void getNodeStatus(GetNodeStatusRequest request, StreamObserver<GetNodeStatusResponse> answer) {
+            if (!statuses.isEmpty()) {
+                reply(answer, statuses.remove());
+                return;
+            }
             reply(
                     answer,
                     GetNodeStatusResponse.newBuilder()

@@ -30,7 +30,8 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "OWNS and LEADS are shares of all slots: those that the node holds, and those of which it is"
-                    + " the first owner. BUSY is the busiest of a node's event loops. If deleted data has waited for an hour or more, a line names the node or link"
+                    + " the first owner. " + StorageReport.COLUMNS
+                    + " BUSY is the busiest of a node's event loops. If deleted data has waited for an hour or more, a line names the node or link"
                     + " that holds its collection up. With TLS, lines name the clients that lack it or credentials, and certificates near their end. Exits with 5 if a node cannot be reached."
         })
 public final class ClusterStatusCommand extends KvctlCommand {
@@ -64,6 +65,10 @@ public final class ClusterStatusCommand extends KvctlCommand {
         /** The node's own message, with the next step; empty while it has room. */
         String storageProblem() {
             return status == null ? "" : status.getStorageProblem();
+        }
+
+        List<String> storageNotes() {
+            return status == null ? List.of() : new StorageReport(status).notes(member.getId());
         }
 
         /** Null unless it leaves the reads of some slots to other owners. */
@@ -125,8 +130,8 @@ public final class ClusterStatusCommand extends KvctlCommand {
             json.add("security", security.json());
             printJson(json);
         } else {
-            Table table =
-                    new Table("NODE", "STATE", "CLIENTS", "HOST", "OWNS", "LEADS", "UPTIME", "DISK", "BUSY", "PROBLEM");
+            Table table = new Table(
+                    "NODE", "STATE", "CLIENTS", "HOST", "OWNS", "LEADS", "UPTIME", "DATA", "DISK", "BUSY", "PROBLEM");
             for (MemberReport entry : members) {
                 Member member = entry.member();
                 GetNodeStatusResponse status = entry.status();
@@ -142,7 +147,8 @@ public final class ClusterStatusCommand extends KvctlCommand {
                         share(member.getSlots(), cluster.getSlots()),
                         share(member.getLedSlots(), cluster.getSlots()),
                         status == null ? "-" : uptime(status),
-                        status == null ? "-" : bytes(status.getDataFileBytes()),
+                        status == null ? "-" : new StorageReport(status).data(),
+                        status == null ? "-" : new StorageReport(status).disk(),
                         status == null ? "-" : busy(status.getLoopBusyPercentList()),
                         !entry.problem().isEmpty()
                                 ? entry.problem()
@@ -152,9 +158,9 @@ public final class ClusterStatusCommand extends KvctlCommand {
             }
             print(table);
             for (MemberReport entry : members) {
-                if (!entry.storageProblem().isEmpty()) {
+                for (String note : entry.storageNotes()) {
                     printLine("");
-                    printLine(entry.member().getId() + ": " + entry.storageProblem());
+                    printLine(note);
                 }
                 Recovery recovery = entry.recovery();
                 if (recovery != null) {
@@ -325,9 +331,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
             status.getLoopBusyPercentList().forEach(busy::add);
             json.add("loopBusyPercent", busy);
             json.addProperty("durability", status.getDurability());
-            if (!status.getStorageProblem().isEmpty()) {
-                json.addProperty("storageProblem", status.getStorageProblem());
-            }
+            new StorageReport(status).addTo(json);
             if (status.hasRecovery()) {
                 json.addProperty("recoveringSlots", status.getRecovery().getRecoveringSlots());
                 json.addProperty("recoveryMillisLeft", status.getRecovery().getMillisLeft());
@@ -349,9 +353,5 @@ public final class ClusterStatusCommand extends KvctlCommand {
 
     private static String uptime(GetNodeStatusResponse status) {
         return ClusterChanges.duration(status.getUptime().getSeconds() * 1000);
-    }
-
-    private static String bytes(long bytes) {
-        return bytes < 1 << 20 ? bytes / 1024 + " KiB" : bytes / (1 << 20) + " MiB";
     }
 }

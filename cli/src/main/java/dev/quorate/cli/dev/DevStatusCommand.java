@@ -3,6 +3,7 @@ package dev.quorate.cli.dev;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import dev.quorate.cli.cluster.StorageReport;
 import dev.quorate.cli.local.AutoscalerFile;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
@@ -20,7 +21,7 @@ import picocli.CommandLine.Command;
 /** The state of the processes, seen from this machine. */
 @Command(
         name = "status",
-        description = "Show the state, address, memory and log of each node of a local cluster.",
+        description = "Show the state, address, memory, data and log of each node of a local cluster.",
         footer = {
             "",
             "SERVING     takes writes and answers reads",
@@ -30,6 +31,7 @@ import picocli.CommandLine.Command;
             "PAUSED      stopped by 'kvctl dev pause'",
             "DOWN        no process runs",
             "",
+            StorageReport.COLUMNS,
             "Exits with 0 if all nodes are SERVING and take writes, with 4 without a",
             "cluster in this folder, else with 5."
         })
@@ -59,7 +61,7 @@ public final class DevStatusCommand extends DevCommand {
 
     private void show(LocalCluster cluster, List<NodeCondition> conditions) throws IOException {
         ClusterFolder folder = cluster.folder();
-        Table table = new Table("NODE", "STATE", "PID", "CLIENTS", "MEMORY", "LOG");
+        Table table = new Table("NODE", "STATE", "PID", "CLIENTS", "MEMORY", "DATA", "DISK", "LOG");
         for (NodeCondition condition : conditions) {
             ClusterFile.Node node = condition.node();
             ProcessIdentity process = node.process();
@@ -70,6 +72,8 @@ public final class DevStatusCommand extends DevCommand {
                     process == null || !alive ? "-" : process.pid(),
                     node.clientAddress(),
                     process == null || !alive ? "-" : residentBytes(process) / (1 << 20) + " MiB",
+                    condition.storage().map(StorageReport::data).orElse("-"),
+                    condition.storage().map(StorageReport::disk).orElse("-"),
                     folder.log(node));
         }
         print(table);
@@ -197,6 +201,7 @@ public final class DevStatusCommand extends DevCommand {
             entry.addProperty("adminAddress", node.adminAddress());
             entry.addProperty("data", folder.data(node).toString());
             entry.addProperty("log", folder.log(node).toString());
+            condition.storage().ifPresent(storage -> storage.addTo(entry));
             nodes.add(entry);
         }
         json.add("nodes", nodes);

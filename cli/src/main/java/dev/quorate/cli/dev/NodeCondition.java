@@ -1,6 +1,7 @@
 package dev.quorate.cli.dev;
 
 import dev.quorate.cli.cluster.ClusterChanges;
+import dev.quorate.cli.cluster.StorageReport;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ProcessIdentity;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
@@ -12,9 +13,9 @@ import java.util.Optional;
  * The condition of a node of a local cluster, seen from this machine.
  *
  * @param notes for the user: what the state does not tell, with the numbers and the next step
- * @param storageProblem why the node refuses writes; empty while it takes them
+ * @param storage empty if the node gave no status
  */
-record NodeCondition(ClusterFile.Node node, State state, List<String> notes, String storageProblem) {
+record NodeCondition(ClusterFile.Node node, State state, List<String> notes, Optional<StorageReport> storage) {
     enum State {
         SERVING,
         /** Takes writes, and leaves reads to the other owners until it has compared its data with theirs. */
@@ -29,14 +30,14 @@ record NodeCondition(ClusterFile.Node node, State state, List<String> notes, Str
 
     static NodeCondition of(ClusterFile.Node node, NodeProbe probe) {
         if (LocalCluster.paused(node)) {
-            return new NodeCondition(node, State.PAUSED, List.of(), "");
+            return new NodeCondition(node, State.PAUSED, List.of(), Optional.empty());
         }
         ProcessIdentity process = node.process();
         if (process != null && process.alive() && !process.sharesNetwork()) {
-            return new NodeCondition(node, State.HANGING, List.of(elsewhere(node)), "");
+            return new NodeCondition(node, State.HANGING, List.of(elsewhere(node)), Optional.empty());
         }
         if (!probe.serving(node)) {
-            return new NodeCondition(node, node.alive() ? State.HANGING : State.DOWN, List.of(), "");
+            return new NodeCondition(node, node.alive() ? State.HANGING : State.DOWN, List.of(), Optional.empty());
         }
         return serving(node, probe.status(node));
     }
@@ -49,18 +50,22 @@ record NodeCondition(ClusterFile.Node node, State state, List<String> notes, Str
         }
         if (answer.isEmpty()) {
             notes.add(silent(node));
-            return new NodeCondition(node, State.UNKNOWN, List.copyOf(notes), "");
+            return new NodeCondition(node, State.UNKNOWN, List.copyOf(notes), Optional.empty());
         }
         GetNodeStatusResponse status = answer.get();
         boolean recovering = recovering(status);
         if (recovering) {
             notes.add(node.id() + " " + progress(status));
         }
-        if (!status.getStorageProblem().isEmpty()) {
-            notes.add(node.id() + ": " + status.getStorageProblem());
-        }
+        StorageReport storage = new StorageReport(status);
+        notes.addAll(storage.notes(node.id()));
         return new NodeCondition(
-                node, recovering ? State.RECOVERING : State.SERVING, List.copyOf(notes), status.getStorageProblem());
+                node, recovering ? State.RECOVERING : State.SERVING, List.copyOf(notes), Optional.of(storage));
+    }
+
+    /** Why the node refuses writes; empty while it takes them. */
+    String storageProblem() {
+        return storage.map(report -> report.status().getStorageProblem()).orElse("");
     }
 
     static String silent(ClusterFile.Node node) {
@@ -75,7 +80,7 @@ record NodeCondition(ClusterFile.Node node, State state, List<String> notes, Str
 
     /** Whether the node needs neither time nor repair. */
     boolean sound() {
-        return state == State.SERVING && storageProblem.isEmpty();
+        return state == State.SERVING && storageProblem().isEmpty();
     }
 
     static boolean recovering(GetNodeStatusResponse status) {

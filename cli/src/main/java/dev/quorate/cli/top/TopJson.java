@@ -50,6 +50,10 @@ final class TopJson {
             json.addProperty("hints", TopText.hints(load));
             json.addProperty("dataBytes", load.getDataBytes());
             json.addProperty("diskUsed", load.getDiskUsed());
+            json.addProperty("liveDataBytes", load.getDataBytes());
+            if (load.getDiskInUseBytes() > 0) {
+                json.addProperty("diskInUseBytes", load.getDiskInUseBytes());
+            }
         }
         return json;
     }

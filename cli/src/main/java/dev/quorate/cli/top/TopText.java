@@ -2,6 +2,7 @@ package dev.quorate.cli.top;
 
 import com.google.protobuf.Duration;
 import com.google.protobuf.util.Durations;
+import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.admin.v1.GetLoadResponse;
 import dev.quorate.proto.admin.v1.LinkLoad;
@@ -50,7 +51,8 @@ final class TopText {
     }
 
     private static Table nodes(GetLoadResponse cluster, SortOrder order) {
-        Table table = new Table("NODE", "STATE", "GETS/S", "WRITES/S", "P99", "ERRORS/S", "HINTS", "MOVES", "DISK", "");
+        Table table = new Table(
+                "NODE", "STATE", "GETS/S", "WRITES/S", "P99", "ERRORS/S", "HINTS", "MOVES", "DATA", "DISK", "");
         for (GetLoadResponse.Node node : order.sorted(cluster.getNodesList())) {
             NodeLoad load = node.getLoad();
             int moves = node.getSlotsArriving() + node.getSlotsLeaving();
@@ -64,7 +66,8 @@ final class TopText {
                         rate(load.getErrorsPerSecond()),
                         format("%,d", hints(load)),
                         moves,
-                        format("%.0f %%", 100 * load.getDiskUsed()),
+                        ClusterChanges.bytes(load.getDataBytes()),
+                        disk(load),
                         plain(node.getNote()));
             } else {
                 table.row(
@@ -77,10 +80,19 @@ final class TopText {
                         "-",
                         moves == 0 ? "-" : moves,
                         "-",
+                        "-",
                         plain(node.getNote()));
             }
         }
         return table;
+    }
+
+    /** The node's files, which earlier releases do not report, and how full the disk is. */
+    private static String disk(NodeLoad load) {
+        String full = format("%.0f %%", 100 * load.getDiskUsed());
+        return load.getDiskInUseBytes() == 0
+                ? full
+                : ClusterChanges.bytes(load.getDiskInUseBytes()) + ", " + full + " full";
     }
 
     private static String lines(Problem problem) {

@@ -47,12 +47,10 @@ class NodeConditionTest {
     }
 
     @Test
-    void nodeThatRecoversOrRefusesWritesIsNotSound() {
-        assertThat(new NodeCondition(NODE, NodeCondition.State.SERVING, List.of(), "").sound())
+    void nodeThatRecoversIsNotSound() {
+        assertThat(new NodeCondition(NODE, NodeCondition.State.SERVING, List.of(), Optional.empty()).sound())
                 .isTrue();
-        assertThat(new NodeCondition(NODE, NodeCondition.State.SERVING, List.of(), "the disk is full").sound())
-                .isFalse();
-        assertThat(new NodeCondition(NODE, NodeCondition.State.RECOVERING, List.of(), "").sound())
+        assertThat(new NodeCondition(NODE, NodeCondition.State.RECOVERING, List.of(), Optional.empty()).sound())
                 .isFalse();
     }
 

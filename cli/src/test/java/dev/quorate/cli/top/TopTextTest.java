@@ -23,7 +23,13 @@ class TopTextTest {
                             .setGetsPerSecond(4120)
                             .setP99(Durations.fromMillis(2))
                             .putHints("n3", 1204)))
-            .addNodes(node("n2", NodeLoad.newBuilder().setWritesPerSecond(0.4).setDiskUsed(0.31))
+            .addNodes(node(
+                            "n2",
+                            NodeLoad.newBuilder()
+                                    .setWritesPerSecond(0.4)
+                                    .setDiskUsed(0.31)
+                                    .setDataBytes(20 << 20)
+                                    .setDiskInUseBytes(90 << 20))
                     .setSlotsArriving(9))
             .addNodes(Node.newBuilder().setId("n3").setState("DOWN").setNote("for 40 s"))
             .addLinks(LinkLoad.newBuilder()
@@ -47,10 +53,10 @@ class TopTextTest {
     void showsNodesLinksProblemsAndAutoscaling() {
         assertThat(TopText.of(LOAD, SortOrder.node)).isEqualTo("""
                 shop  3 nodes, ring 7, level 5, as n1 sees it
-                NODE  STATE   GETS/S  WRITES/S  P99     ERRORS/S  HINTS  MOVES  DISK
-                n1    NORMAL  4,120   0         2.0 ms  0         1,204  0      0 %
-                n2    NORMAL  0       0.4       -       0         0      9      31 %
-                n3    DOWN    -       -         -       -         -      -      -     for 40 s
+                NODE  STATE   GETS/S  WRITES/S  P99     ERRORS/S  HINTS  MOVES  DATA    DISK
+                n1    NORMAL  4,120   0         2.0 ms  0         1,204  0      0 B     0 %
+                n2    NORMAL  0       0.4       -       0         0      9      20 MiB  90 MiB, 31 % full
+                n3    DOWN    -       -         -       -         -      -      -       -                  for 40 s
 
                 LINK  STATE  LAG    WAITING
                 west  UP     95 ms  0

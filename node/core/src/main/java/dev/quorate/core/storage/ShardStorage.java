@@ -111,6 +111,11 @@ public final class ShardStorage implements Storage {
     }
 
     @Override
+    public void removed(KeyRange keys, long bytes) {
+        shared().removed(common(keys, hashes), bytes);
+    }
+
+    @Override
     public int load() {
         return shared.load();
     }

@@ -84,8 +84,14 @@ public interface Storage {
         return new Space(0, 0);
     }
 
-    /** @param limitBytes the most that {@code usedBytes} can become before puts are refused; 0 if unknown */
+    /**
+     * @param usedBytes of live data, without the records that a merge will drop
+     * @param limitBytes the most that {@code usedBytes} can become before puts are refused; 0 if unknown
+     */
     record Space(long usedBytes, long limitBytes) {}
+
+    /** A sweep or purge has removed records of that many bytes from this part of {@link Table#DATA}, so their space may be worth returning now. */
+    default void removed(KeyRange hashes, long bytes) {}
 
     /** 0 to 100: how full the queues of a write are. */
     int load();

@@ -35,6 +35,7 @@ final class Purge {
     private boolean missed;
     private boolean ended;
     private int underWay;
+    private long removedBytes;
 
     /**
      * @param toReceive whether the slot is cleared to be received afterwards
@@ -116,7 +117,7 @@ final class Purge {
                 underWay++;
                 KeyHash hash = KeyHash.fromBytes(entry.key());
                 boolean accepted = local.records().update(hash, lookup -> {
-                    remove(hash, lookup);
+                    remove(hash, lookup, entry.value().length());
                     passed(range, page);
                 });
                 if (!accepted) {
@@ -142,12 +143,13 @@ final class Purge {
         }
     }
 
-    private void remove(KeyHash hash, Lookup lookup) {
+    private void remove(KeyHash hash, Lookup lookup, int bytes) {
         // Checked again: the slot may have come back while this waited for its turn.
         if (stopped || !selected.test(hash, lookup)) {
             return;
         }
         if (lookup instanceof Lookup.Found found && local.rules().transfers().mayPurge(found.record())) {
+            removedBytes += bytes;
             count(local.records().remove(hash, found.record()));
         } else if (lookup instanceof Lookup.Damaged) {
             count(local.records().replaceDamaged(hash, null));
@@ -165,6 +167,7 @@ final class Purge {
 
     private void end() {
         ended = true;
+        node.storage().removed(keys, removedBytes);
         over.accept(this);
     }
 }

@@ -65,6 +65,7 @@ public final class MethodRights {
         admin("LinkService", Need.AUDITED, "AddLink", "RemoveLink", "FollowUsers");
         admin("MonitoringService", Need.ADMIN, "GetLoad", "GetHotKeys");
         admin("NodeService", Need.ADMIN, "GetNodeStatus", "GetNodeMetrics", "GetConfig");
+        admin("NodeService", Need.AUDITED, "CompactNode");
         admin("RepairService", Need.ADMIN, "GetRepairStatus");
         admin("RepairService", Need.AUDITED, "StartRepair");
         admin("SecurityService", Need.ADMIN, "GetSecurity");

@@ -1,6 +1,8 @@
 package dev.quorate.server.lmdb;
 
+import dev.quorate.server.lmdb.StorageStats.ConversionProgress;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Env;
 import org.slf4j.Logger;
@@ -29,6 +31,7 @@ final class Headroom {
     private volatile @Nullable String shortage;
     private volatile @Nullable Exception refusedBecause;
     private volatile @Nullable Exception logBlockedBecause;
+    private volatile Supplier<@Nullable ConversionProgress> conversion = () -> null;
 
     // Guarded by this.
     private long reminderAfterNanos = FIRST_REMINDER_NANOS;
@@ -73,6 +76,21 @@ final class Headroom {
     long limitBytes() {
         long byDisk = tables.usedBytes() + tables.reusableBytes() + disk.freeBytes() - disk.reserveBytes();
         return Math.max(tables.usedBytes(), Math.min(byDisk, tables.mapBytes() / 100 * FULL_MAP_PERCENT));
+    }
+
+    /** Bytes that a merge may write. Merges may use the reserve, and exceed {@code storage.map} until they delete their inputs. */
+    long roomForMerges() {
+        return disk.freeBytes();
+    }
+
+    /** The supplier is called from any thread, and gives null while no conversion is under way. */
+    void reportConversion(Supplier<@Nullable ConversionProgress> progress) {
+        conversion = progress;
+    }
+
+    @Nullable
+    ConversionProgress conversion() {
+        return conversion.get();
     }
 
     /** Looks again and logs what changed. Not on the loop. */

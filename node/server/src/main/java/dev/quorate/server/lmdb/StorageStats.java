@@ -22,4 +22,8 @@ public record StorageStats(
         long freeDiskBytes,
         boolean diskLow,
         boolean flushBlocked,
-        String shortage) {}
+        String shortage) {
+
+    /** @param waitsFor why it does not go on, with the numbers and the next step; empty while it does */
+    public record ConversionProgress(long convertedBytes, long totalBytes, String waitsFor) {}
+}

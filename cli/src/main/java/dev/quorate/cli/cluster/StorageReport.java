@@ -1,0 +1,92 @@
+package dev.quorate.cli.cluster;
+
+import com.google.gson.JsonObject;
+import dev.quorate.cli.terminal.Json;
+import dev.quorate.proto.admin.v1.DiskUsage;
+import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
+import dev.quorate.proto.admin.v1.StorageProgress;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The storage of one node, as every status shows it. A node of a release below level 7 reports its data, but not its disk in use. */
+public record StorageReport(GetNodeStatusResponse status) {
+    /** For the help of commands that have both columns. */
+    public static final String COLUMNS =
+            "DATA is an estimate of the live data, and DISK is what all files of the node take.";
+
+    /** The column DATA. */
+    public String data() {
+        return ClusterChanges.bytes(liveBytes());
+    }
+
+    /** The column DISK. */
+    public String disk() {
+        return status.hasDiskUsage()
+                ? ClusterChanges.bytes(status.getDiskUsage().getInUseBytes())
+                : "-";
+    }
+
+    private long liveBytes() {
+        return status.hasDiskUsage() ? status.getDiskUsage().getLiveBytes() : status.getDataFileBytes();
+    }
+
+    /** One line for each problem, warning and piece of work under way. */
+    public List<String> notes(String node) {
+        List<String> notes = new ArrayList<>();
+        if (!status.getStorageProblem().isEmpty()) {
+            notes.add(node + ": " + status.getStorageProblem());
+        }
+        if (status.hasConversion()) {
+            notes.add(node + " converts its records into sorted runs: " + words(status.getConversion()));
+        }
+        if (status.hasCompaction()) {
+            notes.add(compaction(node));
+        }
+        status.getStorageWarningsList().forEach(warning -> notes.add(node + ": " + warning));
+        return notes;
+    }
+
+    /** The line for a compaction that is under way. */
+    public String compaction(String node) {
+        return node + " compacts its data: " + words(status.getCompaction());
+    }
+
+    private static String words(StorageProgress progress) {
+        long total = progress.getTotalBytes();
+        String done = total == 0
+                ? "starting"
+                : Math.min(99, 100 * progress.getDoneBytes() / total) + " % of " + ClusterChanges.bytes(total);
+        return progress.getWaitsFor().isEmpty() ? done : done + ", waiting: " + progress.getWaitsFor();
+    }
+
+    public void addTo(JsonObject json) {
+        json.addProperty("liveDataBytes", liveBytes());
+        if (status.hasDiskUsage()) {
+            DiskUsage usage = status.getDiskUsage();
+            json.addProperty("diskInUseBytes", usage.getInUseBytes());
+            json.addProperty("logBytes", usage.getLogBytes());
+            json.addProperty("spareBytes", usage.getSpareBytes());
+            json.addProperty("runs", usage.getRuns());
+        }
+        if (!status.getStorageProblem().isEmpty()) {
+            json.addProperty("storageProblem", status.getStorageProblem());
+        }
+        if (status.hasConversion()) {
+            json.add("conversion", json(status.getConversion()));
+        }
+        if (status.hasCompaction()) {
+            json.add("compaction", json(status.getCompaction()));
+        }
+        if (status.getStorageWarningsCount() > 0) {
+            json.add("storageWarnings", Json.strings(status.getStorageWarningsList()));
+        }
+    }
+
+    private static JsonObject json(StorageProgress progress) {
+        JsonObject json = new JsonObject();
+        json.addProperty("doneBytes", progress.getDoneBytes());
+        json.addProperty("totalBytes", progress.getTotalBytes());
+        json.addProperty("waitsFor", progress.getWaitsFor());
+        return json;
+    }
+}

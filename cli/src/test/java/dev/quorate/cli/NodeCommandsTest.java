@@ -1,0 +1,115 @@
+package dev.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.proto.admin.v1.DiskUsage;
+import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
+import dev.quorate.proto.admin.v1.StorageProgress;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NodeCommandsTest {
+    private static final long MIB = 1 << 20;
+
+    @TempDir
+    Path folder;
+
+    private final FakeAdmin node = new FakeAdmin();
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    @Test
+    void statusDividesTheDiskInUse() {
+        answers(using(100));
+        assertThat(kvctl("node status n2")).isEqualTo(new Run(0, """
+                NODE  DATA    GARBAGE  LOG     SPARE   DISK     FREE  RUNS
+                n2    20 MiB  54 MiB   16 MiB  10 MiB  100 MiB  0 B   3
+                """, ""));
+    }
+
+    @Test
+    void bothStatusesShowTheConversionAndWarnings() {
+        GetNodeStatusResponse.Builder converting = using(100)
+                .setConversion(aQuarter().setWaitsFor("it needs 9 MiB"))
+                .addStorageWarnings("too few files");
+        for (String command : new String[] {"node status", "cluster status"}) {
+            answers(converting, converting);
+            assertThat(kvctl(command).out())
+                    .contains("20 MiB", "100 MiB", "n2: too few files")
+                    .contains("n2 converts its records into sorted runs: 25 % of 40 MiB, waiting: it needs 9 MiB");
+            assertThat(kvctl(command + " -o json").out())
+                    .contains(
+                            "\"liveDataBytes\":20971520,\"diskInUseBytes\":104857600",
+                            "\"waitsFor\":\"it needs 9 MiB\"");
+        }
+    }
+
+    @Test
+    void compactShowsItsProgressAndWhatItGained() {
+        answers(using(100), using(110).setCompaction(aQuarter()), using(46));
+        assertThat(kvctl("node compact n2")).isEqualTo(new Run(0, """
+                NODE  DATA    DISK BEFORE  DISK    RESULT
+                n2    20 MiB  100 MiB      46 MiB  complete
+                """, "n2 compacts its data: 25 % of 40 MiB\n"));
+        assertThat(node.compactions).hasValue(1);
+    }
+
+    @Test
+    void aRestartIsNotTheEndOfACompaction() {
+        answers(using(100), using(100).setBoot(2));
+        Run run = kvctl("node compact n2");
+        assertThat(run.exitCode()).isEqualTo(5);
+        assertThat(run.err()).contains("n2 restarted");
+    }
+
+    @Test
+    void compactStopsWaitingAtItsTimeLimit() {
+        answers(using(100), using(100).setCompaction(aQuarter()), using(100).setCompaction(aQuarter()));
+        assertThat(kvctl("node compact n2 --for 1ms").exitCode()).isEqualTo(8);
+    }
+
+    @Test
+    void aNodeThatIsDownDoesNotHoldUpTheOthers() {
+        answers(using(100), using(100).setCompaction(aQuarter()));
+        Run run = kvctl("node compact --no-wait");
+        assertThat(run.exitCode()).isEqualTo(9);
+        assertThat(run.out()).containsPattern("n1 .*connection refused").containsPattern("n2 .*started");
+    }
+
+    @Test
+    void nothingStartsWithAnUnknownNodeOrAnEarlierRelease() {
+        assertThat(kvctl("node compact n2 n9").exitCode()).isEqualTo(2);
+        assertThat(kvctl("node compact n2").exitCode()).isEqualTo(6);
+        assertThat(node.compactions).hasValue(0);
+    }
+
+    private static GetNodeStatusResponse.Builder using(long mib) {
+        return GetNodeStatusResponse.newBuilder()
+                .setDiskUsage(DiskUsage.newBuilder()
+                        .setLiveBytes(20 * MIB)
+                        .setInUseBytes(mib * MIB)
+                        .setLogBytes(16 * MIB)
+                        .setSpareBytes(10 * MIB)
+                        .setRuns(3));
+    }
+
+    private static StorageProgress.Builder aQuarter() {
+        return StorageProgress.newBuilder().setDoneBytes(10 * MIB).setTotalBytes(40 * MIB);
+    }
+
+    private void answers(GetNodeStatusResponse.Builder... statuses) {
+        for (GetNodeStatusResponse.Builder status : statuses) {
+            node.statuses.add(status.build());
+        }
+    }
+
+    private Run kvctl(String line) {
+        return Run.of(folder, Map.of("KVCTL_ENDPOINTS", node.endpoint()), "", line.split(" "));
+    }
+}
