@@ -117,6 +117,7 @@ class ArchitectureTest {
                 .containsExactlyInAnyOrderElementsOf(Stream.of(
                                 "CommitLog DiskLogFiles Segments DirectoryLock",
                                 "Checkpoints DiskSpace DiskWatcher Flusher Headroom LmdbStorage LmdbTables NativeCalls Reads SharedStorage",
+                                "Merger RunCounts RunFile RunReader RunStore",
                                 "ClientConnections ConnectionLiveness PeerConnector SharedPort",
                                 "AddressBook CallingMembers HostLookup NewMembership NodeAccess OpenConnections PeerGrpcService",
                                 "LoopMetrics NodeMonitoring PrometheusText ReportMessages",

@@ -13,6 +13,11 @@ public interface Metrics {
     /** A value that is read on the loop whenever metrics are collected. */
     void gauge(String name, String help, LongSupplier value);
 
+    /** A counter that other threads keep. It is read like a gauge. */
+    default void total(String name, String help, LongSupplier value) {
+        gauge(name, help, value);
+    }
+
     /** A distribution of latencies or sizes. */
     Histogram histogram(String name, String help);
 

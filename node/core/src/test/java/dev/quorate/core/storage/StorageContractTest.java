@@ -67,6 +67,11 @@ public abstract class StorageContractTest {
         return 200;
     }
 
+    /** A storage that takes only hashes as the keys of records changes their length here, and keeps their order. */
+    protected Bytes fitted(Bytes key) {
+        return key;
+    }
+
     @BeforeEach
     void start() {
         started = newHost();
@@ -150,8 +155,8 @@ public abstract class StorageContractTest {
 
     @Test
     void keysAndValuesOfEverySizeSurviveRestarts() {
-        Bytes longest = Bytes.owning(new byte[WriteBatch.MAX_KEY_LENGTH]);
-        Bytes highest = Bytes.owning(new byte[] {(byte) 0xff, (byte) 0xff});
+        Bytes longest = fitted(Bytes.owning(new byte[WriteBatch.MAX_KEY_LENGTH]));
+        Bytes highest = fitted(Bytes.owning(new byte[] {(byte) 0xff, (byte) 0xff}));
         Bytes big = Bytes.owning(new byte[1 << 20]);
         commit(WriteBatch.put(Table.DATA, longest, value("zeros")).andPut(Table.DATA, highest, big));
         host().crash();
@@ -541,12 +546,12 @@ public abstract class StorageContractTest {
         assertThat(stage).isNotNull();
     }
 
-    private static Entry entry(String name) {
+    private Entry entry(String name) {
         return new Entry(key(name), value(name));
     }
 
-    private static Bytes key(String name) {
-        return Bytes.utf8(name);
+    private Bytes key(String name) {
+        return fitted(Bytes.utf8(name));
     }
 
     private static Bytes value(String text) {

@@ -35,7 +35,7 @@ public final class Tuning {
             }
             return directory.resolve(text).normalize();
         });
-        long memoryTable = section.size("memoryTable", defaults.memoryTableBytes(), 64 * KIB, 4 * GIB);
+        long memoryTable = section.size("memoryTable", defaults.memoryTableBytes(), 4 * KIB, 4 * GIB);
         Duration flushAfter =
                 section.duration("flushAfter", defaults.memoryTableAge(), Duration.ofSeconds(1), Duration.ofHours(1));
         long segment = section.size("logSegment", defaults.segmentBytes(), MIB, GIB);

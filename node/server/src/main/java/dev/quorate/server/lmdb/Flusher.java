@@ -1,12 +1,16 @@
 package dev.quorate.server.lmdb;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Storage.KeyRange;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch.TableMutation;
+import dev.quorate.server.lmdb.runs.MergePolicy;
+import dev.quorate.server.lmdb.runs.Pace;
 import dev.quorate.server.system.Daemons;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -17,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.LmdbException;
@@ -24,7 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes frozen memory tables to LMDB, oldest first, on its own thread: sorted, in transactions of a few megabytes, the last of which stores the
+ * Writes frozen memory tables to LMDB, oldest first, on its own thread. The records become a run ({@link RunFlush}).
+ * Below the level of runs they go into one B-tree: sorted, in transactions of a few megabytes, the last of which stores the
  * checkpoint. Tables arrive only after the log has synced their last batch; LMDB would otherwise hold what a crash takes from the log.
  *
  * <p>Between two transactions it pauses as long as the last one took, so that the log gets at least half of the disk's time, because clients wait for its
@@ -46,6 +52,7 @@ final class Flusher {
 
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long RETRY_MILLIS = 500;
+    private static final long STALL_MILLIS = 10;
 
     /** Entries of the smallest transaction: its pages fit in those that an earlier one has just released. */
     private static final int SMALLEST_TRANSACTION = 32;
@@ -71,6 +78,9 @@ final class Flusher {
     interface Events {
         /** LMDB has the checkpoint at that LSN. */
         void flushed(long lsn);
+
+        /** The flusher has nothing to flush, or waits for room. Repeats at least once a second. */
+        default void waiting() {}
 
         void failed(Throwable cause);
     }
@@ -159,10 +169,11 @@ final class Flusher {
                     closed.complete(null);
                     return;
                 } else {
+                    events.waiting();
                     waitMillis = lookAfterSpace();
                 }
             }
-        } catch (InterruptedException stopped) {
+        } catch (InterruptedException | ClosedByInterruptException stopped) {
             closed.completeExceptionally(stopped);
         } catch (IOException | RuntimeException | Error cause) {
             closed.completeExceptionally(cause);
@@ -171,6 +182,12 @@ final class Flusher {
     }
 
     private void flushNow(List<MemoryTable> frozen, long checkpoint) throws IOException, InterruptedException {
+        if (writesRuns(frozen)) {
+            awaitRoomInRoot();
+            flushToRun(frozen, checkpoint, new PauseUnlessAwaited());
+            events.flushed(checkpoint);
+            return;
+        }
         FlushPlan plan = FlushPlan.of(frozen);
         while (!halted) {
             List<TableMutation> changes = plan.next();
@@ -187,14 +204,60 @@ final class Flusher {
         }
     }
 
+    /** Below the level of runs, the former release must be able to read what is written (rules.md U1). */
+    private boolean writesRuns(List<MemoryTable> frozen) {
+        return tables.usesRuns()
+                || (Math.max(tables.level(), RunFlush.levelIn(frozen)) >= Feature.RUNS.level() && tables.isTreeEmpty());
+    }
+
+    private void flushToRun(List<MemoryTable> frozen, long checkpoint, Pace pace)
+            throws IOException, InterruptedException {
+        untilThereIsRoom(() -> new RunFlush(frozen, checkpoint).writeTo(tables, pace));
+        waiting = false;
+        if (isAllSetAside()) {
+            room.refused(null);
+        }
+    }
+
+    /** Meanwhile the memory tables fill up, and then the node refuses writes as overloaded. */
+    private void awaitRoomInRoot() throws InterruptedException {
+        if (isRootFull()) {
+            tables.runs().counts().flushStalls.increment();
+        }
+        while (isRootFull()) {
+            events.waiting();
+            TimeUnit.MILLISECONDS.sleep(STALL_MILLIS);
+        }
+    }
+
+    private boolean isRootFull() {
+        return tables.runs().root().runs().size() >= MergePolicy.MOST_RUNS;
+    }
+
+    private final class PauseUnlessAwaited implements Pace {
+        private long sinceNanos = System.nanoTime();
+
+        @Override
+        public void step() {
+            if (queue.isEmpty()) {
+                LockSupport.parkNanos(Math.min(System.nanoTime() - sinceNanos, LONGEST_PAUSE_NANOS));
+            }
+            sinceNanos = System.nanoTime();
+        }
+    }
+
     /**
      * Writes a table before the thread runs, and does not wait for room.
      *
      * @throws IOException if there is none
      */
     void flushBeforeStart(MemoryTable table) throws IOException {
-        FlushPlan plan = FlushPlan.of(List.of(table));
         try {
+            if (writesRuns(List.of(table))) {
+                flushToRun(List.of(table), table.lastLsn(), Pace.FULL_SPEED);
+                return;
+            }
+            FlushPlan plan = FlushPlan.of(List.of(table));
             do {
                 List<TableMutation> changes = plan.next();
                 write(changes, plan.hasNext() ? null : table.lastLsn());
@@ -271,14 +334,12 @@ final class Flusher {
         try {
             transaction.run();
             return null;
-        } catch (LmdbException failure) {
-            @Nullable Exception full = DiskSpace.lackOfRoom(disk.directory(), failure);
+        } catch (LmdbException | IOException failure) {
+            @Nullable Exception full = tables.lackOfRoom(failure);
             if (full == null) {
                 throw failure;
             }
             return full;
-        } catch (LmdbTables.CannotGrowException failure) {
-            return failure;
         }
     }
 
@@ -311,6 +372,7 @@ final class Flusher {
                     full.getMessage());
         }
         waiting = true;
+        events.waiting();
         TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
     }
 

@@ -3,9 +3,12 @@ package dev.quorate.server.lmdb;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.Storage.Entry;
 import dev.quorate.core.storage.Storage.KeyRange;
+import dev.quorate.core.storage.Storage.Page;
 import dev.quorate.core.storage.Storage.ScanBudget;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.server.lmdb.runs.RunReader;
+import dev.quorate.server.lmdb.runs.RunStore;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,11 +25,13 @@ final class LmdbReader {
     private final LmdbTables tables;
     private final Txn<ByteBuffer> txn;
     private final NativeCalls.Gate gate;
+    private final RunReader runs;
     private final ByteBuffer key = ByteBuffer.allocateDirect(WriteBatch.MAX_KEY_LENGTH);
 
     LmdbReader(LmdbTables tables, Txn<ByteBuffer> txn, NativeCalls.Gate gate) {
         this.tables = tables;
         this.gate = gate;
+        this.runs = tables.runs().newReader();
         this.txn = txn;
         txn.reset();
     }
@@ -50,8 +55,11 @@ final class LmdbReader {
         if (wanted.isEmpty() || wanted.length() > WriteBatch.MAX_KEY_LENGTH) {
             return null;
         }
-        gate.enter();
+        enter();
         try {
+            if (isInRuns(table)) {
+                return runs.get(wanted);
+            }
             txn.renew();
             try {
                 ByteBuffer value = tables.database(table).get(txn, keyBuffer(wanted));
@@ -60,13 +68,17 @@ final class LmdbReader {
                 txn.reset();
             }
         } finally {
-            gate.exit();
+            exit();
         }
     }
 
     Found scan(Table table, KeyRange range, ScanBudget budget) {
-        gate.enter();
+        enter();
         try {
+            if (isInRuns(table)) {
+                Page page = runs.scan(range, budget);
+                return new Found(page.entries(), page.resumeAfter(), 0);
+            }
             txn.renew();
             try (Cursor<ByteBuffer> cursor = tables.database(table).openCursor(txn)) {
                 long checkpoint = table.combining() ? tables.checkpoint(txn) : 0;
@@ -75,7 +87,7 @@ final class LmdbReader {
                 txn.reset();
             }
         } finally {
-            gate.exit();
+            exit();
         }
     }
 
@@ -105,6 +117,21 @@ final class LmdbReader {
             found = cursor.next();
         }
         return new Found(entries, null, checkpoint);
+    }
+
+    private boolean isInRuns(Table table) {
+        return table == Table.DATA && tables.usesRuns();
+    }
+
+    /** Reads of the main environment count for {@link RunStore#awaitReaders} too, since its B-tree of records may become a run meanwhile. */
+    private void enter() {
+        gate.enter();
+        runs.enter();
+    }
+
+    private void exit() {
+        runs.exit();
+        gate.exit();
     }
 
     private ByteBuffer keyBuffer(Bytes bytes) {

@@ -9,6 +9,7 @@ import dev.quorate.core.storage.StorageFailedException;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.storage.WriteBatch.TableMutation;
+import dev.quorate.server.lmdb.runs.RunDisk;
 import dev.quorate.server.log.CommitLog;
 import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.log.FatalErrors;
@@ -16,6 +17,7 @@ import dev.quorate.server.log.LogAppender;
 import dev.quorate.server.system.NativeLibraries;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -91,7 +93,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
         this.hadSeveralLoops = shared.tables.hasSeveralLoops();
         this.appender = log.appender(loop, metrics);
         this.memory = memory;
-        this.checkpointLsn = shared.tables.checkpoint();
+        this.checkpointLsn = shared.flushedLsn();
         metrics.gauge("storage_memory_table_bytes", "Data in memory tables", memory::bytes);
         shared.loops.add(this);
     }
@@ -113,6 +115,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
         metrics.gauge("storage_checkpoint_lsn", "Log position stored in LMDB", () -> checkpointLsn);
         metrics.gauge("storage_synced_lsn", "Log position synced to disk", log::syncedLsn);
         metrics.gauge("log_segments", "Commit log files", log::segments);
+        tables.runs().counts().publish(metrics, tables.runs(), shared.merger);
         checkpoints.add(this);
         loop.execute(this::tick);
     }
@@ -137,6 +140,12 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
      */
     public static LmdbStorage open(StorageConfig config, EventLoop loop, Metrics metrics, FatalErrors fatalErrors)
             throws IOException {
+        return open(config, loop, metrics, fatalErrors, RunDisk.REAL);
+    }
+
+    static LmdbStorage open(
+            StorageConfig config, EventLoop loop, Metrics metrics, FatalErrors fatalErrors, RunDisk runDisk)
+            throws IOException {
         DataDirectory.create(config.directory());
         DirectoryLock lock = DirectoryLock.acquire(config.directory());
         try {
@@ -144,7 +153,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
             DataDirectory.turnOffCopyOnWrite(config.directory());
             Path logDirectory = DataDirectory.create(config.directory().resolve("log"));
             DiskLogFiles files = new DiskLogFiles(logDirectory);
-            SharedStorage shared = new SharedStorage(config, fatalErrors, lock, files);
+            SharedStorage shared = new SharedStorage(config, fatalErrors, lock, files, runDisk);
             LmdbStorage storage = new LmdbStorage(shared, shared.replayed, loop, metrics);
             storage.beginAsFirst(metrics);
             DiskLogFiles.syncDirectory(config.directory());
@@ -403,6 +412,10 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
                 .toArray(CompletableFuture<?>[]::new));
     }
 
+    SharedStorage shared() {
+        return shared;
+    }
+
     /** Ends as a crash would, for tests: nothing is flushed, nothing queued is written. Not on a loop. */
     void halt() throws IOException, InterruptedException {
         stopped.set(true);
@@ -415,11 +428,12 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
         if (ended != null) {
             return;
         }
-        if (memory.canFreeze()
-                && memory.activeNanos() >= config.memoryTableAge().toNanos()) {
+        long leftNanos = memory.nanosUntilOld(config.memoryTableAge());
+        if (memory.canFreeze() && leftNanos <= 0) {
             checkpoints.begin(this);
         }
-        loop.after(config.memoryTableAge().dividedBy(4), this::tick);
+        long periodNanos = config.memoryTableAge().toNanos() / 4;
+        loop.after(Duration.ofNanos(leftNanos > 0 ? Math.min(leftNanos, periodNanos) : periodNanos), this::tick);
     }
 
     private void freezeIfFull() {

@@ -9,6 +9,13 @@ import dev.quorate.core.storage.Storage.Entry;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.storage.WriteBatch.TableMutation;
+import dev.quorate.server.lmdb.runs.Run;
+import dev.quorate.server.lmdb.runs.RunDisk;
+import dev.quorate.server.lmdb.runs.RunFile;
+import dev.quorate.server.lmdb.runs.RunFolder;
+import dev.quorate.server.lmdb.runs.RunHost;
+import dev.quorate.server.lmdb.runs.RunInfo;
+import dev.quorate.server.lmdb.runs.RunStore;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.system.DamageAdvice;
@@ -17,6 +24,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -43,7 +51,8 @@ import org.lmdbjava.Txn;
  * The tables on disk: one LMDB environment with a database per {@link Table}, and one named {@code storage} for facts of the storage itself
  * (format, checkpoint, run, whether it was closed in good order), and for values that only take space: {@link #setAside}.
  *
- * <p>Every commit is fully synchronous. Write transactions begin and end on one thread, the flusher's (at start, the opening one). Reads go
+ * <p>Every commit is fully synchronous. The flusher and the merges write, one at a time. From the level of runs on, the records are in
+ * {@link #runs}, and this environment has their {@link Manifest}. Reads go
  * through {@link LmdbReader}s; closing waits for those that are under way, since LMDB unmaps its file under them otherwise.
  */
 final class LmdbTables {
@@ -107,13 +116,18 @@ final class LmdbTables {
     private volatile long treeBytes;
     private volatile long setAsideBytes;
 
-    // Of the writing thread.
+    private final RunStore runs;
+
+    // Guarded by this.
+    private final Manifest manifest;
     private final ByteBuffer key = ByteBuffer.allocateDirect(WriteBatch.MAX_KEY_LENGTH);
     private ByteBuffer value = ByteBuffer.allocateDirect(1 << 16);
 
-    private LmdbTables(Path directory, long mapBytes, boolean readAhead) throws IOException {
+    private LmdbTables(Path directory, long mapBytes, boolean readAhead, RunDisk disk) throws IOException {
         this.file = directory.resolve(LmdbFile.NAME);
         this.mapBytes = mapBytes;
+        this.manifest = new Manifest(file);
+        this.runs = new RunStore(new RunFolder(directory, disk), new HostOfRuns());
         this.env = Env.create()
                 .setMapSize(mapBytes)
                 .setMaxDbs(Table.values().length + 1)
@@ -143,12 +157,17 @@ final class LmdbTables {
      * @param reads decides, with the size of the file, whether the system reads ahead
      */
     static LmdbTables open(Path directory, long mapBytes, StorageConfig.ReadMode reads) throws IOException {
+        return open(directory, mapBytes, reads, RunDisk.REAL);
+    }
+
+    static LmdbTables open(Path directory, long mapBytes, StorageConfig.ReadMode reads, RunDisk disk)
+            throws IOException {
         Path file = directory.resolve(LmdbFile.NAME);
         LmdbFile.check(file);
         boolean readAhead = Reads.readAhead(reads, Files.exists(file) ? Files.size(file) : 0);
         LmdbTables tables;
         try (ReaderTable readers = ReaderTable.prepare(directory, MAX_READERS)) {
-            tables = new LmdbTables(directory, mapBytes, readAhead);
+            tables = new LmdbTables(directory, mapBytes, readAhead, disk);
         } catch (LmdbException failure) {
             String message = "LMDB cannot open " + file + ": ";
             @Nullable Exception full = DiskSpace.lackOfRoom(directory, failure);
@@ -167,7 +186,82 @@ final class LmdbTables {
                     directory + " has storage format " + format + ", and this release reads formats up to "
                             + Feature.LATEST_LEVEL + ". Next: install the release that wrote it");
         }
+        try {
+            tables.openRuns();
+        } catch (IOException | RuntimeException failure) {
+            tables.close(0, List.of());
+            throw failure;
+        }
         return tables;
+    }
+
+    private void openRuns() throws IOException {
+        try (Txn<ByteBuffer> txn = env.txnRead()) {
+            runs.open(manifest.read(txn, facts), manifest.exists(txn, facts));
+        }
+        // A new environment beside runs has replaced a lost one, which an operator may still put back.
+        if (run() != 0) {
+            runs.deleteUnlisted();
+        }
+    }
+
+    private Run openRun(RunInfo info) throws IOException {
+        Path runFile = runs.file(info.id());
+        try {
+            return RunFile.open(runFile, info);
+        } catch (LmdbException failure) {
+            throw LmdbDamage.cannotOpen(runFile, failure);
+        }
+    }
+
+    private final class HostOfRuns implements RunHost {
+        @Override
+        public Run open(RunInfo info) throws IOException {
+            return openRun(info);
+        }
+
+        @Override
+        public void commit(List<RunInfo> removed, List<RunInfo> added) throws IOException {
+            commitRuns(removed, added, List.of(), null);
+        }
+
+        @Override
+        public boolean isLackOfRoom(Exception failure) {
+            return lackOfRoom(failure) != null;
+        }
+    }
+
+    /** The error that shows that a write failed for lack of room; null if it failed for another reason. */
+    @Nullable
+    Exception lackOfRoom(Exception failure) {
+        Path directory = Objects.requireNonNull(file.getParent());
+        if (failure instanceof LmdbException ofLmdb) {
+            return DiskSpace.lackOfRoom(directory, ofLmdb);
+        }
+        if (failure instanceof FileSystemException) {
+            return DiskLogFiles.refusedWrite(directory);
+        }
+        return failure instanceof CannotGrowException ? failure : null;
+    }
+
+    RunStore runs() {
+        return runs;
+    }
+
+    /** From any thread: whether {@link Table#DATA} is in the runs. */
+    boolean usesRuns() {
+        return runs.isInUse();
+    }
+
+    /** The stored format, which is the level of the ring. */
+    long level() {
+        return fact(FORMAT_KEY, FIRST_FORMAT) % SEVERAL_LOOPS;
+    }
+
+    boolean isTreeEmpty() {
+        try (Txn<ByteBuffer> txn = env.txnRead()) {
+            return database(Table.DATA).stat(txn).entries == 0;
+        }
     }
 
     /** {@code stop} has to end the process, or LMDB aborts it. */
@@ -191,7 +285,7 @@ final class LmdbTables {
     }
 
     /** From now on the log may hold more than these tables. */
-    void startRun(long run) throws IOException {
+    synchronized void startRun(long run) throws IOException {
         boolean isNew = run() == 0;
         growFile(0, 0);
         try (Txn<ByteBuffer> txn = env.txnWrite()) {
@@ -214,7 +308,7 @@ final class LmdbTables {
     }
 
     /** Call before the log gets such an entry. */
-    void markSeveralLoops() throws IOException {
+    synchronized void markSeveralLoops() throws IOException {
         writes.enter();
         try {
             growFile(0, 0);
@@ -241,15 +335,25 @@ final class LmdbTables {
 
     /** One transaction. {@code checkpoint} is stored with it unless null. */
     void commit(List<TableMutation> changes, @Nullable Long checkpoint) throws IOException {
-        commit(changes, checkpoint, false);
+        commit(changes, checkpoint, false, txn -> {});
+    }
+
+    /** As {@link #commit}, with a change of the manifest. Only for {@link RunStore#commit}. */
+    void commitRuns(List<RunInfo> removed, List<RunInfo> added, List<TableMutation> changes, @Nullable Long checkpoint)
+            throws IOException {
+        commit(changes, checkpoint, false, txn -> manifest.change(txn, facts, removed, added));
     }
 
     /** The last transaction: the log holds nothing that these tables do not. */
     void commitClosedCleanly(List<TableMutation> changes, long checkpoint) throws IOException {
-        commit(changes, checkpoint, true);
+        commit(changes, checkpoint, true, txn -> {});
     }
 
-    private void commit(List<TableMutation> changes, @Nullable Long checkpoint, boolean closedCleanly)
+    private synchronized void commit(
+            List<TableMutation> changes,
+            @Nullable Long checkpoint,
+            boolean closedCleanly,
+            Consumer<Txn<ByteBuffer>> more)
             throws IOException {
         writes.enter();
         try {
@@ -258,6 +362,7 @@ final class LmdbTables {
                 for (TableMutation change : changes) {
                     write(txn, change);
                 }
+                more.accept(txn);
                 if (checkpoint != null) {
                     putFact(txn, CHECKPOINT_KEY, checkpoint);
                     putFact(txn, CLOSED_CLEANLY_KEY, closedCleanly ? 1 : 0);
@@ -390,7 +495,7 @@ final class LmdbTables {
      * come a time when the disk has none left: then these are used. Also leaves a few pages free, which the smallest transactions need. Fails like
      * every transaction when there is no room.
      */
-    void setAside(long bytes) throws IOException {
+    synchronized void setAside(long bytes) throws IOException {
         writes.enter();
         try {
             long loose = LOOSE_PAGES * pageBytes;
@@ -411,7 +516,7 @@ final class LmdbTables {
     }
 
     /** Lets the next transaction use that much of what was set aside, or all if it is less. */
-    void giveBack(long bytes) throws IOException {
+    synchronized void giveBack(long bytes) throws IOException {
         writes.enter();
         try {
             growFile(0, 0);
@@ -452,9 +557,9 @@ final class LmdbTables {
         return setAsideBytes;
     }
 
-    /** Bytes of the file that hold data, from any thread. */
+    /** Bytes of the file that hold data, and the files of the runs, from any thread. */
     long usedBytes() {
-        return Math.max(0, treeBytes - setAsideBytes);
+        return Math.max(0, treeBytes - setAsideBytes) + runs.root().fileBytes();
     }
 
     /** Bytes of the file that were used and are free: they take data without any free disk. From any thread. */
@@ -464,7 +569,7 @@ final class LmdbTables {
 
     /** From any thread. */
     int mapUsePercent() {
-        return (int) (treeBytes * 100 / mapBytes);
+        return (int) ((treeBytes + runs.root().fileBytes()) * 100 / mapBytes);
     }
 
     long mapBytes() {
@@ -475,7 +580,7 @@ final class LmdbTables {
      * Puts the small entries of a stretch of {@link Table#DATA} close together. Values that shrink, as deleted ones do, leave pages nearly empty, and
      * LMDB never joins those by itself. Changes nothing where that would free less than a third of the pages.
      */
-    Packed pack(Bytes from) throws IOException {
+    synchronized Packed pack(Bytes from) throws IOException {
         writes.enter();
         try (Txn<ByteBuffer> txn = env.txnWrite()) {
             Dbi<ByteBuffer> data = database(Table.DATA);
@@ -553,6 +658,7 @@ final class LmdbTables {
             return false;
         }
         readers.forEach(LmdbReader::closeTransaction);
+        runs.close();
         env.close();
         return true;
     }

@@ -7,6 +7,7 @@ import dev.quorate.core.storage.Storage.KeyRange;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.storage.WriteBatch.TableMutation;
+import dev.quorate.server.lmdb.runs.RunCursor;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -115,6 +116,11 @@ final class MemoryTable {
             return deltas.iterator();
         }
         return tables.get(table.ordinal()).range(range, frozen);
+    }
+
+    /** The changes of {@link Table#DATA}, whose keys are hashes. Call when the table is frozen. */
+    RunCursor records() {
+        return tables.get(Table.DATA.ordinal()).byHash();
     }
 
     boolean isEmpty() {

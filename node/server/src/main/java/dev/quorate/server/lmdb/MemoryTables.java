@@ -5,11 +5,13 @@ import dev.quorate.core.model.Check;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.storage.WriteBatch.TableMutation;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,15 +37,20 @@ final class MemoryTables {
      */
     private static final int LOG_PER_TABLE = 4;
 
+    /** Replicas receive the same writes, and would flush together. So each table ends at a random share of its size and age, from this one up. */
+    private static final double LEAST_SHARE = 0.6;
+
     /** A table with this loop's batches of the checkpoint at that LSN. */
     record FrozenTable(MemoryTable table, long checkpointLsn) {}
 
     private long tableBytes;
+    private int loops = 1;
     private final Deque<FrozenTable> frozen = new ArrayDeque<>();
     // Flushed and without readers, to be used again.
     private final Deque<MemoryTable> spare = new ArrayDeque<>(MOST_FROZEN);
     private MemoryTable active = new MemoryTable();
     private long activeSinceNanos = System.nanoTime();
+    private double activeShare = drawShare();
 
     /** @param wantedBytes of a table that is frozen; less where the heap has no room for that */
     MemoryTables(long wantedBytes) {
@@ -57,6 +64,7 @@ final class MemoryTables {
 
     /** The limit is that of the node. */
     void divideAmong(int loops) {
+        this.loops = loops;
         tableBytes = Math.max(1, tableBytes / loops);
     }
 
@@ -117,7 +125,18 @@ final class MemoryTables {
     }
 
     boolean activeIsFull() {
-        return active.bytes() >= tableBytes || active.writtenBytes() >= LOG_PER_TABLE * tableBytes;
+        double limit = activeShare * tableBytes;
+        return active.bytes() >= limit || active.writtenBytes() >= LOG_PER_TABLE * limit;
+    }
+
+    /** The time until the active table is old enough for a flush; not positive once it is. */
+    long nanosUntilOld(Duration age) {
+        return (long) (activeShare * age.toNanos()) - activeNanos();
+    }
+
+    /** The first loop whose table is full begins the checkpoint. The power makes the least share of all loops evenly distributed. */
+    private double drawShare() {
+        return 1 - (1 - LEAST_SHARE) * Math.pow(ThreadLocalRandom.current().nextDouble(), loops);
     }
 
     boolean canFreeze() {
@@ -139,6 +158,7 @@ final class MemoryTables {
             again.beginAgain();
         }
         active = again == null ? new MemoryTable() : again;
+        activeShare = drawShare();
         return full;
     }
 

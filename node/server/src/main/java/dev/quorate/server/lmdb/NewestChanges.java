@@ -1,11 +1,15 @@
 package dev.quorate.server.lmdb;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Check;
+import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.storage.Storage.KeyRange;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch.TableMutation;
+import dev.quorate.server.lmdb.runs.RunCursor;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Deque;
@@ -163,6 +167,39 @@ final class NewestChanges {
     /** In key order. With {@code frozen} any number of threads may iterate; without, it is good until the next put. */
     Iterator<TableMutation> range(KeyRange range, boolean frozen) {
         return new Range(range, frozen);
+    }
+
+    /** All changes without copies of their values, after the last put. The keys must be hashes. */
+    RunCursor byHash() {
+        PrimitiveIterator.OfLong addresses = sorted.from(new byte[0], true);
+        ByteBuffer[] buffers =
+                Arrays.stream(chunks, 0, chunkCount).map(ByteBuffer::wrap).toArray(ByteBuffer[]::new);
+        return new RunCursor() {
+            @Override
+            public boolean next() {
+                if (!addresses.hasNext()) {
+                    return false;
+                }
+                long address = addresses.nextLong();
+                Check.state(
+                        keyLength(chunkOf(address), NewestChanges.offset(address)) == KeyHash.LENGTH,
+                        "the key of a record is no hash");
+                while (getInt(address, VALUE_LENGTH_AT) == MOVED) {
+                    address =
+                            (long) LONG.get(chunkOf(address), NewestChanges.offset(address) + KEY_AT + KeyHash.LENGTH);
+                }
+                ByteBuffer chunk = buffers[(int) (address >>> CHUNK_BITS)];
+                int key = NewestChanges.offset(address) + KEY_AT;
+                int length = getInt(address, VALUE_LENGTH_AT);
+                set(
+                        chunk.getLong(key),
+                        chunk.getLong(key + Long.BYTES),
+                        chunk,
+                        key + KeyHash.LENGTH,
+                        length == DELETED ? MARKER : length);
+                return true;
+            }
+        };
     }
 
     private TableMutation changeOf(long address) {

@@ -3,6 +3,9 @@ package dev.quorate.server.lmdb;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.storage.StorageFailedException;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.server.lmdb.runs.MergePolicy;
+import dev.quorate.server.lmdb.runs.Merger;
+import dev.quorate.server.lmdb.runs.RunDisk;
 import dev.quorate.server.log.CommitLog;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.log.DiskLogFiles;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +48,7 @@ final class SharedStorage {
     final LmdbTables tables;
     final CommitLog log;
     final Flusher flusher;
+    final Merger merger;
     final Reads reads;
     final Checkpoints checkpoints;
     final List<LmdbStorage> loops = new CopyOnWriteArrayList<>();
@@ -55,8 +60,10 @@ final class SharedStorage {
     private final DirectoryLock lock;
     private final DiskWatcher diskWatcher;
     private final AtomicBoolean failed = new AtomicBoolean();
+    private volatile long flushedLsn;
 
-    SharedStorage(StorageConfig config, FatalErrors fatalErrors, DirectoryLock lock, DiskLogFiles logFiles)
+    SharedStorage(
+            StorageConfig config, FatalErrors fatalErrors, DirectoryLock lock, DiskLogFiles logFiles, RunDisk runDisk)
             throws IOException {
         this.config = config;
         this.fatalErrors = fatalErrors;
@@ -69,7 +76,7 @@ final class SharedStorage {
         boolean isNew = logFiles.names().isEmpty() && !Files.exists(lmdbDirectory.resolve(LmdbFile.NAME));
         CompletableFuture<CommitLog.Recovery> newLog = isNew ? createLog(logFiles) : null;
         try {
-            this.tables = LmdbTables.open(lmdbDirectory, mapBytes(), config.reads());
+            this.tables = LmdbTables.open(lmdbDirectory, mapBytes(), config.reads(), runDisk);
         } catch (IOException | RuntimeException failure) {
             if (newLog != null) {
                 // Its writes must end before the directory is released.
@@ -79,6 +86,11 @@ final class SharedStorage {
         }
         try {
             tables.onFailedAssertion(damage -> fatalErrors.stopProcess("use of LMDB", damage));
+            MergePolicy policy = MergePolicy.of(
+                    replayed.tableBytes(),
+                    Math.min(disk.totalBytes(), tables.mapBytes()),
+                    ThreadLocalRandom.current().nextLong());
+            this.merger = new Merger(tables.runs(), policy, this::fatal);
             this.flusher = new Flusher(tables, disk, new FlushEvents());
             this.room = flusher.room();
             CommitLog.Recovery recovery = newLog == null
@@ -103,11 +115,13 @@ final class SharedStorage {
             if (recovery.neededSegments() > MOST_SEGMENTS_AT_START) {
                 flushReplayed();
             }
+            this.flushedLsn = tables.checkpoint();
             this.checkpoints = new Checkpoints(log, tables.checkpoint(), flusher::flush);
             log.checkpointed(tables.checkpoint());
             flusher.setFirstSpaceAside();
             room.look();
             flusher.start();
+            merger.start();
             diskWatcher.start(tables, reads, log, room, () -> loops.forEach(LmdbStorage::roomIsShort));
         } catch (IOException | RuntimeException failure) {
             tables.close(0, List.of());
@@ -161,14 +175,26 @@ final class SharedStorage {
         }
     }
 
+    /** The checkpoint whose records all readers can see. LMDB has it a moment earlier (rules.md R2). */
+    long flushedLsn() {
+        return flushedLsn;
+    }
+
     private final class FlushEvents implements Flusher.Events {
         @Override
         public void flushed(long lsn) {
             Check.state(lsn <= log.syncedLsn(), "LMDB holds LSN %d before the log", lsn);
+            flushedLsn = lsn;
             log.checkpointed(lsn);
             diskWatcher.segmentFreed();
             checkpoints.stored();
             loops.forEach(loop -> loop.flushedUpTo(lsn));
+            merger.wake();
+        }
+
+        @Override
+        public void waiting() {
+            merger.wake();
         }
 
         @Override
@@ -181,6 +207,7 @@ final class SharedStorage {
     void close(long timeoutMillis) throws IOException, InterruptedException {
         diskWatcher.close();
         flusher.halt();
+        merger.stop();
         boolean logClosed = log.close(timeoutMillis);
         boolean readersGone = tables.close(timeoutMillis, reads.close());
         if (logClosed && readersGone) {

@@ -73,7 +73,10 @@ public final class LoopMetrics implements Metrics {
             if (named.metric() instanceof LoopCounter counter) {
                 values.add(new Value.Counted(named.name(), named.help(), counter.value()));
             } else if (named.metric() instanceof LongSupplier gauge) {
-                values.add(new Value.Gauged(named.name(), named.help(), gauge.getAsLong()));
+                values.add(
+                        named.name().endsWith("_total")
+                                ? new Value.Counted(named.name(), named.help(), gauge.getAsLong())
+                                : new Value.Gauged(named.name(), named.help(), gauge.getAsLong()));
             } else if (named.metric() instanceof LoopHistogram.Pair histogram) {
                 values.add(new Value.Distributed(named.name(), named.help(), histogram.copy()));
             }

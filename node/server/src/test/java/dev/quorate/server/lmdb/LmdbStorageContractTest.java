@@ -1,9 +1,12 @@
 package dev.quorate.server.lmdb;
 
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.storage.StorageContractTest;
 import dev.quorate.server.lmdb.StorageConfig.ReadMode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import org.junit.jupiter.api.Nested;
 
 /** The port's contract over real files, with limits so small that every law flushes and changes segments. */
@@ -46,6 +49,34 @@ class LmdbStorageContractTest {
         @Override
         protected int seeds() {
             return SEEDS / 3;
+        }
+    }
+
+    abstract static class InRuns extends StorageContractTest {
+        @Override
+        protected Bytes fitted(Bytes key) {
+            return Bytes.owning(Arrays.copyOf(key.unsafeArray(), KeyHash.LENGTH));
+        }
+
+        @Override
+        protected int seeds() {
+            return SEEDS / 2;
+        }
+    }
+
+    @Nested
+    class InRunsOnTheLoop extends InRuns {
+        @Override
+        protected Host newHost() {
+            return new RealStorageHost(directory -> small(directory, ReadMode.LOOP)).withRuns();
+        }
+    }
+
+    @Nested
+    class InRunsInThePoolOfFourLoops extends InRuns {
+        @Override
+        protected Host newHost() {
+            return new RealStorageHost(directory -> small(directory, ReadMode.POOL), 4).withRuns();
         }
     }
 

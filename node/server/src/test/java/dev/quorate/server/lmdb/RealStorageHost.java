@@ -1,6 +1,13 @@
 package dev.quorate.server.lmdb;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.StorageContractTest;
+import dev.quorate.core.storage.Table;
+import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.server.log.FatalErrors;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,6 +46,20 @@ final class RealStorageHost implements StorageContractTest.Host {
         } catch (IOException failure) {
             throw new AssertionError(failure);
         }
+    }
+
+    /** Raises the format to that of runs, and leaves all tables empty. */
+    RealStorageHost withRuns() {
+        commit(WriteBatch.put(
+                Table.META, Storage.FORMAT_ENTRY, Bytes.owning(new byte[] {(byte) Feature.RUNS.level()})));
+        restart();
+        commit(new WriteBatch().andDelete(Table.META, Storage.FORMAT_ENTRY));
+        assertThat(storage().shared().tables.usesRuns()).isTrue();
+        return this;
+    }
+
+    void commit(WriteBatch batch) {
+        loop.await(loop.<CompletionStage<Storage.Durable>>call(() -> storage().commit(batch)));
     }
 
     private List<LmdbStorage> open() throws IOException {

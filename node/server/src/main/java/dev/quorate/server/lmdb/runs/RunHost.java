@@ -1,0 +1,11 @@
+package dev.quorate.server.lmdb.runs;
+
+import java.io.IOException;
+
+/** What the runs need from the main environment. Its {@link #commit} changes nothing but the manifest. Any thread may call. */
+public interface RunHost extends ManifestCommit {
+    Run open(RunInfo info) throws IOException;
+
+    /** Whether a write failed because the disk is full. A transaction that failed so has changed nothing. */
+    boolean isLackOfRoom(Exception failure);
+}
