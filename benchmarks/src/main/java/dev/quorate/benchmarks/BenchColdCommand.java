@@ -29,11 +29,11 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Starts a node, writes keys, and reads them cold: before each measurement, it stops the node,"
-                    + " drops the data file from the page cache, starts the node and warms up its code with a few"
+                    + " drops its data files from the page cache, starts the node and warms up its code with a few"
                     + " keys. Then it reads everything once and measures again. Two slow streams of reads of keys"
                     + " in memory run beside each measurement.",
             "",
-            "While the file is cold, pages that the system reads ahead are dropped ten times a second, as"
+            "While the files are cold, pages that the system reads ahead are dropped ten times a second, as"
                     + " on a machine whose data exceeds its memory. Needs Linux and GNU dd.",
             "",
             "Examples:",
@@ -135,7 +135,7 @@ final class BenchColdCommand extends OwnNodesCommand {
                 figures.addAll(trial.run(each, phases));
             }
             long fileBytes = trial.fileBytes();
-            Optional<Long> readAheadKib = PageCache.readAheadKib(trial.file);
+            Optional<Long> readAheadKib = PageCache.readAheadKib(trial.tables);
             String text = heading(fileBytes, readAheadKib) + "\n\n" + ColdFigures.markdown(figures, fileBytes);
             return report(json(figures, fileBytes, readAheadKib), text);
         }
@@ -169,12 +169,12 @@ final class BenchColdCommand extends OwnNodesCommand {
     private final class Trial {
 
         private final RunningCluster running;
-        private final Path file;
+        private final Path tables;
         private final long warmKeys = Math.max(1, Math.min(MOST_WARM_KEYS, keys / KEYS_PER_WARM_KEY));
 
         Trial(RunningCluster running) {
             this.running = running;
-            this.file = running.data(running.nodes().get(0)).resolve("lmdb/data.mdb");
+            this.tables = running.data(running.nodes().get(0)).resolve("lmdb");
         }
 
         long fileBytes() {
@@ -208,16 +208,12 @@ final class BenchColdCommand extends OwnNodesCommand {
         }
 
         private void drop() throws InterruptedException {
-            if (!PageCache.drop(file)) {
-                throw CommandFailure.precondition(
-                        "cannot drop " + file + " from the page cache",
-                        "this needs Linux and GNU's dd with iflag=nocache");
-            }
+            PageCache.requireDrop(tables);
         }
 
         private void readEverything() throws IOException, InterruptedException {
             say("reading everything once");
-            PageCache.fill(file);
+            PageCache.fill(tables);
             try (Target target = pipeline(running, valueSize, true)) {
                 Loads.awaitAnswer(target);
                 SortedMap<String, Long> failures = Loads.once(Operation.GET, target, 0, keys);
@@ -259,13 +255,13 @@ final class BenchColdCommand extends OwnNodesCommand {
             if (phase.cold()) {
                 // Once more: pages that were read ahead for the warm keys are not mapped, so they can be dropped.
                 drop();
-                sayWhetherCold(PageCache.residentBytes(file));
+                sayWhetherCold(PageCache.residentBytes(tables));
             } else {
                 main.start();
                 TimeUnit.NANOSECONDS.sleep(SETTLE.toNanos());
             }
             ServerProcesses node = running.processes();
-            Optional<Long> resident = PageCache.residentBytes(file);
+            Optional<Long> resident = PageCache.residentBytes(tables);
             long faults = node.majorFaults();
             long diskBytes = node.diskReadBytes();
             Measurement.Begun asked = Measurement.begin(main, node);
@@ -284,7 +280,7 @@ final class BenchColdCommand extends OwnNodesCommand {
                         stored.end(),
                         node.majorFaults() - faults,
                         node.diskReadBytes() - diskBytes,
-                        new ColdFigures.Resident(resident, PageCache.residentBytes(file)));
+                        new ColdFigures.Resident(resident, PageCache.residentBytes(tables)));
             }
         }
 
@@ -299,7 +295,7 @@ final class BenchColdCommand extends OwnNodesCommand {
 
             private void run() {
                 try {
-                    while (PageCache.drop(file)) {
+                    while (PageCache.drop(tables)) {
                         TimeUnit.MILLISECONDS.sleep(FORGET_MILLIS);
                     }
                 } catch (InterruptedException closed) {

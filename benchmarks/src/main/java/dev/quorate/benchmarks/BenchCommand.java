@@ -46,6 +46,8 @@ import picocli.CommandLine.Option;
             BenchCurvesCommand.class,
             BenchScaleCommand.class,
             BenchColdCommand.class,
+            BenchLoadCommand.class,
+            BenchStorageCommand.class,
             BenchCompressionCommand.class,
             BenchTlsCommand.class,
             BenchTypesCommand.class

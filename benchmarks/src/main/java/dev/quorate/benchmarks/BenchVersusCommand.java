@@ -4,11 +4,9 @@ import static dev.quorate.benchmarks.Text.format;
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
 import com.google.gson.JsonObject;
-import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +34,7 @@ import picocli.CommandLine.Parameters;
             "Both get their load from the clients of this build: 100 B, 64 in flight. The margin is two standard errors"
                     + " of the rounds. Two processes of one build differ by a few percent too, so use several --starts.",
             "",
-            "Both have the same level, TLS and event loops. If the latest levels of the builds differ, both stay at level 1, in plaintext.",
+            "Both have the same TLS and event loops, and each has its latest level. If the other build knows no users, both stay at level 1, in plaintext.",
             "",
             "Example:",
             "  kvctl bench versus ../quorate-before --starts 3"
@@ -79,33 +77,14 @@ final class BenchVersusCommand extends OwnNodesCommand {
         require(
                 rounds >= 1 && starts >= 1 && warmUpRounds >= 0,
                 "--rounds and --starts must be at least 1, --warm-up at least 0");
-        Path theirs = path(other).resolve("kvnode");
-        if (!Files.isExecutable(theirs)) {
-            throw CommandFailure.usage(
-                    "there is no launcher " + theirs, "name a checkout, or the bin folder of an installation");
-        }
+        Path theirs = launcherIn(other);
         SuiteCase.groups(VALUE_SIZE, List.of(IN_FLIGHT), null)
                 .forEach(group -> group.forEach(each -> turns.put(each, new ArrayList<>())));
-        ClusterShape shape = shapeOfBoth(theirs);
+        ClusterShape shape = shapeSharedWith(theirs, directory("versus").resolve("other-one"));
         for (int start = 1; start <= starts; start++) {
             measureNewNodes(theirs, shape, start);
         }
         return report(json(), text());
-    }
-
-    /** Asks a node of the other build what it supports. */
-    private ClusterShape shapeOfBoth(Path theirLauncher) throws IOException, InterruptedException {
-        ClusterShape wanted = shape();
-        try (RunningCluster probe =
-                prepare(directory("versus").resolve("other-one"), 1, wanted.atFirstLevel(), theirLauncher)) {
-            probe.startEmpty();
-            ClusterShape shared =
-                    wanted.sharedWith(probe.latestLevel(), probe.shape().loops());
-            if (!shared.equals(wanted)) {
-                say("the other build cannot run with " + wanted.text() + "; both get " + shared.text());
-            }
-            return shared;
-        }
     }
 
     private void measureNewNodes(Path theirLauncher, ClusterShape shape, int start)

@@ -24,11 +24,12 @@ record ClusterShape(int level, boolean tls, int loops) {
     }
 
     /**
-     * The nearest shape that another build has too. An upgrade always goes to the latest level of a build, so two builds that differ in it share
-     * only the first.
+     * The nearest shape that another build has too. An upgrade always goes to the latest level of a build, so each runs at its own. A build that cannot require TLS
+     * is met at the first level.
      */
     ClusterShape sharedWith(int theirLatestLevel, int theirLoops) {
-        return (theirLatestLevel == level ? this : atFirstLevel()).withLoops(Math.min(loops, theirLoops));
+        return (theirLatestLevel >= Feature.SECURITY.level() ? this : atFirstLevel())
+                .withLoops(Math.min(loops, theirLoops));
     }
 
     String text() {

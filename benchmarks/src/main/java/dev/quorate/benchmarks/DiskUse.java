@@ -20,7 +20,7 @@ record DiskUse(long storedBytes, long lmdbBytes, long logBytes) {
         ClusterFile file = cluster.cluster().file();
         for (ClusterFile.Node node : file.nodes()) {
             Path data = cluster.data(node);
-            Optional<Long> inLmdb = bytes(data.resolve("lmdb"));
+            Optional<Long> inLmdb = tableBytes(data);
             Optional<Long> inLog = bytes(data.resolve("log"));
             if (inLmdb.isEmpty() || inLog.isEmpty()) {
                 return Optional.empty();
@@ -31,8 +31,14 @@ record DiskUse(long storedBytes, long lmdbBytes, long logBytes) {
         return Optional.of(new DiskUse(keys * (BenchKey.BYTES + valueSize) * file.replicas(), lmdb, log));
     }
 
+    /** Of a data directory, without its log and its spare file. */
+    static Optional<Long> tableBytes(Path data) throws InterruptedException {
+        return bytes(data.resolve("lmdb"));
+    }
+
     private static Optional<Long> bytes(Path directory) throws InterruptedException {
-        return Programs.output(directory, "du", "-sk", ".").map(DiskUse::parse);
+        // du prints the sum, and yet fails, if a merge has deleted a file meanwhile.
+        return Programs.output(directory, "sh", "-c", "du -sk . | grep .").map(DiskUse::parse);
     }
 
     /** A number of KiB, then what was counted. */

@@ -106,14 +106,18 @@ final class Loads {
     /** One operation on every key. @return failures by reason */
     static SortedMap<String, Long> once(Operation operation, Target target, long first, long endExclusive)
             throws InterruptedException {
-        ClosedLoop loop = new ClosedLoop(
+        ClosedLoop loop = onEveryKey(operation, target, first, endExclusive);
+        loop.start();
+        loop.awaitEnd();
+        return loop.recording().take().failures();
+    }
+
+    static ClosedLoop onEveryKey(Operation operation, Target target, long first, long endExclusive) {
+        return new ClosedLoop(
                 target,
                 LongStream.range(first, Math.min(first + LOADERS, endExclusive))
                         .mapToObj(key -> Work.once(operation, key, LOADERS, endExclusive))
                         .toList());
-        loop.start();
-        loop.awaitEnd();
-        return loop.recording().take().failures();
     }
 
     /** Its thread does not keep the process alive. */

@@ -25,7 +25,7 @@ abstract class OwnNodesCommand extends KvctlCommand {
     private static final int USUAL_LOOPS = 2;
 
     @Option(names = "--heap", paramLabel = "SIZE", description = "Java heap of each node. Default: ${DEFAULT-VALUE}.")
-    private String heap = "512m";
+    private String heap = usualHeap();
 
     @Option(
             names = "--dir",
@@ -120,6 +120,11 @@ abstract class OwnNodesCommand extends KvctlCommand {
         return Map.of();
     }
 
+    /** The default of {@code --heap}. It is asked for during construction, so it must be a constant. */
+    String usualHeap() {
+        return "512m";
+    }
+
     final String heap() {
         return heap;
     }
@@ -131,6 +136,30 @@ abstract class OwnNodesCommand extends KvctlCommand {
                     ExitCode.FAILURE, "cannot find the launcher kvnode", "start kvctl with its launcher script");
         }
         return Path.of(home, "kvnode");
+    }
+
+    /** The launcher of another build. */
+    final Path launcherIn(Path folder) {
+        Path theirs = path(folder).resolve("kvnode");
+        if (!Files.isExecutable(theirs)) {
+            throw CommandFailure.usage(
+                    "there is no launcher " + theirs, "name a checkout, or the bin folder of an installation");
+        }
+        return theirs;
+    }
+
+    /** Asks a node of the other build, which runs in that folder for a moment, what it supports. */
+    final ClusterShape shapeSharedWith(Path theirLauncher, Path folder) throws IOException, InterruptedException {
+        ClusterShape wanted = shape();
+        try (RunningCluster probe = prepare(folder, 1, wanted.atFirstLevel(), theirLauncher)) {
+            probe.startEmpty();
+            ClusterShape shared =
+                    wanted.sharedWith(probe.latestLevel(), probe.shape().loops());
+            if (!shared.equals(wanted)) {
+                say("the other build cannot run with " + wanted.text() + "; both get " + shared.text());
+            }
+            return shared;
+        }
     }
 
     /** The SDK, for the default bucket. */

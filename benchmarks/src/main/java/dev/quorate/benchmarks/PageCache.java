@@ -1,11 +1,16 @@
 package dev.quorate.benchmarks;
 
+import dev.quorate.cli.terminal.CommandFailure;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,29 +21,62 @@ final class PageCache {
     private PageCache() {}
 
     /**
-     * Asks the system to drop the pages of a file (posix_fadvise). It keeps pages that a process has mapped, and those that are not yet on disk.
+     * Asks the system to drop the pages of all files in a folder (posix_fadvise). It keeps pages that a process has mapped, and those that are not yet on disk.
      *
      * @return whether it could be asked
      */
-    static boolean drop(Path file) throws InterruptedException {
-        return Programs.output(folder(file), "dd", "if=" + file, "iflag=nocache", "count=0", "status=none")
-                .isPresent();
-    }
-
-    /** Bytes of a file in memory; empty if unknown. */
-    static Optional<Long> residentBytes(Path file) throws InterruptedException {
-        return Programs.output(folder(file), "fincore", "--noheadings", "--bytes", "--output", "RES", file.toString())
-                .map(Long::parseLong);
-    }
-
-    /** Reads a file from its beginning to its end, which leaves it in memory if it fits. */
-    static void fill(Path file) throws IOException {
-        ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            while (channel.read(chunk) >= 0) {
-                chunk.clear();
+    static boolean drop(Path folder) throws InterruptedException {
+        for (Path file : files(folder)) {
+            if (Programs.output(folder, "dd", "if=" + file, "iflag=nocache", "count=0", "status=none")
+                            .isEmpty()
+                    && Files.exists(file)) {
+                return false;
             }
         }
+        return true;
+    }
+
+    static void requireDrop(Path folder) throws InterruptedException {
+        if (!drop(folder)) {
+            throw CommandFailure.precondition(
+                    "cannot drop " + folder + " from the page cache",
+                    "this needs Linux and GNU's dd with iflag=nocache");
+        }
+    }
+
+    /** Bytes of the files in a folder that are in memory; empty if unknown. */
+    static Optional<Long> residentBytes(Path folder) throws InterruptedException {
+        List<String> command = new ArrayList<>(List.of("fincore", "--noheadings", "--bytes", "--output", "RES"));
+        files(folder).forEach(file -> command.add(file.toString()));
+        return Programs.output(folder, command.toArray(String[]::new))
+                .map(lines -> lines.lines()
+                        .map(String::strip)
+                        .mapToLong(Long::parseLong)
+                        .sum());
+    }
+
+    /** Reads the files in a folder from beginning to end, which leaves them in memory if they fit. */
+    static void fill(Path folder) throws IOException {
+        ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
+        for (Path file : files(folder)) {
+            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+                while (channel.read(chunk) >= 0) {
+                    chunk.clear();
+                }
+            } catch (NoSuchFileException merged) {
+                continue;
+            }
+        }
+    }
+
+    /** Unlike {@link Files#walk}, this bears files that a merge deletes meanwhile. */
+    private static List<Path> files(Path path) {
+        File[] children = path.toFile().listFiles();
+        return children == null
+                ? List.of(path.toAbsolutePath())
+                : Arrays.stream(children)
+                        .flatMap(child -> files(child.toPath()).stream())
+                        .toList();
     }
 
     /** How much the system reads ahead on the disk of this file; empty if unknown. */
@@ -62,10 +100,5 @@ final class PageCache {
         long major = number >>> 8 & 0xfff | number >>> 32 & 0xfffff000L;
         long minor = number & 0xff | number >>> 12 & 0xffffff00L;
         return major + ":" + minor;
-    }
-
-    private static Path folder(Path file) {
-        Path parent = file.toAbsolutePath().getParent();
-        return parent == null ? file.toAbsolutePath() : parent;
     }
 }

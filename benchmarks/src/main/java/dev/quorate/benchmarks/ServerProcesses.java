@@ -47,6 +47,10 @@ record ServerProcesses(List<Long> pids) {
         return sum(ProcStat::diskReadBytes);
     }
 
+    long writtenBytes() {
+        return sum(ProcStat::writtenBytes);
+    }
+
     private interface Figure {
         long of(long pid) throws IOException;
     }

@@ -13,9 +13,10 @@ class ClusterShapeTest {
     }
 
     @Test
-    void buildsWithDifferentLatestLevelsMeetAtTheFirst() {
-        assertThat(USUAL.sharedWith(4, 2)).isEqualTo(new ClusterShape(1, false, 2));
-        assertThat(USUAL.sharedWith(6, 2)).isEqualTo(new ClusterShape(1, false, 2));
+    void onlyABuildThatCannotRequireTlsIsMetAtTheFirstLevel() {
+        assertThat(USUAL.sharedWith(3, 2)).isEqualTo(new ClusterShape(1, false, 2));
+        assertThat(USUAL.sharedWith(4, 2)).isEqualTo(USUAL);
+        assertThat(USUAL.sharedWith(6, 2)).isEqualTo(USUAL);
     }
 
     @Test

@@ -57,6 +57,11 @@ public record ProcStat(char state, long majorFaults, long cpuTicks, int threads,
         return number(pid, "io", "read_bytes");
     }
 
+    /** Bytes that the process passed to calls that write, to files and to sockets. */
+    public static long writtenBytes(long pid) throws IOException {
+        return number(pid, "io", "wchar");
+    }
+
     private static long number(long pid, String file, String name) throws IOException {
         return number(Files.readString(Path.of("/proc", Long.toString(pid), file)), name);
     }
