@@ -2,8 +2,10 @@ package dev.quorate.server.lmdb;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.LeafDelta;
 import dev.quorate.core.storage.LeafSums;
+import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Storage.WriteKind;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
@@ -12,23 +14,24 @@ import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
  * Puts and gets per second of the storage alone, closed loop, with random 16-byte keys. Not a test; run
  * {@code java -cp ... dev.quorate.server.lmdb.StorageBench [inFlight] [valueBytes] [keys] [seconds] [directory] [leaves]}.
- * {@code leaves} false leaves the hash tree out, to see what it costs.
+ * {@code leaves} false leaves the hash tree out, to see what it costs. {@code -Dformat=6} measures the B-tree instead of the runs.
  */
 public final class StorageBench {
     private static final int WARM_UP_DIVISOR = 3;
@@ -66,13 +69,19 @@ public final class StorageBench {
                 StorageConfig.defaults(directory.resolve("data")), loop, new SilentMetrics(), (what, cause) -> {
                     throw new IllegalStateException(what, cause);
                 });
+        Bytes format = Bytes.owning(
+                new byte[] {Integer.getInteger("format", Feature.LATEST_LEVEL).byteValue()});
+        loop.await(loop.<CompletionStage<Storage.Durable>>call(
+                () -> storage.commit(WriteBatch.put(Table.META, Storage.FORMAT_ENTRY, format))));
         StorageBench bench = new StorageBench(storage, loop, valueBytes, keys, leaves);
         PrintStream out = System.out;
         bench.puts(inFlight, Math.max(1, seconds / WARM_UP_DIVISOR));
+        long writtenBefore = writtenBytes();
         Map<String, Long> cpuBefore = cpuNanosByThread();
         out.println("puts, " + inFlight + " in flight, " + valueBytes + " B values, " + keys + " keys: "
                 + bench.puts(inFlight, seconds));
         Map<String, Long> cpuAfter = cpuNanosByThread();
+        out.println("  " + (writtenBytes() - writtenBefore) / bench.count + " bytes written per put");
         cpuAfter.forEach((thread, nanos) -> {
             double each = (nanos - cpuBefore.getOrDefault(thread, 0L)) / 1e3 / bench.count;
             if (each > 0.05) {
@@ -102,7 +111,19 @@ public final class StorageBench {
                 nanos.put(thread.getThreadName(), threads.getThreadCpuTime(thread.getThreadId()));
             }
         }
+        // The threads of merges end with them.
+        ProcessHandle.current().info().totalCpuDuration().ifPresent(all -> nanos.put("whole process", all.toNanos()));
         return nanos;
+    }
+
+    /** 0 unless the system is Linux. */
+    private static long writtenBytes() throws IOException {
+        Path io = Path.of("/proc/self/io");
+        List<String> lines = Files.exists(io) ? Files.readAllLines(io) : List.of();
+        return lines.stream()
+                .filter(line -> line.startsWith("wchar"))
+                .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")))
+                .sum();
     }
 
     private String puts(int inFlight, long seconds) {
@@ -135,6 +156,7 @@ public final class StorageBench {
             return;
         }
         byte[] value = new byte[valueBytes];
+        random.nextBytes(value);
         Bytes key = anyKey();
         WriteBatch batch = WriteBatch.put(Table.DATA, key, Bytes.owning(value));
         if (leaves) {
@@ -167,12 +189,8 @@ public final class StorageBench {
 
     private Bytes anyKey() {
         // Spread like hashes.
-        long number = random.nextLong(keys);
-        long high = number * 0x9e3779b97f4a7c15L;
-        return Bytes.owning(ByteBuffer.allocate(16)
-                .putLong(high ^ high >>> 32)
-                .putLong(number)
-                .array());
+        SplittableRandom hash = new SplittableRandom(random.nextLong(keys));
+        return new KeyHash(hash.nextLong(), hash.nextLong()).toBytes();
     }
 
     private void record(long taken) {
