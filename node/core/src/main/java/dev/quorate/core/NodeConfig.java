@@ -11,6 +11,7 @@ import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.RingState;
+import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.transfer.TransferConfig;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +41,8 @@ public record NodeConfig(
         TransferConfig transfer,
         LinkConfig links,
         Duration ringPatience,
-        LifecycleConfig lifecycle) {
+        LifecycleConfig lifecycle,
+        ScanRates scanRates) {
     public NodeConfig {
         Check.argument(hashSeed.length() == 16, "the hash seed has %d bytes, not 16", hashSeed.length());
         Check.argument(
@@ -53,5 +55,39 @@ public record NodeConfig(
                     bucket.n(),
                     genesis.table().width());
         }
+    }
+
+    /** With the default rates of scans and sweeps. */
+    public NodeConfig(
+            NodeId self,
+            int clusterNumber,
+            RingState genesis,
+            Bytes hashSeed,
+            Bytes clusterKey,
+            List<Bucket> buckets,
+            ReplicationConfig replication,
+            MembershipConfig membership,
+            AntiEntropyConfig antiEntropy,
+            HintConfig handoff,
+            TransferConfig transfer,
+            LinkConfig links,
+            Duration ringPatience,
+            LifecycleConfig lifecycle) {
+        this(
+                self,
+                clusterNumber,
+                genesis,
+                hashSeed,
+                clusterKey,
+                buckets,
+                replication,
+                membership,
+                antiEntropy,
+                handoff,
+                transfer,
+                links,
+                ringPatience,
+                lifecycle,
+                ScanRates.DEFAULTS);
     }
 }

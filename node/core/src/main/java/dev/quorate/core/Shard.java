@@ -112,13 +112,14 @@ public final class Shard {
         this.coordinator =
                 new Coordinator(replica, side, mint, capacity, throttle, ports.compression(), config.clusterKey());
         this.hints = new HintDelivery(replica, config.handoff(), throttle);
-        this.antiEntropy = new AntiEntropy(
-                replica, side, config.antiEntropy(), throttle, hints.begunAfter(), hints::isUnderWayWith);
+        this.antiEntropy =
+                new AntiEntropy(replica, side, config.antiEntropy(), throttle, hints.begunAfter(), hints::backlogWith);
         this.transfers = new Transfers(replica, config.transfer(), antiEntropy, throttle);
         this.links = new Links(replica, config.links(), ports.links(), throttle);
         this.linkReceiver = new LinkReceiver(replica, side);
-        this.collector = new Collector(replica, config.clusterNumber(), links, throttle, this::onPeerRequest);
-        this.scanPages = new ScanPages(replica, throttle);
+        this.collector = new Collector(
+                replica, config.clusterNumber(), links, throttle, config.scanRates(), this::onPeerRequest);
+        this.scanPages = new ScanPages(replica, throttle, config.scanRates());
         this.refusedOverloaded =
                 node.metrics().counter("operations_refused_total", "Client operations refused: too many");
     }

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,8 +43,8 @@ public final class AntiEntropy {
 
     private static final int MAX_DOUBLINGS = 20;
 
-    /** Without pressure, exchanges are so many times faster while reads wait for them. */
-    private static final int RECOVERY_SPEEDUP = 4;
+    /** A busy node keeps this share of the rates of recovery. */
+    private static final double MINIMUM_SHARE = 0.25;
 
     private final ExchangeSide side;
     private final LocalReplica local;
@@ -52,7 +52,7 @@ public final class AntiEntropy {
     private final ExchangeResponder responder;
     private final Scrub scrub;
     private final Duration hintsBeginAfter;
-    private final Predicate<NodeId> hintsUnderWay;
+    private final ToLongFunction<NodeId> hintBacklog;
     private final SortedMap<NodeId, Partner> peers = new TreeMap<>();
     private final Duration tick;
     private final Metrics.Counter completed;
@@ -68,7 +68,7 @@ public final class AntiEntropy {
      * Hints deliver missed writes more cheaply, so exchanges let them go first.
      *
      * @param hintsBeginAfter the time after which two nodes that have met deliver their hints for each other
-     * @param hintsUnderWay whether hints for that peer or for this node are still waiting
+     * @param hintBacklog how many hints for that peer or for this node are still waiting
      */
     public AntiEntropy(
             LocalReplica local,
@@ -76,19 +76,21 @@ public final class AntiEntropy {
             AntiEntropyConfig config,
             BackgroundThrottle throttle,
             Duration hintsBeginAfter,
-            Predicate<NodeId> hintsUnderWay) {
+            ToLongFunction<NodeId> hintBacklog) {
         this.side = new ExchangeSide(local, new SharedTree(local), replicaSide, config, throttle);
         this.local = local;
         this.node = local.node();
         this.hintsBeginAfter = hintsBeginAfter;
-        this.hintsUnderWay = hintsUnderWay;
+        this.hintBacklog = hintBacklog;
         double keys = local.range().share(config.keysPerSecond());
         double bytes = (double) local.range().share(config.bytesPerSecond());
         throttle.limit(BackgroundActivity.REPAIR, RateRange.fixed(keys), RateRange.fixed(bytes));
+        double recoveryKeys = local.range().share(config.recoveryKeysPerSecond());
+        double recoveryBytes = (double) local.range().share(config.recoveryBytesPerSecond());
         throttle.limit(
                 BackgroundActivity.RECOVERY,
-                new RateRange(keys, RECOVERY_SPEEDUP * keys),
-                new RateRange(bytes, RECOVERY_SPEEDUP * bytes));
+                new RateRange(MINIMUM_SHARE * recoveryKeys, recoveryKeys),
+                new RateRange(MINIMUM_SHARE * recoveryBytes, recoveryBytes));
         this.responder = new ExchangeResponder(local, side.tree());
         this.scrub = new Scrub(side, this::repairSoon);
         Duration fine = side.config().interval().dividedBy(4);
@@ -187,7 +189,7 @@ public final class AntiEntropy {
             if (only == null || only.equals(peer.id)) {
                 peer.repairAsked = true;
                 peer.soon();
-                peer.mayWaitUntilNanos = peer.nextAtNanos;
+                peer.hintWait.end();
                 begun++;
             }
         }
@@ -275,6 +277,7 @@ public final class AntiEntropy {
     /** The exchanges with one peer. */
     private final class Partner {
         private final NodeId id;
+        private final HintWait hintWait = new HintWait(side.config().interval());
         private List<Integer> shared;
         private @Nullable Exchange exchange;
         private boolean reachable;
@@ -285,7 +288,6 @@ public final class AntiEntropy {
         private long nextAtNanos;
         // Consecutive exchanges in which one side did not accept everything.
         private int refusals;
-        private long mayWaitUntilNanos;
         private long completeAtNanos;
         private long exchanges;
         private long comparedKeys;
@@ -316,6 +318,7 @@ public final class AntiEntropy {
                 // The peer may have missed writes, or have some that all others missed.
                 met(nowNanos);
             }
+            hintWait.observe(nowNanos, hintBacklog.applyAsLong(id));
         }
 
         /** Compares again soon: an exchange under way may already have passed the difference. */
@@ -331,7 +334,7 @@ public final class AntiEntropy {
         void met(long nowNanos) {
             Duration hintsFirst = readsWait() ? Duration.ZERO : hintsBeginAfter;
             nextAtNanos = nowNanos + hintsFirst.toNanos() + jitter();
-            mayWaitUntilNanos = nowNanos + side.config().interval().toNanos();
+            hintWait.begin(nowNanos);
         }
 
         private long jitter() {
@@ -342,8 +345,8 @@ public final class AntiEntropy {
             return !local.recovering().pendingWith(id).isEmpty();
         }
 
-        private boolean waitsForHints(long nowNanos) {
-            return nowNanos - mayWaitUntilNanos < 0 && !readsWait() && hintsUnderWay.test(id);
+        private boolean waitsForHints() {
+            return hintWait.isWaiting() && !readsWait() && hintBacklog.applyAsLong(id) > 0;
         }
 
         boolean isDue() {
@@ -351,7 +354,7 @@ public final class AntiEntropy {
             return reachable
                     && exchange == null
                     && nextAtNanos - nowNanos <= 0
-                    && !waitsForHints(nowNanos)
+                    && !waitsForHints()
                     && (!shared.isEmpty() || readsWait());
         }
 

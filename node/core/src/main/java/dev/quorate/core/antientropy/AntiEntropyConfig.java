@@ -15,6 +15,8 @@ import java.time.Duration;
  * @param keysPerSecond compared, over all exchanges that this node leads
  * @param bytesPerSecond of records fetched or sent by them
  * @param scrubPeriod in which every record is read and every leaf is computed once
+ * @param recoveryKeysPerSecond replaces {@code keysPerSecond} while reads wait for the exchanges; a busy node keeps a quarter of it
+ * @param recoveryBytesPerSecond replaces {@code bytesPerSecond} in the same way
  */
 public record AntiEntropyConfig(
         boolean enabled,
@@ -25,7 +27,11 @@ public record AntiEntropyConfig(
         int sessions,
         int keysPerSecond,
         long bytesPerSecond,
-        Duration scrubPeriod) {
+        Duration scrubPeriod,
+        int recoveryKeysPerSecond,
+        long recoveryBytesPerSecond) {
+    private static final int RECOVERY_SPEEDUP = 4;
+
     public static final AntiEntropyConfig DEFAULTS = new AntiEntropyConfig(
             true,
             Duration.ofMinutes(10),
@@ -44,6 +50,36 @@ public record AntiEntropyConfig(
                 "keysPerSecond %s or bytesPerSecond %s is not positive",
                 keysPerSecond,
                 bytesPerSecond);
+        Check.argument(
+                recoveryKeysPerSecond > 0 && recoveryBytesPerSecond > 0,
+                "the recovery rate of %s keys or %s bytes is not positive",
+                recoveryKeysPerSecond,
+                recoveryBytesPerSecond);
+    }
+
+    /** With a recovery that is four times as fast as other exchanges. */
+    public AntiEntropyConfig(
+            boolean enabled,
+            Duration interval,
+            Duration settle,
+            Duration retry,
+            Duration callTimeout,
+            int sessions,
+            int keysPerSecond,
+            long bytesPerSecond,
+            Duration scrubPeriod) {
+        this(
+                enabled,
+                interval,
+                settle,
+                retry,
+                callTimeout,
+                sessions,
+                keysPerSecond,
+                bytesPerSecond,
+                scrubPeriod,
+                RECOVERY_SPEEDUP * keysPerSecond,
+                RECOVERY_SPEEDUP * bytesPerSecond);
     }
 
     /** For tests of other features. */

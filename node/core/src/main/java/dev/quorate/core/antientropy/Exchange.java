@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -62,6 +63,9 @@ final class Exchange {
         void ended(Completeness outcome, String why);
     }
 
+    /** When the leaves of a slot were last compared, and this node's root of it at that time. */
+    private record SlotComparison(MerkleTree.Root root, long atNanos) {}
+
     private static final int LEAVES_PER_MESSAGE = 4096;
 
     /**
@@ -94,8 +98,7 @@ final class Exchange {
     // By slot, the epoch of its row when the exchange began. Contains the slots that a recovering node need not compare
     // with this peer again.
     private final SortedMap<Integer, Long> counts = new TreeMap<>();
-    // This node's root of a slot when its leaves were compared.
-    private final SortedMap<Integer, MerkleTree.Root> compared = new TreeMap<>();
+    private final SortedMap<Integer, SlotComparison> compared = new TreeMap<>();
 
     private boolean anyIncomplete;
 
@@ -195,7 +198,7 @@ final class Exchange {
                 slotDone(slot, List.of());
             } else {
                 differing.put(slot, found);
-                compared.put(slot, root);
+                compared.put(slot, new SlotComparison(root, node.clock().nanos()));
             }
             done.run();
         });
@@ -243,12 +246,41 @@ final class Exchange {
 
     private void syncSlot(int slot, Runnable done) {
         SortedMap<Integer, Integer> leaves = differing.getOrDefault(slot, new TreeMap<>());
-        boolean asCompared = local.root(slot).equals(compared.get(slot));
-        if (asCompared || copy != null || !order.isRecovering()) {
+        List<Integer> uncounted = copy != null || order.isRecovering()
+                ? List.of()
+                : side.tree().withUnknownShares(peer, slot, leaves.keySet());
+        if (uncounted.isEmpty() && !isOutdated(slot)) {
             new SlotSync(this, slot, leaves, done).nextRange();
-            return;
+        } else {
+            countShares(uncounted.iterator(), () -> compareAndSync(slot, leaves, done));
         }
-        // An exchange with another peer has brought some of the slot's records meanwhile, or all.
+    }
+
+    /** Whether hints, or an exchange with another peer, may have removed differences since the slot was compared. Its turn may come hours later. */
+    private boolean isOutdated(int slot) {
+        SlotComparison last = compared.get(slot);
+        if (last == null || copy != null) {
+            return false;
+        }
+        return order.isRecovering()
+                ? !local.root(slot).equals(last.root)
+                : node.clock().nanos() - last.atNanos > side.config().settle().toNanos();
+    }
+
+    /** After a start, every leaf with a key of a narrow bucket differs (rules.md A20). Reading those keys spares both nodes reading all others. */
+    private void countShares(Iterator<Integer> leaves, Runnable then) {
+        if (leaves.hasNext()) {
+            local.rebuild()
+                    .countNarrow(
+                            leaves.next(),
+                            result -> pauseAfter(
+                                    SlotSync.KEYS_OF_A_LEAF + result.records(), 0, () -> countShares(leaves, then)));
+        } else {
+            then.run();
+        }
+    }
+
+    private void compareAndSync(int slot, SortedMap<Integer, Integer> leaves, Runnable done) {
         compareLeaves(slot, () -> {
             SortedMap<Integer, Integer> left = differing.getOrDefault(slot, new TreeMap<>());
             leaves.forEach((leaf, keys) -> {

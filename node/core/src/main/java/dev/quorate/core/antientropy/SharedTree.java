@@ -7,8 +7,10 @@ import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Growth;
 import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.storage.MerkleTree;
+import dev.quorate.core.storage.NarrowSums;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -49,6 +51,14 @@ final class SharedTree {
         List<LeafHash> leaves = new ArrayList<>();
         visit(peer, firstLeaf, endLeaf, (leaf, xor, count) -> leaves.add(new LeafHash(leaf, xor, count)));
         return leaves;
+    }
+
+    /** Those of the slot's leaves that may show the peer keys which it does not own. */
+    List<Integer> withUnknownShares(NodeId peer, int slot, Set<Integer> leaves) {
+        NarrowSums narrow = local.tree().narrow();
+        return narrow.hidesFrom(local.node().table().owners(slot).indexOf(peer))
+                ? leaves.stream().filter(leaf -> !narrow.isCounted(leaf)).toList()
+                : List.of();
     }
 
     /** The range has several slots if the peer does not know of a split yet. */

@@ -32,7 +32,7 @@ final class SlotSync {
     static final Storage.ScanBudget PAGE = new Storage.ScanBudget(512, 256 << 10);
 
     /** Reading and correcting a leaf costs about as much as comparing that many consecutive keys. */
-    private static final int KEYS_OF_A_LEAF = 32;
+    static final int KEYS_OF_A_LEAF = 32;
 
     private final Exchange exchange;
     private final LocalReplica local;

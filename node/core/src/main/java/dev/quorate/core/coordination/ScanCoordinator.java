@@ -26,7 +26,6 @@ import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.Metrics;
-import dev.quorate.core.runtime.RateRange;
 import dev.quorate.core.version.ScanToken;
 import dev.quorate.core.version.Sibling;
 import java.time.Duration;
@@ -47,9 +46,6 @@ import org.jspecify.annotations.Nullable;
 final class ScanCoordinator {
     private static final int PAGE_BYTES = 1 << 20;
     private static final Duration PAGE_TIME = Duration.ofMillis(200);
-
-    /** Of each scan. The replicas limit all scans together. */
-    private static final RateRange KEYS_PER_SECOND = RateRange.atLeast(25_000);
 
     /** Merging and signing a whole page at once would hold other clients up for milliseconds. */
     private static final int KEYS_OF_A_STEP_BESIDE_CLIENTS = 192;
@@ -91,7 +87,7 @@ final class ScanCoordinator {
         this.capacity = capacity;
         this.tokens = tokens;
         this.throttle = throttle;
-        throttle.limit(BackgroundActivity.SCAN, KEYS_PER_SECOND, RateRange.UNLIMITED);
+
         this.pages = node.metrics().counter("scan_pages_total", "Pages of scans coordinated");
     }
 

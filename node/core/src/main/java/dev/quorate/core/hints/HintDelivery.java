@@ -124,9 +124,9 @@ public final class HintDelivery {
         return config.settle().plus(config.jitter()).plus(TICK).plus(TICK);
     }
 
-    /** Whether this node still has hints for the peer, or another node has hints for this one, as far as is known. */
-    public boolean isUnderWayWith(NodeId peer) {
-        return local.records().hints().backlog(peer).keys() > 0 || intake.isWanted();
+    /** The hints that this node still has for the peer, and that other nodes have for this one, as far as is known. */
+    public long backlogWith(NodeId peer) {
+        return local.records().hints().backlog(peer).keys() + intake.announcedKeys();
     }
 
     /** The waiting hints, by owner. */

@@ -33,16 +33,18 @@ final class HintIntake {
     private static final Duration BUSY_PAUSE = Duration.ofMillis(500);
     private static final double BURST_SECONDS = 0.2;
 
+    private record SenderBacklog(long keys, long askedAtNanos) {}
+
     private final HintConfig config;
     private final Clock clock;
     private final HybridClock hybridClock;
     private final BackgroundThrottle throttle;
     private final IntakeRate rate;
     private final TreeMap<NodeId, Long> leases = new TreeMap<>();
+    private final TreeMap<NodeId, SenderBacklog> backlogs = new TreeMap<>();
     private final Metrics.Counter granted;
     private final Metrics.Counter putOff;
-    private boolean everAsked;
-    private long askedAtNanos;
+
     private double keys;
     private double bytes;
     private long accruedAtNanos;
@@ -69,8 +71,7 @@ final class HintIntake {
 
     PeerReply.HintCredits grant(NodeId sender, PeerRequest.AskHintCredits asked) {
         rate.look(throttle.pressure());
-        everAsked = true;
-        askedAtNanos = clock.nanos();
+        backlogs.put(sender, new SenderBacklog(Math.max(1, asked.keys()), clock.nanos()));
         accrue();
         expireLeases();
         if (throttle.isStorageBusy()) {
@@ -119,9 +120,13 @@ final class HintIntake {
         return config.bytesPerSecond() * rate.part();
     }
 
-    /** Whether other nodes deliver hints to this one, or wait for their turn. */
-    boolean isWanted() {
-        return everAsked && clock.nanos() - askedAtNanos < ASKS_AGAIN.toNanos();
+    /** The hints of the nodes that deliver to this one, or wait for their turn. */
+    long announcedKeys() {
+        if (backlogs.isEmpty()) {
+            return 0;
+        }
+        backlogs.values().removeIf(backlog -> clock.nanos() - backlog.askedAtNanos >= ASKS_AGAIN.toNanos());
+        return backlogs.values().stream().mapToLong(SenderBacklog::keys).sum();
     }
 
     private void expireLeases() {

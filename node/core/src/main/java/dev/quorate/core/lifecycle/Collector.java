@@ -15,6 +15,7 @@ import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.RateRange;
+import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.storage.DueTable;
 import dev.quorate.core.storage.ShardEntries;
 import java.time.Duration;
@@ -46,10 +47,6 @@ public final class Collector {
         }
     }
 
-    // The maximum rates of a node, for collection and for sweeps.
-    private static final int KEYS_PER_SECOND = 50_000;
-    private static final int BYTES_PER_SECOND = 32 << 20;
-
     /** A busy node keeps this share of the rates. If it stopped, its disk would fill. */
     private static final double MINIMUM_SHARE = 0.25;
 
@@ -62,6 +59,7 @@ public final class Collector {
     private final Vouching vouching;
     private final MemberPoll members;
     private final BackgroundThrottle throttle;
+    private final ScanRates rates;
     private final Sweep sweep;
     private final Metrics.Counter postponed;
     private DueTable.@Nullable Reminder walked;
@@ -71,7 +69,13 @@ public final class Collector {
     private SortedSet<Integer> inTheWay = new TreeSet<>();
 
     /** @param own this shard, as peers reach it */
-    public Collector(LocalReplica local, int ownCluster, Links links, BackgroundThrottle throttle, OwnNode own) {
+    public Collector(
+            LocalReplica local,
+            int ownCluster,
+            Links links,
+            BackgroundThrottle throttle,
+            ScanRates rates,
+            OwnNode own) {
         this.local = local;
         this.node = local.node();
         this.config = local.lifetimes().config();
@@ -81,6 +85,7 @@ public final class Collector {
         this.vouching = new Vouching(local, folding);
         this.members = new MemberPoll(local, own);
         this.throttle = throttle;
+        this.rates = rates;
         limit(BackgroundActivity.SWEEP, MINIMUM_SHARE);
         this.sweep = new Sweep(local, vouching, throttle);
         this.postponed =
@@ -168,8 +173,8 @@ public final class Collector {
     }
 
     private void limit(BackgroundActivity activity, double minimumShare) {
-        int keys = local.range().share(KEYS_PER_SECOND);
-        int bytes = local.range().share(BYTES_PER_SECOND);
+        int keys = local.range().share(rates.sweepKeysPerSecond());
+        double bytes = (double) local.range().share(rates.sweepBytesPerSecond());
         throttle.limit(activity, new RateRange(minimumShare * keys, keys), new RateRange(minimumShare * bytes, bytes));
     }
 

@@ -1,7 +1,5 @@
 package dev.quorate.core.lifecycle;
 
-import dev.quorate.core.model.ByteReader;
-import dev.quorate.core.model.ByteWriter;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.NodeContext;
@@ -20,9 +18,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
 
 /**
- * One pass through all records of a shard, after a bucket was dropped and when the ring reaches level 3. It removes the records of dropped buckets, and
+ * One pass through the records of a shard, after a bucket was dropped and when the ring reaches level 3. It removes the records of dropped buckets, and
  * the first time gives reminders to those that ended before there were any. A restart continues it. Confined to the event loop.
  */
 final class Sweep {
@@ -34,11 +34,8 @@ final class Sweep {
     private final NodeContext node;
     private final Vouching vouching;
     private final BackgroundThrottle throttle;
-    // Goals number what a pass has to know: 1 for level 3, and one more for each dropped bucket.
-    private int reached;
-    private int goal;
-    // Empty at the start of a pass.
-    private Bytes position = Bytes.EMPTY;
+    private SweepProgress progress = SweepProgress.completed(0);
+    private long removedBytes;
     // Also until the stored position is read.
     private boolean running = true;
 
@@ -52,7 +49,7 @@ final class Sweep {
                 .gauge(
                         "sweep_running",
                         "1 while records of dropped buckets are being removed",
-                        () -> reached < goal ? 1 : 0);
+                        () -> progress.isComplete() ? 0 : 1);
     }
 
     /** The new shards keep what all former ones have completed, and begin a pass that was under way again. */
@@ -60,31 +57,20 @@ final class Sweep {
         List<Bytes> former = entries.take(KEY);
         if (former.size() == entries.formerLoops()) {
             int reached = former.stream()
-                    .mapToInt(stored -> (int) new ByteReader(stored).varint())
+                    .mapToInt(stored -> SweepProgress.decode(stored).reached())
                     .min()
                     .orElseThrow();
             for (ShardRange range : entries.ranges()) {
-                entries.put(range, KEY, encode(reached, reached, Bytes.EMPTY));
+                entries.put(range, KEY, SweepProgress.completed(reached).encode());
             }
         }
-    }
-
-    private static Bytes encode(int reached, int goal, Bytes position) {
-        ByteWriter out = new ByteWriter(32);
-        out.varint(reached);
-        out.varint(goal);
-        out.sized(position);
-        return out.bytes();
     }
 
     /** Call once the ring allows collecting. */
     void start() {
         Watched.whenComplete(node.storage().get(Table.META, KEY), node.loop(), (stored, failure) -> {
             if (stored != null) {
-                ByteReader in = new ByteReader(stored);
-                reached = (int) in.varint();
-                goal = (int) in.varint();
-                position = in.sized("position");
+                progress = SweepProgress.decode(stored);
             }
             nextPage();
         });
@@ -98,23 +84,27 @@ final class Sweep {
     }
 
     private void nextPage() {
-        int wanted = 1 + node.ring().state().buckets().dropped().size();
-        running = reached < wanted;
+        List<Integer> dropped = node.ring().state().buckets().dropped();
+        int wanted = 1 + dropped.size();
+        running = progress.reached() < wanted;
         if (!running) {
             return;
         }
-        if (goal < wanted) {
-            goal = wanted;
-            position = Bytes.EMPTY;
-        }
-        Storage.KeyRange rest = position.isEmpty() ? Storage.KeyRange.ALL : Storage.KeyRange.ALL.after(position);
-        Watched.whenComplete(node.storage().scan(Table.DATA, rest, PAGE), node.loop(), (page, failure) -> {
+        progress = progress.towards(wanted);
+        CompletionStage<Storage.Page> read = givesReminders()
+                ? node.storage().scan(Table.DATA, progress.rest(), PAGE)
+                : node.storage().scanBuckets(new TreeSet<>(dropped), progress.rest(), PAGE);
+        Watched.whenComplete(read, node.loop(), (page, failure) -> {
             if (page == null) {
                 node.timers().after(RETRY, this::nextPage);
             } else {
                 sweep(page);
             }
         });
+    }
+
+    private boolean givesReminders() {
+        return progress.reached() == 0;
     }
 
     private void sweep(Storage.Page page) {
@@ -125,7 +115,8 @@ final class Sweep {
             StoredRecord record = local.records().decode(entry);
             if (record != null && local.keyspace().isDropped(record.key())) {
                 dropped.add(hash);
-            } else if (record != null && reached == 0) {
+                removedBytes += entry.value().length();
+            } else if (record != null && givesReminders()) {
                 local.records().due().index(batch, hash, null, record);
             }
         }
@@ -146,10 +137,12 @@ final class Sweep {
     }
 
     private void passed(Storage.Page page, WriteBatch batch) {
-        Bytes last = page.resumeAfter();
-        position = last == null ? Bytes.EMPTY : last;
-        reached = last == null ? goal : reached;
-        node.commitWithoutWaiting(batch.andPut(Table.META, KEY, encode(reached, goal, position)));
+        progress = progress.after(page.resumeAfter());
+        node.commitWithoutWaiting(batch.andPut(Table.META, KEY, progress.encode()));
+        if (page.resumeAfter() == null && removedBytes > 0) {
+            node.storage().removed(Storage.KeyRange.ALL, removedBytes);
+            removedBytes = 0;
+        }
         throttle.after(
                 BackgroundActivity.SWEEP,
                 page.entries().size(),

@@ -12,6 +12,7 @@ import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.RateRange;
+import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.Storage;
@@ -24,13 +25,13 @@ import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /** Reads pages of this replica for scans, when the throttle allows it. Confined to the event loop. */
 public final class ScanPages {
-    /** For all scans together. Not divided among the loops of a node, since a scan is at one of them at a time. */
-    private static final RateRange RECORDS_PER_SECOND = RateRange.atLeast(50_000);
 
     private static final int MAX_WAITING = 512;
     private static final int PAGE_BYTES = 256 << 10;
@@ -47,7 +48,7 @@ public final class ScanPages {
     private int waiting;
     private int lastRecords;
 
-    public ScanPages(LocalReplica local, BackgroundThrottle throttle) {
+    public ScanPages(LocalReplica local, BackgroundThrottle throttle, ScanRates rates) {
         this.local = local;
         this.node = local.node();
         this.throttle = throttle;
@@ -55,7 +56,8 @@ public final class ScanPages {
         this.refused = node.metrics().counter("scan_pages_refused_total", "Pages of scans refused: too busy");
         this.delayed = node.metrics()
                 .counter("scan_pages_delayed_total", "Pages of scans delayed by a flush or by full queues");
-        throttle.limit(BackgroundActivity.SCAN_READ, RECORDS_PER_SECOND, RateRange.UNLIMITED);
+        throttle.limit(BackgroundActivity.SCAN_READ, rates.ofAllScans(), RateRange.UNLIMITED);
+        throttle.limit(BackgroundActivity.SCAN, rates.ofOneScan(), RateRange.UNLIMITED);
     }
 
     public void read(PeerRequest.ScanPage request, Duration timeout, Consumer<PeerReply> answer) {
@@ -97,7 +99,10 @@ public final class ScanPages {
         Storage.ScanBudget budget = new Storage.ScanBudget(
                 Math.max(FEWEST_READ, Math.min(request.maxKeys(), ClientScan.MAX_PAGE_SIZE)), PAGE_BYTES);
         Storage.KeyRange range = new HashRange(request.first(), request.last()).keys();
-        Watched.whenComplete(node.storage().scan(Table.DATA, range, budget), node.loop(), (page, failure) -> {
+        CompletionStage<Storage.Page> read = request.bucketId() == 0
+                ? node.storage().scan(Table.DATA, range, budget)
+                : node.storage().scanBuckets(Collections.singleton(request.bucketId()), range, budget);
+        Watched.whenComplete(read, node.loop(), (page, failure) -> {
             // Asked again: the slot may have moved, and its purge begun, while the page was read.
             if (page != null && !refuses(request, answer)) {
                 lastRecords = page.entries().size();

@@ -5,12 +5,15 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Watched;
+import dev.quorate.core.storage.LeafTally.Digest;
 import dev.quorate.core.version.CorruptRecordException;
 import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.StoredRecord;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -32,7 +35,7 @@ public final class LeafRebuild {
         SOUND,
         /** The leaf was wrong and has been corrected. */
         CORRECTED,
-        /** Other writes changed the leaf each time, or storage takes no writes now. */
+        /** Damage changed the leaf each time, or storage takes no writes now. */
         POSTPONED
     }
 
@@ -101,8 +104,17 @@ public final class LeafRebuild {
 
     /** Compares one leaf with its records, and corrects it. */
     public void rebuild(int leaf, Consumer<Rebuilt> done) {
+        count(leaf, null, done);
+    }
+
+    /** Computes only the leaf's {@link NarrowSums}, for which storage may skip the records of other buckets. */
+    public void countNarrow(int leaf, Consumer<Rebuilt> done) {
+        count(leaf, tree.narrow().buckets(), done);
+    }
+
+    private void count(int leaf, @Nullable Set<Integer> onlyBuckets, Consumer<Rebuilt> done) {
         if (underWay.add(leaf)) {
-            new LeafScan(leaf, done).begin();
+            new LeafScan(leaf, onlyBuckets, done).begin();
         } else {
             done.accept(new Rebuilt(LeafState.POSTPONED, 0, 0));
         }
@@ -142,8 +154,6 @@ public final class LeafRebuild {
         return durable.thenAccept(done -> {});
     }
 
-    private record Digest(int bucketId, long value) {}
-
     /** Null for a record with a wrong checksum. */
     private @Nullable Digest digestOf(Storage.Entry entry) {
         try {
@@ -157,55 +167,59 @@ public final class LeafRebuild {
     private final class LeafScan {
         private final int leaf;
         private final Consumer<Rebuilt> done;
-        private final SortedMap<Integer, MerkleTree.Root> byBucket = new TreeMap<>();
+        private final @Nullable Set<Integer> onlyBuckets;
+        private LeafTally tally = new LeafTally();
         private int attempts;
-        private long xor;
         private int records;
         private int damaged;
 
-        LeafScan(int leaf, Consumer<Rebuilt> done) {
+        LeafScan(int leaf, @Nullable Set<Integer> onlyBuckets, Consumer<Rebuilt> done) {
+            this.onlyBuckets = onlyBuckets;
             this.leaf = leaf;
             this.done = done;
         }
 
         void begin() {
             attempts++;
-            xor = 0;
             records = 0;
             damaged = 0;
-            byBucket.clear();
-            tree.watch(leaf);
+            tally = new LeafTally();
+            tree.watch(leaf, tally);
             scan(rangeOf(leaf));
         }
 
         private void scan(Storage.KeyRange range) {
-            Watched.whenComplete(storage.scan(Table.DATA, range, PAGE), loop, (page, failure) -> {
+            CompletionStage<Storage.Page> read = onlyBuckets == null
+                    ? storage.scan(Table.DATA, range, PAGE)
+                    : storage.scanBuckets(onlyBuckets, range, PAGE);
+            Watched.whenComplete(read, loop, (page, failure) -> {
                 if (failure != null || page == null) {
                     finish(LeafState.POSTPONED);
                     return;
                 }
+                Map<KeyHash, Digest> digests = new TreeMap<>();
                 for (Storage.Entry entry : page.entries()) {
                     Digest digest = digestOf(entry);
                     if (digest != null) {
-                        xor ^= digest.value();
-                        byBucket.merge(
-                                digest.bucketId(), new MerkleTree.Root(digest.value(), 1), MerkleTree.Root::plus);
+                        digests.put(KeyHash.fromBytes(entry.key()), digest);
                         records++;
                     } else {
                         damaged++;
                     }
                 }
                 Bytes last = page.resumeAfter();
+                tally.addPage(digests, last == null ? KeyHash.HIGHEST : KeyHash.fromBytes(last));
                 if (last == null) {
                     compare();
                 } else {
-                    scan(range.after(last));
+                    // The loop reads its sockets between timers.
+                    loop.after(Duration.ZERO, () -> scan(range.after(last)));
                 }
             });
         }
 
         private void compare() {
-            if (tree.changesSinceWatched(leaf) > 0) {
+            if (tally.isSpoiled()) {
                 if (attempts < ATTEMPTS) {
                     begin();
                 } else {
@@ -213,8 +227,16 @@ public final class LeafRebuild {
                 }
                 return;
             }
+            SortedMap<Integer, MerkleTree.Root> byBucket = tally.byBucket();
+            if (onlyBuckets != null) {
+                byBucket.keySet().retainAll(onlyBuckets);
+                tree.narrow().replace(leaf, byBucket);
+                finish(LeafState.SOUND);
+                return;
+            }
             tree.narrow().replace(leaf, byBucket);
-            LeafDelta delta = new LeafDelta(leaf, xor ^ tree.xor(leaf), records - tree.count(leaf));
+            MerkleTree.Root sum = tally.sum();
+            LeafDelta delta = new LeafDelta(leaf, sum.xor() ^ tree.xor(leaf), (int) sum.count() - tree.count(leaf));
             boolean sound = delta.xor() == 0 && delta.count() == 0;
             if (sound && !suspects.contains(leaf)) {
                 finish(LeafState.SOUND);

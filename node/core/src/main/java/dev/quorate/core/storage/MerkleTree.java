@@ -1,6 +1,7 @@
 package dev.quorate.core.storage;
 
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionedObject;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,8 +21,8 @@ public final class MerkleTree {
     private final ObjectDigest digests;
     private final LeafSums leaves = new LeafSums();
     private final NarrowSums narrow = new NarrowSums();
-    // Changes since a leaf is watched. Only used for look-ups: their order is never visible.
-    private final Map<Integer, Integer> watched = new HashMap<>();
+    // The leaves that are being counted. Only used for look-ups: their order is never visible.
+    private final Map<Integer, LeafTally> watched = new HashMap<>();
 
     public MerkleTree(Storage storage, ObjectDigest digests) {
         this.storage = storage;
@@ -76,23 +77,31 @@ public final class MerkleTree {
     /** The caller commits the same delta in the same task of the loop. */
     void add(LeafDelta delta) {
         leaves.add(delta.leaf(), delta.xor(), delta.count());
-        if (!watched.isEmpty()) {
-            changed(delta.leaf());
+    }
+
+    /** Tells a count of the record's leaf, if one is under way. */
+    void replaced(KeyHash hash, @Nullable StoredRecord before, @Nullable StoredRecord after) {
+        LeafTally tally = watched.isEmpty() ? null : watched.get(leafOf(hash));
+        if (tally != null) {
+            tally.replaced(hash, digestOf(hash, before), digestOf(hash, after));
         }
+    }
+
+    private LeafTally.@Nullable Digest digestOf(KeyHash hash, @Nullable StoredRecord record) {
+        return record == null ? null : new LeafTally.Digest(record.key().bucketId(), digest(hash, record.object()));
     }
 
     /** A damaged record of the leaf was replaced, so the change of the leaf is unknown. */
     void changed(int leaf) {
-        watched.computeIfPresent(leaf, (watchedLeaf, changes) -> changes + 1);
+        LeafTally tally = watched.get(leaf);
+        if (tally != null) {
+            tally.spoil();
+        }
     }
 
-    /** From now on {@link #changesSinceWatched} counts. */
-    void watch(int leaf) {
-        watched.put(leaf, 0);
-    }
-
-    int changesSinceWatched(int leaf) {
-        return watched.getOrDefault(leaf, 0);
+    /** From now on the tally follows the writes to the leaf. */
+    void watch(int leaf, LeafTally tally) {
+        watched.put(leaf, tally);
     }
 
     void unwatch(int leaf) {

@@ -1,19 +1,23 @@
 package dev.quorate.core.storage;
 
+import java.util.BitSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The share of each leaf that comes from narrow buckets, which have fewer replicas than the ring. Anti-entropy subtracts what a peer does not own, so
  * that owners with the same common records have equal trees (rules.md A20).
  *
- * <p>The sums are not stored. They follow all changes since the start, and {@link LeafRebuild} completes a leaf when an exchange finds it different
- * without a cause. They take at most 768 KiB for each N below that of the ring. Confined to the event loop.
+ * <p>The sums are not stored. They follow all changes since the start, and {@link LeafRebuild} completes a leaf when an exchange finds it
+ * different. They take at most 768 KiB for each N below that of the ring. Confined to the event loop.
  */
 public final class NarrowSums {
     private SortedMap<Integer, Integer> replicasByBucket = new TreeMap<>();
     private final TreeMap<Integer, LeafSums> byReplicas = new TreeMap<>();
+    private final BitSet counted = new BitSet();
 
     /** @param narrow by bucket id, the number of owners that store its keys */
     public void follow(SortedMap<Integer, Integer> narrow) {
@@ -21,7 +25,25 @@ public final class NarrowSums {
             // The sums could hide records from an owner that needs them now.
             byReplicas.clear();
         }
+        if (!narrow.equals(replicasByBucket)) {
+            counted.clear();
+        }
         replicasByBucket = narrow;
+    }
+
+    /** The ids of the narrow buckets; a copy. */
+    Set<Integer> buckets() {
+        return new TreeSet<>(replicasByBucket.keySet());
+    }
+
+    /** Whether the owner at this position of a row, from 0, lacks any bucket. */
+    public boolean hidesFrom(int position) {
+        return replicasByBucket.values().stream().anyMatch(replicas -> replicas <= position);
+    }
+
+    /** Whether the leaf's share was computed from its records since the narrow buckets last changed. */
+    public boolean isCounted(int leaf) {
+        return counted.get(leaf);
     }
 
     void add(int bucketId, int leaf, long xor, int count) {
@@ -33,6 +55,7 @@ public final class NarrowSums {
 
     /** @param byBucket the sums over all present records of the leaf */
     void replace(int leaf, Map<Integer, MerkleTree.Root> byBucket) {
+        counted.set(leaf);
         byReplicas.values().forEach(sums -> sums.add(leaf, sums.xor(leaf), -sums.count(leaf)));
         byBucket.forEach((bucketId, sum) -> add(bucketId, leaf, sum.xor(), (int) sum.count()));
     }

@@ -213,6 +213,7 @@ public final class ReplicaTable {
         StoredRecord either = after == null ? before : after;
         if (delta != null && either != null) {
             tree.add(delta);
+            tree.replaced(hash, before, after);
             tree.narrow().add(either.key().bucketId(), delta.leaf(), delta.xor(), delta.count());
             batch.andAdd(delta);
         }

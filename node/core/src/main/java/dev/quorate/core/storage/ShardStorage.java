@@ -8,6 +8,7 @@ import dev.quorate.core.storage.Storage.WriteKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +73,11 @@ public final class ShardStorage implements Storage {
                         .thenApply(ShardStorage::withPlainKeys);
             }
         };
+    }
+
+    @Override
+    public CompletionStage<Page> scanBuckets(Set<Integer> bucketIds, KeyRange keys, ScanBudget budget) {
+        return shared().scanBuckets(bucketIds, common(keys, hashes), budget);
     }
 
     private static KeyRange common(KeyRange one, KeyRange other) {

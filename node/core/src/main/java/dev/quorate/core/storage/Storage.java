@@ -6,6 +6,7 @@ import dev.quorate.core.model.KeyHash;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,16 @@ public interface Storage {
      * for longer than the budget allows; continue after {@link Page#resumeAfter}.
      */
     CompletionStage<Page> scan(Table table, KeyRange range, ScanBudget budget);
+
+    /**
+     * Like a {@link #scan} of {@link Table#DATA}, but storage may skip the records of other buckets. The caller still checks the bucket of each record. A
+     * damaged record that may belong to one of these buckets is never skipped (rules.md A7).
+     *
+     * @param bucketIds does not change afterwards, since another thread may read it
+     */
+    default CompletionStage<Page> scanBuckets(Set<Integer> bucketIds, KeyRange range, ScanBudget budget) {
+        return scan(Table.DATA, range, budget);
+    }
 
     /**
      * Limit for the encoded bytes of one batch, keys and values included. A larger one can never be committed, so check

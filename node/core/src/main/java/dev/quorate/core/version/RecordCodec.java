@@ -6,8 +6,10 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.version.StoredRecord.Hint;
 import dev.quorate.core.version.StoredRecord.OwnInterval;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
@@ -24,6 +26,9 @@ import java.util.zip.CRC32C;
  * <p>LMDB has no checksums, so this one is checked at every read. Has no state: any thread may use it.
  */
 public class RecordCodec {
+    /** The result of {@link #bucketOf} for a damaged record. */
+    public static final int UNKNOWN_BUCKET = -1;
+
     private static final byte FORMAT = 1;
     private static final int FLAG_OWN = 1;
     private static final int FLAG_HINTS = 2;
@@ -112,6 +117,35 @@ public class RecordCodec {
         } catch (MalformedException malformed) {
             throw new CorruptRecordException("the checksum fits, but " + malformed.getMessage(), malformed);
         }
+    }
+
+    /** The bucket of the record in the remaining bytes, which it consumes. It verifies the checksum, but decodes nothing else. */
+    public static int bucketOf(ByteBuffer record) {
+        int start = record.position();
+        if (record.remaining() <= HEADER || record.get(start) != FORMAT) {
+            return UNKNOWN_BUCKET;
+        }
+        CRC32C crc = new CRC32C();
+        crc.update(record.get(start + FLAGS_AT));
+        crc.update(record.position(start + HEADER));
+        if ((int) crc.getValue() != record.getInt(start + CHECKSUM_AT)) {
+            return UNKNOWN_BUCKET;
+        }
+        int bucket = 0;
+        for (int at = start + HEADER, shift = 0; at < record.limit() && shift < Integer.SIZE; at++, shift += 7) {
+            byte next = record.get(at);
+            bucket |= (next & 0x7f) << shift;
+            if (next >= 0) {
+                return bucket;
+            }
+        }
+        return UNKNOWN_BUCKET;
+    }
+
+    /** Whether the record belongs to one of these buckets, or is damaged. */
+    public static boolean mayBeIn(Set<Integer> bucketIds, Bytes record) {
+        int bucket = bucketOf(ByteBuffer.wrap(record.unsafeArray()));
+        return bucket == UNKNOWN_BUCKET || bucketIds.contains(bucket);
     }
 
     private static int hintsSize(List<Hint> hints) {

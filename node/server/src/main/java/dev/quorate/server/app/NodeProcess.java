@@ -5,7 +5,6 @@ import dev.quorate.core.NodeCore;
 import dev.quorate.core.NodeEnvironment;
 import dev.quorate.core.NodeState;
 import dev.quorate.core.UserFollower;
-import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.membership.MembershipConfig;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.LifecycleConfig;
@@ -320,12 +319,13 @@ public final class NodeProcess implements AutoCloseable {
                 cluster.buckets(),
                 settings.replication(),
                 MembershipConfig.DEFAULTS,
-                AntiEntropyConfig.DEFAULTS,
+                settings.antiEntropy(),
                 settings.handoff(),
                 settings.transfer(),
                 settings.links(),
                 RING_PATIENCE,
-                lifecycle);
+                lifecycle,
+                settings.scanRates());
         List<NodeEnvironment> loops =
                 adapters.stream().map(LoopAdapters::environment).toList();
         return new NodeCore(config, loops, SafetyRules.production(adapters.get(0).metrics, loop), new RegisterRules());

@@ -1,5 +1,6 @@
 package dev.quorate.server.config;
 
+import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.hints.HintConfig;
 import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.model.Bytes;
@@ -9,6 +10,7 @@ import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.SlotTable;
+import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.transfer.TransferConfig;
 import dev.quorate.server.lmdb.StorageConfig;
 import dev.quorate.server.zstd.ZstdDictionary;
@@ -158,6 +160,8 @@ public final class ConfigFile {
         ReplicationConfig replication = Tuning.replication(root.section("replication"));
         HintConfig handoff = Tuning.handoff(root.section("handoff"));
         TransferConfig transfer = Tuning.transfer(root.section("transfer"));
+        AntiEntropyConfig antiEntropy = Tuning.antiEntropy(root.section("repair"), root.section("recovery"));
+        ScanRates scanRates = Tuning.scanRates(root.section("scan"), root.section("sweep"));
         LinkConfig links = Tuning.links(root.section("links"));
         Tuning.roomProblem(storage, replication).ifPresent(problem -> storageSection.problem("logSegment", problem));
         NodeSettings.RequestLimits limits = Tuning.limits(root.section("limits"));
@@ -183,6 +187,8 @@ public final class ConfigFile {
                 replication,
                 handoff,
                 transfer,
+                antiEntropy,
+                scanRates,
                 links,
                 limits,
                 loops,

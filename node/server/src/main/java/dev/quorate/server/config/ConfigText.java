@@ -1,8 +1,10 @@
 package dev.quorate.server.config;
 
+import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.hints.HintConfig;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.transfer.TransferConfig;
 import dev.quorate.server.lmdb.StorageConfig;
 import dev.quorate.server.zstd.ZstdDictionary;
@@ -107,6 +109,22 @@ public final class ConfigText {
               keysPerSecond: 100000
               bytesPerSecond: 50MiB
 
+            # The most that anti-entropy compares and copies: usually, and while this node recovers lost data.
+            repair:
+              keysPerSecond: 50000
+              bytesPerSecond: 32MiB
+            recovery:
+              keysPerSecond: 200000
+              bytesPerSecond: 128MiB
+
+            # The removal of dropped buckets, and of deleted and expired keys.
+            sweep:
+              keysPerSecond: 50000
+              bytesPerSecond: 32MiB
+
+            # Scans and backups have no maximum rate unless you set one.
+            # scan: {keysPerSecond: 400000}
+
             # What this node sends to each linked cluster.
             links:
               bytesPerSecond: 16MiB
@@ -154,6 +172,7 @@ public final class ConfigText {
         replication(settings.replication());
         handoff(settings.handoff());
         transfer(settings.transfer());
+        rates(settings.antiEntropy(), settings.scanRates());
         line("links:");
         line("  bytesPerSecond: " + Quantities.writeSize(settings.links().bytesPerSecond()));
         NodeSettings.RequestLimits limits = settings.limits();
@@ -176,6 +195,22 @@ public final class ConfigText {
         settings.tls().ifPresent(this::tls);
         line("insecure: " + settings.insecure());
         return yaml.toString();
+    }
+
+    private void rates(AntiEntropyConfig exchanges, ScanRates scans) {
+        rate("repair", exchanges.keysPerSecond(), exchanges.bytesPerSecond());
+        rate("recovery", exchanges.recoveryKeysPerSecond(), exchanges.recoveryBytesPerSecond());
+        rate("sweep", scans.sweepKeysPerSecond(), scans.sweepBytesPerSecond());
+        if (scans.scanKeysPerSecond() != ScanRates.NO_LIMIT) {
+            line("scan:");
+            line("  keysPerSecond: " + scans.scanKeysPerSecond());
+        }
+    }
+
+    private void rate(String section, int keysPerSecond, long bytesPerSecond) {
+        line(section + ":");
+        line("  keysPerSecond: " + keysPerSecond);
+        line("  bytesPerSecond: " + Quantities.writeSize(bytesPerSecond));
     }
 
     private StringBuilder founding(NodeSettings.Founding founding) {

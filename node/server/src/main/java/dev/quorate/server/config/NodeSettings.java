@@ -1,5 +1,6 @@
 package dev.quorate.server.config;
 
+import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.hints.HintConfig;
 import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.model.Bytes;
@@ -7,6 +8,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Member;
+import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.transfer.TransferConfig;
 import dev.quorate.server.lmdb.StorageConfig;
 import java.nio.file.Path;
@@ -33,6 +35,8 @@ public record NodeSettings(
         ReplicationConfig replication,
         HintConfig handoff,
         TransferConfig transfer,
+        AntiEntropyConfig antiEntropy,
+        ScanRates scanRates,
         LinkConfig links,
         RequestLimits limits,
         int loops,
@@ -217,6 +221,8 @@ public record NodeSettings(
                 clusterReplication,
                 handoff,
                 transfer,
+                antiEntropy,
+                scanRates,
                 links,
                 limits,
                 loops,

@@ -1,8 +1,10 @@
 package dev.quorate.server.config;
 
+import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.hints.HintConfig;
 import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.replica.ReplicationConfig;
+import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.transfer.TransferConfig;
 import dev.quorate.server.lmdb.StorageConfig;
 import java.nio.file.Path;
@@ -138,6 +140,37 @@ public final class Tuning {
                 section.size("bytesPerSecond", defaults.bytesPerSecond(), MIB, 16 * GIB));
         section.end();
         return transfer;
+    }
+
+    static AntiEntropyConfig antiEntropy(YamlSection repair, YamlSection recovery) {
+        AntiEntropyConfig defaults = AntiEntropyConfig.DEFAULTS;
+        AntiEntropyConfig config = new AntiEntropyConfig(
+                defaults.enabled(),
+                defaults.interval(),
+                defaults.settle(),
+                defaults.retry(),
+                defaults.callTimeout(),
+                defaults.sessions(),
+                repair.integer("keysPerSecond", defaults.keysPerSecond(), 1000, 10_000_000),
+                repair.size("bytesPerSecond", defaults.bytesPerSecond(), MIB, 16 * GIB),
+                defaults.scrubPeriod(),
+                recovery.integer("keysPerSecond", defaults.recoveryKeysPerSecond(), 1000, 10_000_000),
+                recovery.size("bytesPerSecond", defaults.recoveryBytesPerSecond(), MIB, 16 * GIB));
+        repair.end();
+        recovery.end();
+        return config;
+    }
+
+    static ScanRates scanRates(YamlSection scan, YamlSection sweep) {
+        ScanRates defaults = ScanRates.DEFAULTS;
+        ScanRates rates = new ScanRates(
+                // At a lower rate, the pages of a few scans would wait for their turn until they time out.
+                scan.integer("keysPerSecond", defaults.scanKeysPerSecond(), 10_000, 10_000_000),
+                sweep.integer("keysPerSecond", defaults.sweepKeysPerSecond(), 1000, 10_000_000),
+                sweep.size("bytesPerSecond", defaults.sweepBytesPerSecond(), MIB, 16 * GIB));
+        scan.end();
+        sweep.end();
+        return rates;
     }
 
     static LinkConfig links(YamlSection section) {

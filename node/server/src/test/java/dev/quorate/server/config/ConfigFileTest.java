@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorate.core.antientropy.AntiEntropyConfig;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.runtime.RateRange;
+import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.server.lmdb.StorageConfig;
 import dev.quorate.server.zstd.Carts;
 import java.nio.charset.StandardCharsets;
@@ -55,6 +58,8 @@ class ConfigFileTest extends ConfigFileFixture {
 
         assertThat(fromTemplate.storage()).isEqualTo(defaults.storage());
         assertThat(fromTemplate.replication()).isEqualTo(defaults.replication());
+        assertThat(fromTemplate.antiEntropy()).isEqualTo(AntiEntropyConfig.DEFAULTS);
+        assertThat(fromTemplate.scanRates()).isEqualTo(ScanRates.DEFAULTS);
         assertThat(fromTemplate.limits()).isEqualTo(defaults.limits());
         assertThat(fromTemplate.listen()).isEqualTo(defaults.listen());
         assertThat(fromTemplate.founding().replicas())
@@ -126,6 +131,32 @@ class ConfigFileTest extends ConfigFileFixture {
                         "\"\\*{3}\"", "'" + settings.founding().clusterKey().hex() + "'")
                 .replaceFirst("\"\\*{3}\"", "'" + settings.joinToken().orElseThrow() + "'"));
         assertThat(again).isEqualTo(settings);
+    }
+
+    @Test
+    void theRatesOfBackgroundWorkCanBeSet() throws Exception {
+        String rates = """
+    repair:
+      keysPerSecond: 2000
+      bytesPerSecond: 2MiB
+    recovery:
+      keysPerSecond: 3000
+      bytesPerSecond: 3GiB
+    sweep:
+      keysPerSecond: 4000
+      bytesPerSecond: 4GiB
+    scan:
+      keysPerSecond: 800000
+    """;
+        NodeSettings settings = read(LEAST + rates);
+
+        assertThat(ConfigText.effective(settings)).contains(rates);
+        assertThat(settings.scanRates().ofAllScans()).isEqualTo(new RateRange(200_000, 800_000));
+        assertThat(read(LEAST + "scan: {keysPerSecond: 10000}").scanRates().ofAllScans())
+                .isEqualTo(RateRange.fixed(10_000));
+        assertThat(problems(LEAST + "recovery: {keysPerSecond: 0}"))
+                .asString()
+                .contains("recovery.keysPerSecond", "1000 to 10000000");
     }
 
     @Test

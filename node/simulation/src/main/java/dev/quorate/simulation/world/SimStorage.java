@@ -6,6 +6,7 @@ import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.StorageFailedException;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.core.version.RecordCodec;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,11 +16,13 @@ import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -289,6 +292,15 @@ public final class SimStorage implements Storage {
 
     @Override
     public CompletionStage<Page> scan(Table table, KeyRange range, ScanBudget budget) {
+        return scan(table, range, budget, value -> true);
+    }
+
+    @Override
+    public CompletionStage<Page> scanBuckets(Set<Integer> bucketIds, KeyRange range, ScanBudget budget) {
+        return scan(Table.DATA, range, budget, record -> RecordCodec.mayBeIn(bucketIds, record));
+    }
+
+    private CompletionStage<Page> scan(Table table, KeyRange range, ScanBudget budget, Predicate<Bytes> wanted) {
         List<Entry> entries = new ArrayList<>();
         int bytes = 0;
         @Nullable Bytes resumeAfter = null;
@@ -299,6 +311,9 @@ public final class SimStorage implements Storage {
             if (!range.contains(next.getKey())) {
                 resumeAfter = null;
                 break;
+            }
+            if (!wanted.test(next.getValue())) {
+                continue;
             }
             int size = next.getKey().length() + next.getValue().length();
             boolean spent = entries.size() >= budget.maxEntries() || bytes + size > budget.maxBytes();

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -219,6 +220,13 @@ public final class TestStorage implements Storage {
         scans.merge(table, 1, Integer::sum);
         return storage.scan(
                 table, range, new ScanBudget(Math.min(mostInAPage, budget.maxEntries()), budget.maxBytes()));
+    }
+
+    @Override
+    public CompletionStage<Page> scanBuckets(Set<Integer> bucketIds, KeyRange range, ScanBudget budget) {
+        scans.merge(Table.DATA, 1, Integer::sum);
+        return storage.scanBuckets(
+                bucketIds, range, new ScanBudget(Math.min(mostInAPage, budget.maxEntries()), budget.maxBytes()));
     }
 
     @Override
