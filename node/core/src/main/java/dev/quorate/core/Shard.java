@@ -25,6 +25,7 @@ import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.Keyspace;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.replica.LostKeys;
 import dev.quorate.core.replica.RecoveringSlots;
 import dev.quorate.core.replica.ReplicaSide;
 import dev.quorate.core.replica.SafetyRules;
@@ -59,6 +60,7 @@ public final class Shard {
     private final HintDelivery hints;
     private final AntiEntropy antiEntropy;
     private final Transfers transfers;
+    private final SpanErasure erasure;
     private final Links links;
     private final LinkReceiver linkReceiver;
     private final Collector collector;
@@ -116,6 +118,7 @@ public final class Shard {
                 new AntiEntropy(replica, side, config.antiEntropy(), throttle, hints.begunAfter(), hints::backlogWith);
         this.transfers = new Transfers(replica, config.transfer(), antiEntropy, throttle);
         this.links = new Links(replica, config.links(), ports.links(), throttle);
+        this.erasure = new SpanErasure(replica, transfers, antiEntropy);
         this.linkReceiver = new LinkReceiver(replica, side);
         this.collector = new Collector(
                 replica, config.clusterNumber(), links, throttle, config.scanRates(), this::onPeerRequest);
@@ -129,6 +132,7 @@ public final class Shard {
         HybridClockMark.divide(entries);
         LeafRebuild.divide(entries);
         RecoveringSlots.divide(entries);
+        LostKeys.divide(entries);
         Transfers.divide(entries);
         Collector.divide(entries);
     }
@@ -164,6 +168,10 @@ public final class Shard {
         }
         transfers.restartMoves();
         return node.storage().barrier();
+    }
+
+    SpanErasure erasure() {
+        return erasure;
     }
 
     void useBoot(long boot) {

@@ -20,6 +20,8 @@ import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.ring.StagedChange;
 import dev.quorate.core.runtime.BootSource;
+import dev.quorate.core.runtime.Watched;
+import dev.quorate.core.storage.HashSpans;
 import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.topology.ChangeOutcome;
 import dev.quorate.core.topology.Newcomer;
@@ -56,6 +58,7 @@ public final class WholeNode implements NodeServices {
     private final Membership membership;
     private final Topology topology;
     private final RingChores chores;
+    private final DamageRepair damage;
     private final Autoscaling autoscaling;
     private final LifecycleConfig lifecycle;
     private final PermitQueue outgoing;
@@ -92,6 +95,7 @@ public final class WholeNode implements NodeServices {
         this.topology = new Topology(node, config.buckets(), registerRules);
         topology.onOldCopy(floor -> withdraw());
         this.chores = new RingChores(node, topology, membership, shards, rules);
+        this.damage = new DamageRepair(node, shards);
         this.autoscaling = new Autoscaling(node, membership, shards);
         this.outgoing = new PermitQueue(config.transfer().outgoing());
         this.incoming = new PermitQueue(config.transfer().incoming());
@@ -123,6 +127,11 @@ public final class WholeNode implements NodeServices {
 
     public Autoscaling autoscaling() {
         return autoscaling;
+    }
+
+    /** The spans of damaged blocks that are not erased yet. */
+    public HashSpans damagedSpans() {
+        return damage.found();
     }
 
     public Membership membership() {
@@ -188,6 +197,7 @@ public final class WholeNode implements NodeServices {
             keepPublishingFacts();
             shards.tell(Shard::serve);
             chores.start();
+            damage.start();
             autoscaling.start();
         }
     }
@@ -338,8 +348,8 @@ public final class WholeNode implements NodeServices {
 
         @Override
         public void foundOldCopy() {
-            // A failed log ends the process.
-            var unused = loaded.thenCompose(done -> recoverOldCopy());
+            // Nothing waits for the result, and a failed log ends the process. A defect must do so too.
+            Watched.whenComplete(loaded, node.loop(), (done, failure) -> recoverOldCopy());
         }
 
         @Override

@@ -7,6 +7,7 @@ import dev.quorate.core.peer.Compared.SlotRoot;
 import dev.quorate.core.peer.PeerCalls;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.ErasureStep;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.storage.HashRange;
@@ -93,6 +94,7 @@ final class Exchange {
 
     private final ExchangeProgress progress;
     private final Ending ending;
+    private final long erasureStamp;
     // By slot, then by leaf: the leaves that differ, with the number of records that may differ.
     private final SortedMap<Integer, SortedMap<Integer, Integer>> differing = new TreeMap<>();
     // By slot, the epoch of its row when the exchange began. Contains the slots that a recovering node need not compare
@@ -123,6 +125,7 @@ final class Exchange {
         this.order = order;
         this.copy = copy;
         this.ending = ending;
+        this.erasureStamp = local.erasures().stamp();
         this.progress = new ExchangeProgress(slots.size(), node.clock().nanos());
         this.problems = new ExchangeProblems(progress);
     }
@@ -309,7 +312,10 @@ final class Exchange {
     void slotDone(int slot, List<HashRange> lacking) {
         progress.slotDone();
         Long rowAtFirst = counts.get(slot);
-        if (rowAtFirst != null && rowAtFirst == node.ring().state().rowEpoch(slot)) {
+        boolean stillHeld =
+                local.erasures().sparedSince(erasureStamp, slot, node.table().log2Slots())
+                        || !local.rules().takes(ErasureStep.DISCOUNT_EXCHANGES);
+        if (stillHeld && rowAtFirst != null && rowAtFirst == node.ring().state().rowEpoch(slot)) {
             local.recovering().exchanged(slot, peer, lacking);
         }
     }

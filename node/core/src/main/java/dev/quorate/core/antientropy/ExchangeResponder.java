@@ -63,6 +63,10 @@ final class ExchangeResponder {
                 answer.accept(STALE_RING);
                 return;
             }
+            if (local.moving().isVoided(theirs.slot()) && !ownership.owns(theirs.slot())) {
+                answer.accept(new PeerReply.Refused(PeerReply.Refusal.NO_MOVE));
+                return;
+            }
         }
         List<Integer> differing = new ArrayList<>();
         for (SlotRoot theirs : request.roots()) {
@@ -117,8 +121,12 @@ final class ExchangeResponder {
             return;
         }
         Watched.whenComplete(node.storage().scan(Table.DATA, range.keys(), PAGE), node.loop(), (page, failure) -> {
-            // A failed read has ended the process, or soon will.
-            if (failure == null && page != null) {
+            int slot = ownership.slot(range.first());
+            // A new owner would take the lost keys for absent (rules.md H2).
+            if (page == null
+                    || local.lost().affects(slot) && node.ring().state().growMove(slot, from) != null) {
+                answer.accept(new PeerReply.Refused(PeerReply.Refusal.CORRUPT));
+            } else {
                 afterBarrier(answer, compare(from, request, range, page));
             }
         });

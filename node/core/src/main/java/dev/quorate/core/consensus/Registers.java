@@ -69,6 +69,7 @@ public final class Registers {
         this.voter = new Voter(local, rescue);
         this.transitions = new Transitions(local, compression);
         this.terms = new Terms(node.metrics());
+        local.erasures().onRaise(terms::endWithin);
         this.metrics = new ConsensusMetrics(node.metrics());
     }
 

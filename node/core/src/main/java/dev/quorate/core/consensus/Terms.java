@@ -2,6 +2,8 @@ package dev.quorate.core.consensus;
 
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.storage.HashRange;
+import dev.quorate.core.storage.HashSpans;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -22,6 +24,10 @@ final class Terms {
     long take(KeyHash hash) {
         Long last = lastBallots.remove(hash);
         return last == null ? 0 : last;
+    }
+
+    void endWithin(HashSpans spans) {
+        lastBallots.keySet().removeIf(hash -> spans.meets(HashRange.of(hash)));
     }
 
     void keep(KeyHash hash, long ballot) {

@@ -36,6 +36,11 @@ public record KeyHash(long high, long low) implements Comparable<KeyHash> {
         return new KeyHash(low == -1 ? high + 1 : high, low + 1);
     }
 
+    /** Not for {@link #LOWEST}. */
+    public KeyHash previous() {
+        return new KeyHash(low == 0 ? high - 1 : high, low - 1);
+    }
+
     /** The slot among {@code 2^log2Slots}. */
     public int slot(int log2Slots) {
         return log2Slots == 0 ? 0 : (int) (high >>> (64 - log2Slots));

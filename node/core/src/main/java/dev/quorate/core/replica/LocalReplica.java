@@ -11,6 +11,7 @@ import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.scaling.WorkMeter;
+import dev.quorate.core.storage.ErasureFence;
 import dev.quorate.core.storage.LeafRebuild;
 import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.storage.MerkleTree;
@@ -54,6 +55,7 @@ public final class LocalReplica {
     private final RecoveringSlots recovering;
     private final MovingSlots moving;
     private final Ownership ownership;
+    private final LostKeys lost;
     private final WorkMeter work;
     private long slowNanos = Long.MAX_VALUE;
 
@@ -92,10 +94,12 @@ public final class LocalReplica {
         IntSupplier fenceSize = () -> node.table().width()
                 - keyspace.smallestQuorum(node.ring().state().growth())
                 + 1;
-        this.recovering = new RecoveringSlots(node, whole, range, fenceSize, recovers);
+        this.recovering = new RecoveringSlots(node, whole, range, fenceSize, rebuild.fence(), recovers);
         this.moving = new MovingSlots(node, rules.transfers());
         this.ownership = new Ownership(node, range, keyspace, moving);
         this.work = new WorkMeter(node.ring(), node.metrics());
+        this.lost = new LostKeys(this);
+        records.consult(lost);
     }
 
     /** Reads what a former process has stored. */
@@ -104,6 +108,7 @@ public final class LocalReplica {
                 .load()
                 .thenCompose(done -> tree.load())
                 .thenCompose(done -> rebuild.load())
+                .thenCompose(done -> lost.load())
                 .thenCompose(done -> recovering.load())
                 .thenCompose(found -> found == RecoveringSlots.DiskState.WITHOUT_LEAVES
                         ? rebuild.rebuildAll().thenCompose(done -> recovering.leavesComplete())
@@ -243,6 +248,19 @@ public final class LocalReplica {
 
     public RecoveringSlots recovering() {
         return recovering;
+    }
+
+    public LostKeys lost() {
+        return lost;
+    }
+
+    public ErasureFence erasures() {
+        return rebuild.fence();
+    }
+
+    /** Whether storage may erase records of the slot at any moment (rules.md R7). */
+    public boolean isErasing(int slot) {
+        return erasures().covers(slot, node.table().log2Slots());
     }
 
     public MovingSlots moving() {

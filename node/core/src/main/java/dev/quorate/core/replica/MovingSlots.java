@@ -24,6 +24,9 @@ public final class MovingSlots {
     /** Data of a slot that this node neither owns nor receives, since that version of the ring. */
     public record Leftover(RingVersion version, long sinceNanos) {}
 
+    /** The attempt in the marker of a slot that has lost received records. The others stay, but no request of the move is admitted (rules.md R7). */
+    public static final int VOIDED = -1;
+
     private final NodeContext node;
     private final TransferRules rules;
     private final SortedMap<Integer, MoveAttempt> markers = new TreeMap<>();
@@ -55,6 +58,11 @@ public final class MovingSlots {
     /** Whether this node receives the slot, or did: then its records stay, even if it does not own them yet (rules.md A8). */
     public boolean receives(int slot) {
         return markers.containsKey(slot);
+    }
+
+    public boolean isVoided(int slot) {
+        MoveAttempt marker = markers.get(slot);
+        return marker != null && marker.attempt() == VOIDED;
     }
 
     /** Whether this attempt of the move has this node as its receiver: it is under way, or ended with this node as the owner. */

@@ -11,6 +11,7 @@ import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.storage.ErasureFence;
 import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.SlotSet;
@@ -28,10 +29,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The slots of which this node may have lost acknowledged writes, because it started on an empty disk or an older copy. It accepts
+ * The slots of which this node may have lost acknowledged writes, because it started on an empty disk or an older copy, or has erased a damaged block. It accepts
  * writes for them, but answers no reads until it has completed an exchange with every other owner (rules.md A7). An
  * absence that it reported would count towards R, and could hide a write of whose W replicas this node was one.
  *
@@ -55,6 +57,7 @@ public final class RecoveringSlots {
     private final NodeServices whole;
     private final ShardRange range;
     private final IntSupplier fenceSize;
+    private final ErasureFence erasures;
     private final boolean enabled;
     // The epoch by which this node had taken the place of another disk; 0 if it has not.
     private final long successorSince;
@@ -75,7 +78,14 @@ public final class RecoveringSlots {
      * @param fenceSize other owners that have to know that this node replaced a dead one before its acknowledgements
      *     count: {@code N - min(W, R) + 1} (rules.md A18)
      */
-    RecoveringSlots(NodeContext node, NodeServices whole, ShardRange range, IntSupplier fenceSize, boolean enabled) {
+    RecoveringSlots(
+            NodeContext node,
+            NodeServices whole,
+            ShardRange range,
+            IntSupplier fenceSize,
+            ErasureFence erasures,
+            boolean enabled) {
+        this.erasures = erasures;
         this.node = node;
         this.whole = whole;
         this.range = range;
@@ -112,7 +122,8 @@ public final class RecoveringSlots {
         done.retainAll(now.moves().stream().map(Move::id).collect(Collectors.toSet()));
         markTakenOver(now);
         for (int slot = recovering.nextSetBit(0); slot >= 0; slot = recovering.nextSetBit(slot + 1)) {
-            if (!now.table().owns(node.self(), slot) || now.table().width() == 1) {
+            if (!now.table().owns(node.self(), slot) && !isArriving(slot)
+                    || now.table().width() == 1) {
                 recovering.clear(slot);
             }
             boolean sameRow =
@@ -137,6 +148,29 @@ public final class RecoveringSlots {
         }
     }
 
+    /**
+     * Records of these slots are about to be erased, so earlier exchanges no longer count. A slot that is being received recovers once this node owns it,
+     * since its old owner may have asked for that already (rules.md R7).
+     */
+    public void beginAnew(IntStream slots) {
+        if (node.table().width() > 1) {
+            slots.filter(slot -> node.table().owns(node.self(), slot) || isArriving(slot))
+                    .forEach(slot -> {
+                        exchangedWith.remove(slot);
+                        recovering.set(slot);
+                    });
+            node.commitWithoutWaiting(batch());
+        }
+    }
+
+    private boolean isArriving(int slot) {
+        if (node.table().owns(node.self(), slot)) {
+            return false;
+        }
+        Move move = node.ring().state().currentMove(slot);
+        return move != null && move.to().equals(node.self());
+    }
+
     /** The disk is an older copy, so each slot may lack writes that this node acknowledged (rules.md A21). */
     public void beginAll() {
         oldCopy = true;
@@ -150,7 +184,7 @@ public final class RecoveringSlots {
             recovering.set(
                     slot,
                     isInRange(slot)
-                            && node.table().owns(node.self(), slot)
+                            && (node.table().owns(node.self(), slot) || recovering.get(slot) && isArriving(slot))
                             && node.table().width() > 1);
         }
     }
@@ -285,7 +319,10 @@ public final class RecoveringSlots {
 
     private int awaitedByReads() {
         return node.ring().state().growth().isUnderWay()
-                ? (int) recovering.stream().filter(slot -> !isAppended(slot)).count()
+                        || !node.ring().state().moves().isEmpty()
+                ? (int) recovering.stream()
+                        .filter(slot -> !isAppended(slot) && !isArriving(slot))
+                        .count()
                 : recovering.cardinality();
     }
 
@@ -309,6 +346,8 @@ public final class RecoveringSlots {
         for (int slot = recovering.nextSetBit(0); slot >= 0; slot = recovering.nextSetBit(slot + 1)) {
             if (node.table().owns(peer, slot)
                     && !isAppended(slot)
+                    && !isArriving(slot)
+                    && !erasures.covers(slot, node.table().log2Slots())
                     && !exchangedWith(slot).contains(peer)) {
                 pending.add(slot);
             }

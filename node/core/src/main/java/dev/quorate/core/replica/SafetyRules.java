@@ -247,6 +247,10 @@ public class SafetyRules {
         return false;
     }
 
+    public boolean takes(ErasureStep step) {
+        return true;
+    }
+
     /** Whether a damaged record is treated as an absent one. */
     public boolean damageIsAbsence() {
         return false;

@@ -98,13 +98,18 @@ public final class ScanPages {
         }
         Storage.ScanBudget budget = new Storage.ScanBudget(
                 Math.max(FEWEST_READ, Math.min(request.maxKeys(), ClientScan.MAX_PAGE_SIZE)), PAGE_BYTES);
+        long erasureStamp = local.erasures().stamp();
         Storage.KeyRange range = new HashRange(request.first(), request.last()).keys();
         CompletionStage<Storage.Page> read = request.bucketId() == 0
                 ? node.storage().scan(Table.DATA, range, budget)
                 : node.storage().scanBuckets(Collections.singleton(request.bucketId()), range, budget);
         Watched.whenComplete(read, node.loop(), (page, failure) -> {
+            if (page == null || erasureStamp != local.erasures().stamp()) {
+                answer.accept(new PeerReply.Refused(PeerReply.Refusal.CORRUPT));
+                return;
+            }
             // Asked again: the slot may have moved, and its purge begun, while the page was read.
-            if (page != null && !refuses(request, answer)) {
+            if (!refuses(request, answer)) {
                 lastRecords = page.entries().size();
                 recordsRead.add(lastRecords);
                 throttle.charge(BackgroundActivity.SCAN_READ, lastRecords, 0);
@@ -137,6 +142,7 @@ public final class ScanPages {
                 && slot == ownership.slot(request.last())
                 && ownership.owns(slot)
                 && !local.recovering().mayLackAny(slot)
+                && !local.lost().affects(request.bucketId(), new HashRange(request.first(), request.last()))
                 && local.moving().proxyOf(slot) == null;
         if (!complete) {
             answer.accept(new PeerReply.Refused(
@@ -159,6 +165,8 @@ public final class ScanPages {
             covered = KeyHash.fromBytes(entry.key());
             StoredRecord record = local.records().decode(entry);
             if (record == null) {
+                // Its neighbours are often damaged too, and an operator should learn of them together.
+                page.entries().forEach(local.records()::decode);
                 return new PeerReply.Refused(PeerReply.Refusal.CORRUPT);
             }
             if (matches(request, record.key())) {

@@ -36,6 +36,11 @@ public record HashRange(KeyHash first, KeyHash last) {
         return ranges;
     }
 
+    public static HashRange ofSlot(int slot, int log2Slots) {
+        KeyHash first = KeyHash.firstOf(slot, log2Slots);
+        return new HashRange(first, first.lastOfSlot(log2Slots));
+    }
+
     public static HashRange of(KeyHash hash) {
         return new HashRange(hash, hash);
     }

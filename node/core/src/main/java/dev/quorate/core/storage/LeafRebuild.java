@@ -2,8 +2,10 @@ package dev.quorate.core.storage;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.runtime.RandomSource;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.LeafTally.Digest;
 import dev.quorate.core.version.CorruptRecordException;
@@ -11,6 +13,7 @@ import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.StoredRecord;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +50,11 @@ public final class LeafRebuild {
     private static final int ATTEMPTS = 5;
     private static final Storage.KeyRange SUSPECTS = Storage.KeyRange.below("suspect-leaf");
 
+    /** Marks all leaves of erased spans in one bit set: an entry for each could exceed the batch that divides them among the loops. */
+    private static final Bytes ERASED = SUSPECTS.key(LeafSums.LEAVES);
+
+    private final ErasureFence fence = new ErasureFence();
+    private final BitSet erased = new BitSet();
     private final Storage storage;
     private final MerkleTree tree;
     private final RecordCodec codec;
@@ -67,8 +75,41 @@ public final class LeafRebuild {
 
     /** Reads the leaves that an earlier process marked. */
     public CompletionStage<Void> load() {
-        return storage.scan(Table.META, SUSPECTS, new Storage.ScanBudget(LeafSums.LEAVES, Integer.MAX_VALUE))
-                .thenAccept(page -> page.entries().forEach(entry -> suspects.add(SUSPECTS.numberIn(entry.key()))));
+        return storage.scan(Table.META, SUSPECTS, new Storage.ScanBudget(LeafSums.LEAVES + 1, Integer.MAX_VALUE))
+                .thenAccept(page -> page.entries().forEach(entry -> {
+                    markedBy(entry).stream().forEach(suspects::add);
+                    if (entry.key().equals(ERASED)) {
+                        erased.or(markedBy(entry));
+                    }
+                }));
+    }
+
+    /** No leaf behind it is corrected. */
+    public ErasureFence fence() {
+        return fence;
+    }
+
+    /**
+     * Marks some of these leaves, whose records are about to be erased, and takes them out of the set. Each gets the digest of a record that does not
+     * exist. It then differs from every peer's until it is computed again, so exchanges compare its keys without waiting for that (rules.md R7).
+     */
+    public CompletionStage<Storage.Durable> invalidateSome(BitSet leaves, RandomSource random) {
+        WriteBatch batch = new WriteBatch();
+        for (int leaf = leaves.nextSetBit(0);
+                leaf >= 0 && batch.changes().size() < DELTAS_PER_BATCH;
+                leaf = leaves.nextSetBit(leaf)) {
+            leaves.clear(leaf);
+            if (tree.count(leaf) != 0 || tree.xor(leaf) != 0) {
+                LeafDelta delta = new LeafDelta(leaf, random.nextLong(), 1);
+                batch.andAdd(delta);
+                tree.add(delta);
+                suspects.add(leaf);
+                erased.set(leaf);
+            }
+        }
+        return batch.changes().isEmpty()
+                ? storage.barrier()
+                : storage.commit(batch.andPut(Table.META, ERASED, Bytes.owning(erased.toByteArray())));
     }
 
     /** Marks a leaf, in the batch that makes it wrong. */
@@ -84,16 +125,34 @@ public final class LeafRebuild {
         return List.copyOf(suspects);
     }
 
-    /** Null if the key does not mark a leaf. */
-    public static @Nullable Integer markedBy(Bytes metaKey) {
-        Bytes key = ShardEntries.plainKey(metaKey);
-        return SUSPECTS.contains(key) ? SUSPECTS.numberIn(key) : null;
+    /** The leaves that an entry of {@link Table#META} marks. */
+    public static BitSet markedBy(Storage.Entry entry) {
+        Bytes key = ShardEntries.plainKey(entry.key());
+        if (key.equals(ERASED)) {
+            return BitSet.valueOf(entry.value().unsafeArray());
+        }
+        BitSet leaves = new BitSet();
+        if (SUSPECTS.contains(key)) {
+            leaves.set(SUSPECTS.numberIn(key));
+        }
+        return leaves;
     }
 
     /** A mark goes to the new shard of its leaf. */
     public static void divide(ShardEntries entries) {
+        List<SlotSet> erased = new ArrayList<>();
         for (Storage.Entry mark : entries.take(SUSPECTS)) {
-            entries.put(SUSPECTS.numberIn(mark.key()), LeafSums.DEPTH, mark.key(), mark.value());
+            if (mark.key().equals(ERASED)) {
+                erased.add(new SlotSet(markedBy(mark), LeafSums.DEPTH));
+            } else {
+                entries.put(SUSPECTS.numberIn(mark.key()), LeafSums.DEPTH, mark.key(), mark.value());
+            }
+        }
+        for (ShardRange range : entries.ranges()) {
+            BitSet own = SlotSet.within(range, LeafSums.DEPTH, erased).slots();
+            if (!own.isEmpty()) {
+                entries.put(range, ERASED, Bytes.owning(own.toByteArray()));
+            }
         }
     }
 
@@ -169,6 +228,7 @@ public final class LeafRebuild {
         private final Consumer<Rebuilt> done;
         private final @Nullable Set<Integer> onlyBuckets;
         private LeafTally tally = new LeafTally();
+        private final long stamp = fence.stamp();
         private int attempts;
         private int records;
         private int damaged;
@@ -219,6 +279,10 @@ public final class LeafRebuild {
         }
 
         private void compare() {
+            if (!fence.sparedSince(stamp, leaf, LeafSums.DEPTH)) {
+                finish(LeafState.POSTPONED);
+                return;
+            }
             if (tally.isSpoiled()) {
                 if (attempts < ATTEMPTS) {
                     begin();
@@ -249,6 +313,12 @@ public final class LeafRebuild {
             WriteBatch batch = new WriteBatch();
             if (suspects.remove(leaf)) {
                 batch.andDelete(Table.META, SUSPECTS.key(leaf));
+            }
+            if (erased.get(leaf)) {
+                erased.clear(leaf);
+                if (erased.isEmpty()) {
+                    batch.andDelete(Table.META, ERASED);
+                }
             }
             if (!sound) {
                 batch.andAdd(delta);

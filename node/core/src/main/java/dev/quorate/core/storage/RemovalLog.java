@@ -2,6 +2,7 @@ package dev.quorate.core.storage;
 
 import dev.quorate.core.model.KeyHash;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +22,10 @@ public final class RemovalLog {
     private final ArrayDeque<KeyHash> latest = new ArrayDeque<>();
     // Empty until the first key is dropped from the latest.
     private long[] lastDroppedByRange = new long[0];
+    // Empty until the first span is added.
+    private long[] lastSpanByRange = new long[0];
     private long count;
+    private long spans;
 
     void add(KeyHash hash) {
         count++;
@@ -32,6 +36,26 @@ public final class RemovalLog {
             lastDroppedByRange[latest.removeLast().slot(RANGE_BITS)] = count - KEPT;
         }
         latest.addFirst(hash);
+    }
+
+    /** Any key of the span may be lost. It counts as one removal. */
+    public void add(HashRange span) {
+        add(span.first());
+        spans++;
+        if (lastSpanByRange.length == 0) {
+            lastSpanByRange = new long[1 << RANGE_BITS];
+        }
+        Arrays.fill(lastSpanByRange, span.first().slot(RANGE_BITS), span.last().slot(RANGE_BITS) + 1, count);
+    }
+
+    /** The removals that were of whole spans. */
+    public long spans() {
+        return spans;
+    }
+
+    /** Whether the hash may lie in a span that was added since {@link #count} was that number. */
+    boolean isInSpanSince(long formerCount, KeyHash hash) {
+        return spans > 0 && lastSpanByRange[hash.slot(RANGE_BITS)] > formerCount;
     }
 
     /** Removals since the process began. */
@@ -48,7 +72,11 @@ public final class RemovalLog {
             latest.stream().limit(since).forEach(untouched::remove);
             for (int i = 0; i < hashes.size(); i++) {
                 KeyHash hash = hashes.get(i);
-                removed.set(i, !untouched.contains(hash) || since > KEPT && wasDroppedSince(formerCount, hash));
+                removed.set(
+                        i,
+                        !untouched.contains(hash)
+                                || isInSpanSince(formerCount, hash)
+                                || since > KEPT && wasDroppedSince(formerCount, hash));
             }
         }
         return removed;

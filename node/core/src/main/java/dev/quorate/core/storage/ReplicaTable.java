@@ -29,6 +29,8 @@ public final class ReplicaTable {
     /** Updates that may wait behind one read of one key. */
     static final int MAX_WAITING = 4096;
 
+    private static final Lookup ERASED = new Lookup.Damaged("it may have been in a damaged block");
+
     private final Storage storage;
     private final EventLoop loop;
     private final HintTable hints;
@@ -47,6 +49,7 @@ public final class ReplicaTable {
     private final Metrics.Counter damaged;
     // Usually null: set only while slots are transferred.
     private @Nullable ChangeForwarder forwarder;
+    private SoleCopies soleCopies = SoleCopies.NONE;
 
     /** {@code queues} is false only where the simulation shows that it must be true. */
     public ReplicaTable(
@@ -103,7 +106,11 @@ public final class ReplicaTable {
         return forwarder == null && !unsynced.mayContain(hash);
     }
 
-    /** The keys whose records were found damaged. */
+    public void consult(SoleCopies copies) {
+        soleCopies = copies;
+    }
+
+    /** The keys whose records were found damaged, and the spans that were erased. */
     public RemovalLog damages() {
         return damages;
     }
@@ -224,18 +231,20 @@ public final class ReplicaTable {
         try {
             return codec.decode(entry.value());
         } catch (CorruptRecordException unreadable) {
-            damages.add(KeyHash.fromBytes(entry.key()));
+            KeyHash hash = KeyHash.fromBytes(entry.key());
+            damages.add(hash);
+            soleCopies.foundDamaged(null, hash);
             return null;
         }
     }
 
-    private Lookup decode(@Nullable Key key, @Nullable Bytes bytes, @Nullable Throwable failure) {
+    private Lookup decode(@Nullable Key key, KeyHash hash, @Nullable Bytes bytes, @Nullable Throwable failure) {
         if (failure != null) {
             damaged.increment();
             return new Lookup.Damaged("read failed: " + failure);
         }
         if (bytes == null) {
-            return Lookup.Absent.INSTANCE;
+            return key != null && soleCopies.mayBeLost(key, hash) ? ERASED : Lookup.Absent.INSTANCE;
         }
         try {
             StoredRecord record = codec.decode(bytes);
@@ -246,6 +255,7 @@ public final class ReplicaTable {
             return new Lookup.Found(record);
         } catch (CorruptRecordException e) {
             damaged.increment();
+            soleCopies.foundDamaged(key, hash);
             return new Lookup.Damaged(String.valueOf(e.getMessage()));
         }
     }
@@ -271,6 +281,8 @@ public final class ReplicaTable {
         private final KeyHash hash;
         private final Consumer<Lookup> body;
         private final boolean exclusive;
+        private long damagesBefore;
+        private boolean overtaken;
         private boolean starting;
         private boolean finished;
 
@@ -284,8 +296,7 @@ public final class ReplicaTable {
         /** Returns true if it has completed at once, as it does if the record is in memory. */
         boolean start() {
             starting = true;
-            CompletionStage<@Nullable Bytes> stage = storage.get(Table.DATA, hash.toBytes());
-            Watched.whenComplete(stage, loop, this);
+            fetch();
             starting = false;
             if (!finished && exclusive) {
                 waiting.computeIfAbsent(hash, h -> new ArrayDeque<>());
@@ -293,12 +304,25 @@ public final class ReplicaTable {
             return finished;
         }
 
+        private void fetch() {
+            damagesBefore = damages.count();
+            CompletionStage<@Nullable Bytes> stage = storage.get(Table.DATA, hash.toBytes());
+            Watched.whenComplete(stage, loop, this);
+        }
+
         @Override
         public void accept(@Nullable Bytes bytes, @Nullable Throwable failure) {
+            if (damages.isInSpanSince(damagesBefore, hash)) {
+                // The record may have been erased since it was read, and the caller may not know that its slot
+                // recovers.
+                overtaken = true;
+                fetch();
+                return;
+            }
             finished = true;
             boolean later = !starting;
             try {
-                Lookup lookup = decode(key, bytes, failure);
+                Lookup lookup = overtaken && bytes == null ? ERASED : decode(key, hash, bytes, failure);
                 if (lookup instanceof Lookup.Damaged) {
                     // The record is lost from now on, long before it is replaced (consensus.md P4).
                     damages.add(hash);

@@ -90,6 +90,10 @@ public interface Storage {
         return CompletableFuture.completedFuture(null);
     }
 
+    default StorageDamage damage() {
+        return StorageDamage.NONE;
+    }
+
     /** How much the node stores, and how much it could. */
     default Space space() {
         return new Space(0, 0);

@@ -66,7 +66,10 @@ final class GrowMove {
     /** The old owner with which an exchange may begin now; null if there is none. */
     @Nullable
     NodeId nextSource() {
-        if (running || hasLeftovers() || retryAtNanos - node.clock().nanos() > 0) {
+        if (running
+                || hasLeftovers()
+                || local.isErasing(move.slot())
+                || retryAtNanos - node.clock().nanos() > 0) {
             return null;
         }
         for (NodeId source : sourcesLeft) {

@@ -52,6 +52,16 @@ final class GrowMoves {
         }
     }
 
+    /** The slot is copied from all its old owners again. */
+    void restart(int slot) {
+        GrowMove former = moves.get(slot);
+        if (former != null) {
+            former.stop();
+            running.remove(former);
+            moves.put(slot, new GrowMove(local, former.move()));
+        }
+    }
+
     /** Begins the exchanges for which there is room. Call several times a second. */
     void advance() {
         permits.releaseUnused(running.size());

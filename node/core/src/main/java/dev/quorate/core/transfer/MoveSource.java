@@ -180,7 +180,8 @@ final class MoveSource {
         return phase == MovePhase.WAITING
                 && nextAtNanos - node.clock().nanos() <= 0
                 && node.peers().reachable(move.to())
-                && !local.recovering().mayLackAny(slot());
+                && !local.recovering().mayLackAny(slot())
+                && !local.lost().affects(slot());
     }
 
     /** Continues a step whose time has come. */
@@ -354,9 +355,10 @@ final class MoveSource {
         enter(MovePhase.WAITING);
     }
 
-    void pause() {
+    /** Has no effect once the receiver has everything. */
+    void interrupt(String why) {
         if (phase == MovePhase.BEGINNING || phase == MovePhase.SCAN || phase == MovePhase.SYNC) {
-            setBack("paused");
+            setBack(why);
         }
     }
 
@@ -371,7 +373,7 @@ final class MoveSource {
         }
         if (now.isUnderWay(slot(), move.id(), move.attempt())) {
             if (now.paused()) {
-                pause();
+                interrupt("paused");
             }
             return true;
         }
@@ -514,7 +516,9 @@ final class MoveSource {
                 bytesBefore + (now == null ? 0 : now.bytes()),
                 now == null ? 0 : now.keysLeft(),
                 now == null ? -1 : now.millisLeft(),
-                problem);
+                phase == MovePhase.WAITING && local.lost().affects(slot())
+                        ? "a damaged block held the only copy of keys: see kvctl repair status"
+                        : problem);
     }
 
     private interface Reaction {

@@ -9,6 +9,7 @@ import dev.quorate.core.peer.MoveAttempt;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.replica.MovingSlots;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.Metrics;
@@ -195,6 +196,10 @@ final class MoveTarget {
             refuse(answer, PeerReply.Refusal.NO_MOVE);
             return;
         }
+        if (local.isErasing(slot)) {
+            waitOrRefuse(asking, PeerReply.Refusal.NOT_READY);
+            return;
+        }
         heardAtNanos.put(slot, node.clock().nanos());
         complete.set(slot, request.held());
         if (marker != null && marker.moveId() == moveAttempt.moveId()) {
@@ -236,7 +241,7 @@ final class MoveTarget {
 
     private void cleared(int slot) {
         MoveAttempt moveAttempt = clearingFor.remove(slot);
-        if (moveAttempt != null && isWanted(slot, moveAttempt)) {
+        if (moveAttempt != null && isWanted(slot, moveAttempt) && !local.isErasing(slot)) {
             begun.increment();
             Watched.whenComplete(mark(slot, moveAttempt), node.loop(), (durable, failure) -> serveWaiting());
         }
@@ -270,6 +275,7 @@ final class MoveTarget {
         if (held.add(slot)) {
             held.store(batch);
         }
+        local.lost().copyBegins(slot, batch);
         return node.storage().commit(batch);
     }
 
@@ -307,6 +313,17 @@ final class MoveTarget {
                 .toList());
     }
 
+    /** Makes the old owner begin again. The marker stays, since a purge would delete the slot while its move may still end. */
+    void voidMarker(int slot) {
+        MoveAttempt marker = markers.get(slot);
+        if (marker != null && !local.ownership().owns(slot)) {
+            MoveAttempt voided = new MoveAttempt(marker.moveId(), MovingSlots.VOIDED);
+            markers.put(slot, voided);
+            node.commitWithoutWaiting(WriteBatch.put(
+                    Table.META, KEYS.key(slot), value(voided, node.table().log2Slots())));
+        }
+    }
+
     private void unmark(List<Integer> over) {
         if (over.isEmpty()) {
             return;
@@ -329,7 +346,7 @@ final class MoveTarget {
                 all.add(new TransferStatus(
                         slot,
                         marker.moveId(),
-                        marker.attempt(),
+                        local.moving().isVoided(slot) ? move.attempt() : marker.attempt(),
                         move.from(),
                         move.to(),
                         TransferStatus.State.RECEIVING,

@@ -196,6 +196,16 @@ public final class Transfers implements ChangeForwarder {
         }
     }
 
+    /** Records of the slot are about to be erased, so what was copied of it so far proves nothing (rules.md R7). */
+    public void restartMovesOf(int slot) {
+        target.voidMarker(slot);
+        growMoves.restart(slot);
+        MoveSource source = sources.get(slot);
+        if (source != null) {
+            source.interrupt("this node is repairing a damaged block");
+        }
+    }
+
     /** Call once the node serves. */
     public void start() {
         started = true;

@@ -2,6 +2,7 @@ package dev.quorate.simulation.check;
 
 import dev.quorate.core.Shard;
 import dev.quorate.core.membership.MembershipListener;
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.Report;
@@ -145,6 +146,14 @@ final class ClusterWitness implements ClusterObserver {
     @Override
     public void adopted(NodeId node, RingState ring) {
         membership.adopted(node, ring);
+    }
+
+    @Override
+    public void erased(SimProcess process, List<Bytes> hashes) {
+        hashes.forEach(hash -> {
+            metrics.met("records_erased");
+            records().erased(process, hash);
+        });
     }
 
     @Override

@@ -10,15 +10,16 @@ import dev.quorate.core.storage.LeafRebuild;
 import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.storage.MerkleTree;
 import dev.quorate.core.storage.ObjectDigest;
+import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.RecordCodec;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.simulation.world.SimDisk;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** I7 for hash trees: the tree of a node matches its records, and owners with equal records have equal trees. */
@@ -57,15 +58,11 @@ final class HashTreeWitness {
             LeafDelta leaf = LeafDelta.of(at, bytes);
             sums.add(leaf.leaf(), leaf.xor(), -leaf.count());
         });
-        TreeSet<Integer> suspects = new TreeSet<>();
-        disk.table(Table.META).keySet().forEach(key -> {
-            Integer suspect = LeafRebuild.markedBy(key);
-            if (suspect != null) {
-                suspects.add(suspect);
-            }
-        });
+        BitSet suspects = new BitSet();
+        disk.table(Table.META)
+                .forEach((key, value) -> suspects.or(LeafRebuild.markedBy(new Storage.Entry(key, value))));
         sums.visit(0, LeafSums.LEAVES, (leaf, xor, count) -> {
-            if (!suspects.contains(leaf)) {
+            if (!suspects.get(leaf)) {
                 findings.violated(
                         "I7",
                         "",

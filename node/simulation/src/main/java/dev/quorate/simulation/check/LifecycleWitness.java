@@ -55,7 +55,8 @@ final class LifecycleWitness {
                     .get(process.loop().current().index())
                     .replica();
             // A record that is handed to another node is in the removal log by now.
-            long count = replica.records().removals().count();
+            long count = replica.records().removals().count()
+                    - replica.records().removals().spans();
             boolean handedOver = count != Objects.requireNonNullElse(removals.put(replica.records(), count), 0L);
             StoredRecord before = cluster.record(process.machine(), change.key());
             Bytes bytes = change.value();

@@ -515,6 +515,21 @@ final class Witness {
         return lostAcknowledged;
     }
 
+    /** The synced record is lost, and its slot recovers. A later record of the key may be in memory. */
+    void erased(SimProcess process, Bytes at) {
+        Machine machine = machines[process.machine()];
+        StoredRecord lost = machine.held.get(at);
+        if (lost != null) {
+            history.destroyed(
+                    lost.key().bytes().utf8(), nameOf(process.name()), rescueQuorum, world.now(), new BitSet());
+        }
+        machine.acknowledged.remove(at);
+        machine.owed.remove(at);
+        if (!process.storage().content(Table.DATA).containsKey(at)) {
+            machine.held.remove(at);
+        }
+    }
+
     private void load(Machine machine, SimDisk disk) {
         machine.held.clear();
         machine.cleared.clear();

@@ -1,11 +1,13 @@
 package dev.quorate.simulation.world;
 
 import dev.quorate.core.membership.MembershipListener;
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.storage.WriteBatch;
+import java.util.List;
 
 /** Is called for what happens inside one cluster. An observer must not change the run. */
 public interface ClusterObserver {
@@ -27,6 +29,9 @@ public interface ClusterObserver {
 
     /** The batch is about to become visible. */
     default void committing(SimProcess process, WriteBatch batch) {}
+
+    /** The disk has lost the records with these key hashes, because their block was damaged. */
+    default void erased(SimProcess process, List<Bytes> hashes) {}
 
     /** The process sends a request to a peer or over a link. */
     default void sent(SimProcess process, PeerRequest request) {}

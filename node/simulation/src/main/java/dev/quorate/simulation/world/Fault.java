@@ -106,6 +106,8 @@ public record Fault(
         /** A disk is copied. When the fault ends, its machine is started on the copy if the floor has passed that (rules.md G10). */
         OLD_COPY,
         /** A disk is copied. When the fault ends, the operator starts its machine on the copy as recovering (rules.md A21 to A23). */
-        RECOVERED_COPY
+        RECOVERED_COPY,
+        /** A span of hashes cannot be read until the node has erased it. A merge meets it when the fault ends, unless a read does so first (rules.md R7). */
+        DAMAGED_BLOCK
     }
 }

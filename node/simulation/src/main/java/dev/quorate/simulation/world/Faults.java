@@ -2,6 +2,8 @@ package dev.quorate.simulation.world;
 
 import dev.quorate.core.model.Key;
 import dev.quorate.core.ring.Feature;
+import dev.quorate.core.storage.HashRange;
+import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.Actor;
@@ -158,6 +160,7 @@ final class Faults {
             case SLOW_DISK -> slowDisk(process, fault);
             case WRITES_REFUSED -> refuseWrites(process, fault);
             case LOG_FAILURE -> failLog(machine, fault);
+            case DAMAGED_BLOCK -> damageBlock(process, fault);
             case DAMAGED_RECORD -> damage(process, fault);
             case CLOCK_JUMP ->
                 machine.clock()
@@ -409,6 +412,19 @@ final class Faults {
         }
     }
 
+    private void damageBlock(@Nullable SimProcess process, Fault fault) {
+        // A node that has never served has no runs.
+        if (process != null && process.serves()) {
+            int leaves = Math.max(1, (int) (fault.intensity() * LeafSums.LEAVES));
+            int first = fault.pick() % (LeafSums.LEAVES - leaves + 1);
+            process.storage()
+                    .damageBlock(
+                            HashRange.ofLeaves(first, first + leaves - 1),
+                            key -> (key.at(Long.BYTES) + fault.pick()) % 4 == 0);
+            calendar.later(fault, process.storage()::merge);
+        }
+    }
+
     private void cutLine(Fault fault) {
         lines.cut(cluster, fault.other(), true);
         calendar.later(fault, () -> lines.cut(cluster, fault.other(), false));
@@ -494,6 +510,10 @@ final class Faults {
                 process.storage().limit(false);
                 process.storage().undamage();
                 resume(process);
+            }
+            SimProcess healed = machine.process();
+            if (healed != null) {
+                healed.storage().merge();
             }
         }
     }

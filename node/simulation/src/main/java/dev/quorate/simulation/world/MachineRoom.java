@@ -166,6 +166,7 @@ public final class MachineRoom {
         SimProcess process =
                 new SimProcess(machine.number(), subject.identity(machine.number()), boot, loop, storage, observer);
         machine.started(process);
+        storage.onErased(keys -> observer.erased(process, keys));
         SafetyRules rules = subject.rules(metrics);
         if (loops.size() > 1) {
             storage.flushByLoop(rules.loops());

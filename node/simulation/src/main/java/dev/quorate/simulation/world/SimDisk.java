@@ -5,13 +5,16 @@ import dev.quorate.core.ring.RingState;
 import dev.quorate.core.storage.LeafDelta;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The durable data on one machine's disk, which survives processes. */
 public final class SimDisk {
     private final EnumMap<Table, TreeMap<Bytes, Bytes>> synced = new EnumMap<>(Table.class);
+    private final List<SimDamagedBlock> damagedBlocks = new ArrayList<>();
     private long lsn;
     private int starts;
     private long boot;
@@ -60,6 +63,10 @@ public final class SimDisk {
         } else {
             table.put(change.key(), value);
         }
+    }
+
+    List<SimDamagedBlock> damagedBlocks() {
+        return damagedBlocks;
     }
 
     long lsn() {

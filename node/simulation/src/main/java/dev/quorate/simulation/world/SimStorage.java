@@ -2,7 +2,9 @@ package dev.quorate.simulation.world;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.node.LoopRules;
+import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.Storage;
+import dev.quorate.core.storage.StorageDamage;
 import dev.quorate.core.storage.StorageFailedException;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
@@ -22,6 +24,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +73,8 @@ public final class SimStorage implements Storage {
     private final ArrayDeque<Unsynced> unsynced = new ArrayDeque<>();
     private final TreeSet<Bytes> damaged = new TreeSet<>();
     private final TreeSet<Bytes> readDamaged = new TreeSet<>();
+    private final SimDamage blocks;
+    private Consumer<List<Bytes>> onErased = keys -> {};
     private long lsn;
     private long unsyncedBytes;
     private boolean syncing;
@@ -100,6 +105,7 @@ public final class SimStorage implements Storage {
         this.character = character;
         this.lane = lane;
         this.watcher = watcher;
+        this.blocks = new SimDamage(world, loop, disk, this::erase);
         this.lsn = disk.lsn();
         for (Table table : Table.values()) {
             visible.put(table, new TreeMap<>(disk.table(table)));
@@ -129,6 +135,10 @@ public final class SimStorage implements Storage {
     @Override
     public CompletionStage<@Nullable Bytes> get(Table table, Bytes key) {
         @Nullable Bytes value = visible(table).get(key);
+        if (table == Table.DATA && blocks.meets(block -> block.hides(key, stored(key)))) {
+            readDamaged.add(key);
+            return blocks.<@Nullable Bytes>failure();
+        }
         if (value != null && table == Table.DATA && damaged.contains(key)) {
             value = flipped(value);
             readDamaged.add(key);
@@ -301,6 +311,9 @@ public final class SimStorage implements Storage {
     }
 
     private CompletionStage<Page> scan(Table table, KeyRange range, ScanBudget budget, Predicate<Bytes> wanted) {
+        if (table == Table.DATA && blocks.meets(block -> block.meets(range))) {
+            return blocks.failure();
+        }
         List<Entry> entries = new ArrayList<>();
         int bytes = 0;
         @Nullable Bytes resumeAfter = null;
@@ -375,6 +388,32 @@ public final class SimStorage implements Storage {
         return visible(Table.DATA).containsKey(key) && damaged.add(key);
     }
 
+    /** The synced records of the span cannot be read until they are erased, also after a restart. The {@code newer} ones stay. */
+    void damageBlock(HashRange span, Predicate<Bytes> newer) {
+        disk.damagedBlocks().add(new SimDamagedBlock(disk, span, newer));
+    }
+
+    /** A merge reads all blocks. */
+    void merge() {
+        blocks.meets(block -> true);
+    }
+
+    @Override
+    public StorageDamage damage() {
+        return blocks;
+    }
+
+    /** The listener receives the keys whose synced records were erased. */
+    void onErased(Consumer<List<Bytes>> listener) {
+        onErased = listener;
+    }
+
+    private void erase(SimDamagedBlock block) {
+        block.eraseFrom(visible(Table.DATA));
+        held = visible(Table.DATA).values().stream().mapToLong(Bytes::length).sum();
+        onErased.accept(block.eraseFrom(disk.table(Table.DATA)));
+    }
+
     /** Whether the node has read this record as damaged, even if the damage is gone since. */
     public boolean wasReadDamaged(Bytes key) {
         return readDamaged.contains(key);
@@ -415,6 +454,7 @@ public final class SimStorage implements Storage {
         }
         if (checkpoints != null) {
             checkpoints.replay();
+            blocks.repeatErasures();
             checkpoints = null;
         }
         int lost = unsynced.size();

@@ -2,7 +2,10 @@ package dev.quorate.simulation.world;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.storage.HashRange;
 import dev.quorate.core.storage.Storage;
+import dev.quorate.core.storage.StorageDamage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import java.time.Duration;
@@ -136,6 +139,22 @@ public final class TestStorage implements Storage {
             bytes[bytes.length - 1] ^= 1;
             records.put(records.firstKey(), Bytes.owning(bytes));
         });
+    }
+
+    /** All synced records are in one damaged block, which no read has met yet. */
+    public void damageBlock() {
+        storage.damageBlock(new HashRange(KeyHash.LOWEST, KeyHash.HIGHEST), key -> false);
+    }
+
+    /** The same, and a merge meets the block at once. */
+    public void findDamagedBlock() {
+        damageBlock();
+        storage.merge();
+    }
+
+    @Override
+    public StorageDamage damage() {
+        return storage.damage();
     }
 
     /** Copies the disk. The result puts that copy back. */

@@ -1,0 +1,73 @@
+package dev.quorate.core;
+
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.runtime.Watched;
+import dev.quorate.core.storage.HashSpans;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Has storage erase the damaged spans that it finds, once all shards are prepared for that (rules.md R7). Anti-entropy then refills them. Confined to the
+ * first event loop.
+ */
+final class DamageRepair {
+    private static final Duration FIRST_RETRY = Duration.ofMillis(250);
+    private static final int MOST_DOUBLINGS = 7;
+
+    private final NodeContext node;
+    private final Shards shards;
+    private final Metrics.Counter erased;
+    private boolean underWay;
+    private int attemptsInVain;
+
+    DamageRepair(NodeContext node, Shards shards) {
+        this.node = node;
+        this.shards = shards;
+        this.erased = node.metrics()
+                .counter("spans_erased_total", "Spans of damaged blocks erased, to be fetched from other replicas");
+        node.metrics()
+                .gauge(
+                        "spans_damaged",
+                        "Spans of damaged blocks that are not erased yet",
+                        () -> found().ranges().size());
+    }
+
+    /** Call once the shards serve. */
+    void start() {
+        node.storage().damage().watch(this::look);
+        look();
+    }
+
+    HashSpans found() {
+        return node.storage().damage().found();
+    }
+
+    private void look() {
+        if (!underWay && !found().isEmpty()) {
+            underWay = true;
+            attempt();
+        }
+    }
+
+    private void attempt() {
+        HashSpans spans = found();
+        CompletionStage<Void> ended = shards.call(shard -> shard.erasure().prepare(spans))
+                .thenCompose(prepared -> node.storage().damage().erase(spans));
+        Watched.whenComplete(ended, node.loop(), (done, failure) -> {
+            if (failure != null) {
+                throw new IllegalStateException("the erasure of " + spans + " failed", failure);
+            }
+            HashSpans left = found();
+            erased.add(spans.minus(left).ranges().size());
+            shards.tell(shard -> shard.erasure().finish(left));
+            if (left.isEmpty()) {
+                underWay = false;
+                attemptsInVain = 0;
+            } else {
+                attemptsInVain = left.equals(spans) ? Math.min(MOST_DOUBLINGS, attemptsInVain + 1) : 0;
+                node.timers().after(FIRST_RETRY.multipliedBy(1L << attemptsInVain), this::attempt);
+            }
+        });
+    }
+}

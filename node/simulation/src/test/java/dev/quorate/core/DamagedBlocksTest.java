@@ -1,0 +1,321 @@
+package dev.quorate.core;
+
+import static dev.quorate.core.ConsensusWorld.A;
+import static dev.quorate.core.ConsensusWorld.B;
+import static dev.quorate.core.ConsensusWorld.C;
+import static dev.quorate.core.ConsensusWorld.D;
+import static dev.quorate.core.ConsensusWorld.E;
+import static dev.quorate.core.ConsensusWorld.acceptsOf;
+import static dev.quorate.core.ConsensusWorld.requests;
+import static dev.quorate.core.ConsensusWorld.rounds;
+import static dev.quorate.simulation.check.RegisterCall.Verb.GET;
+import static dev.quorate.simulation.check.RegisterCall.Verb.PUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.GrowthRules;
+import dev.quorate.core.operation.Failure;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.ErasureStep;
+import dev.quorate.core.replica.LocalReplica;
+import dev.quorate.core.replica.LostKeys;
+import dev.quorate.core.replica.SafetyRules;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.Growth;
+import dev.quorate.core.storage.Lookup;
+import dev.quorate.core.storage.Table;
+import dev.quorate.core.transfer.TransferStatus;
+import dev.quorate.core.version.Ballots;
+import dev.quorate.core.version.VersionRules;
+import dev.quorate.simulation.world.TestStorage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The erasure of a damaged block (rules.md R7). Each of its steps has a sequence of events that goes wrong without it. */
+class DamagedBlocksTest {
+    private static final Duration REPAIR = Duration.ofSeconds(2);
+
+    private ConsensusWorld world;
+
+    @ParameterizedTest
+    @EnumSource
+    void theAnswersAreRightOnlyWithEachStep(ErasureStep step) {
+        assertThat(problemAfterTraceOf(step, without(null))).isEmpty();
+        assertThat(problemAfterTraceOf(step, without(step))).isPresent();
+    }
+
+    private static SafetyRules without(ErasureStep missing) {
+        return new SafetyRules(new VersionRules((kept, dropped) -> {})) {
+            @Override
+            public boolean takes(ErasureStep step) {
+                return step != missing;
+            }
+        };
+    }
+
+    private Optional<String> problemAfterTraceOf(ErasureStep step, SafetyRules rules) {
+        return switch (step) {
+            case RECOVER_SLOTS -> problemAfter(3, rules, this::aVoterIsAskedBeforeItHasRecovered);
+            case RECOVER_RECEIVED_SLOTS -> problemAfter(3, rules, this::aMoveEndsAfterItsReceiverLostTheRecord);
+            case RESTART_MOVES ->
+                problemAfter(1, rules, this::aReceiverLosesTheOnlyRecordBeforeTheFlip)
+                        .or(this::recordLeftBehind);
+            case INVALIDATE_LEAVES -> problemAfter(3, rules, this::aVoterRecovers);
+            case DISCOUNT_EXCHANGES -> problemAfter(3, rules, this::anExchangeOutlastsTheErasure);
+            case END_ROUNDS -> problemAfter(3, rules, this::aCoordinatorLosesItsRecordDuringAnAccept);
+            case LOG_REMOVAL -> aMemberErasesBetweenTheQuestionsOfACollection(rules);
+            case NOTE_LOSS -> problemAfter(1, rules, this::theOnlyOwnerLosesItsRecord);
+            case SYNC_FIRST -> problemAfter(3, rules, this::aVoterLosesPowerDuringTheRepair);
+        };
+    }
+
+    private Optional<String> problemAfter(int owners, SafetyRules rules, Runnable trace) {
+        world = new ConsensusWorld(owners, usual -> rules);
+        world.makeRivals();
+        trace.run();
+        return world.problem();
+    }
+
+    private void damage(int node) {
+        world.node(node).storage.findDamagedBlock();
+        world.pass(REPAIR);
+    }
+
+    /** From now on, a read at C finds the value only through A or its successor. */
+    private void writeToAAndB() {
+        world.refuse(rounds(B, C)
+                .or(rounds(C, B))
+                .or(message -> message.request() instanceof PeerRequest.Replicate
+                        && message.to().number() == C));
+        world.call(B, PUT);
+    }
+
+    private void aVoterIsAskedBeforeItHasRecovered() {
+        writeToAAndB();
+        world.refuse(requests(PeerRequest.CompareRoots.class, A, B));
+        damage(A);
+        world.call(C, GET);
+    }
+
+    private void aVoterRecovers() {
+        writeToAAndB();
+        // The exchange with C would correct the leaf.
+        Runnable withC = world.park(requests(PeerRequest.CompareRoots.class, A, C));
+        damage(A);
+        withC.run();
+        assertThat(recovering(A)).isZero();
+        world.call(C, GET);
+    }
+
+    private void anExchangeOutlastsTheErasure() {
+        writeToAAndB();
+        Runnable equalRoots = world.park(message -> !message.isRequest()
+                && message.request() instanceof PeerRequest.CompareRoots
+                && message.from().number() == B);
+        replica(A).recovering().begin(0);
+        world.node(A).core().shard().antiEntropy().recoverSoon();
+        world.pass(REPAIR);
+        damage(A);
+        equalRoots.run();
+        world.call(C, GET);
+    }
+
+    private void aVoterLosesPowerDuringTheRepair() {
+        writeToAAndB();
+        world.node(A).storage.holdSyncs();
+        damage(A);
+        world.restart(A);
+        world.call(C, GET);
+    }
+
+    private void aCoordinatorLosesItsRecordDuringAnAccept() {
+        world.refuse(rounds(C, A).or(rounds(A, B)));
+        Runnable accept = world.park(acceptsOf(C));
+        world.call(C, PUT);
+        damage(C);
+        accept.run();
+        world.call(A, GET);
+    }
+
+    private void aMoveEndsAfterItsReceiverLostTheRecord() {
+        writeToAAndB();
+        world.refuse(message -> message.request() instanceof PeerRequest.CompareRoots
+                && message.from().number() == C);
+        world.beginMoveFromAToD();
+        damage(D);
+        world.restart(D);
+        world.finishMove(A, B, C, D, E);
+        world.call(C, GET);
+    }
+
+    private void aReceiverLosesTheOnlyRecordBeforeTheFlip() {
+        world.call(A, PUT);
+        Runnable lastComparison = world.park(requests(PeerRequest.CompareRoots.class, A, D));
+        world.beginMoveFromAToD();
+        damage(D);
+        lastComparison.run();
+        world.pass(REPAIR);
+        world.finishMove(A, B, C, D, E);
+        world.call(D, GET);
+    }
+
+    private Optional<String> recordLeftBehind() {
+        boolean whole = world.node(D).storage.content(Table.DATA).size() == 1
+                && !replica(D).lost().affects(0);
+        return whole
+                ? Optional.empty()
+                : Optional.of("the new owner reports a loss, although the old one had everything");
+    }
+
+    private void theOnlyOwnerLosesItsRecord() {
+        world.call(A, PUT);
+        damage(A);
+        world.restart(A);
+        world.call(A, GET);
+    }
+
+    /** The member may have received the value and sent it on meanwhile, so its two answers prove nothing (rules.md G5). */
+    private static Optional<String> aMemberErasesBetweenTheQuestionsOfACollection(SafetyRules rules) {
+        MergingWorld keys = new MergingWorld(BucketType.LATEST);
+        keys.plant(rules);
+        keys.putAt(keys.a, "v");
+        keys.deleteAt(keys.a);
+        keys.askFirstQuestion();
+        keys.cluster.node(keys.d).storage.findDamagedBlock();
+        keys.cluster.pass(Duration.ofMillis(100));
+        keys.nextRing();
+        keys.raiseFloor();
+        return keys.entries(Table.DATA) == 3 ? Optional.empty() : Optional.of("the tombstone was collected");
+    }
+
+    @Test
+    void aReadThatBeganBeforeTheErasureReturnsNoErasedRecordAndNoAbsence() {
+        LifecycleWorld keys = new LifecycleWorld();
+        keys.put("v", null);
+        TestStorage storage = keys.cluster.node(keys.a).storage;
+        List<Lookup> found = new ArrayList<>();
+        storage.holdReads();
+        keys.replica(keys.a).records().read(keys.key(), keys.hash(), found::add);
+        storage.findDamagedBlock();
+        keys.cluster.pass(REPAIR);
+        storage.releaseReads();
+        assertThat(found).singleElement().isInstanceOf(Lookup.Damaged.class);
+    }
+
+    @Test
+    void aTermEndsWithTheErasure() {
+        world = new ConsensusWorld(3, usual -> usual);
+        world.call(A, PUT);
+        damage(A);
+        List<Ballots> sent = new ArrayList<>();
+        world.refuse(rounds(A, B).or(rounds(A, C)).and(message -> !sent.add(ConsensusWorld.sent(message))));
+        world.call(A, PUT);
+        assertThat(sent.get(0).accepted()).as("the first round is a prepare").isZero();
+    }
+
+    @Test
+    void aCounterOpensANewShareAfterTheErasure() {
+        MergingWorld keys = new MergingWorld(BucketType.COUNTER);
+        keys.increment(keys.a, 1);
+        keys.increment(keys.a, 2);
+        keys.cluster.node(keys.a).storage.findDamagedBlock();
+        keys.cluster.pass(REPAIR);
+        keys.increment(keys.a, 4);
+        assertThat(keys.values()).containsExactly("7");
+    }
+
+    @Test
+    void theHintsAndRemindersOfErasedRecordsGo() {
+        LifecycleWorld keys = new LifecycleWorld();
+        keys.without(keys.c, () -> keys.put("v", Duration.ofSeconds(5)));
+        assertThat(keys.entries(Table.HINTS)).isPositive();
+        assertThat(keys.entries(Table.DUE)).isPositive();
+        keys.cluster.nodes().forEach(node -> node.storage.findDamagedBlock());
+        keys.cluster.pass(REPAIR);
+        keys.deliverHints();
+        assertThat(keys.entries(Table.HINTS)).isZero();
+        assertThat(keys.entries(Table.DUE)).isZero();
+    }
+
+    @Test
+    void aSlotWithLostKeysMovesOnlyAfterTheLossIsAccepted() {
+        world = new ConsensusWorld(1, usual -> usual);
+        world.call(A, PUT);
+        world.node(A).storage.damageBlock();
+        world.beginMoveFromAToD();
+        world.pass(REPAIR);
+        assertThat(world.isMoving(TransferStatus.State.WAITING)).isTrue();
+        assertThat(replica(A).lost().accept()).isCompletedWithValue(new LostKeys.LossReport(1, List.of("default"), 0));
+        world.pass(REPAIR);
+        assertThat(world.isMoving(TransferStatus.State.FLIPPING)).isTrue();
+    }
+
+    @Test
+    void lostKeysAreNotCopiedToAddedOwnersAsAbsent() {
+        GrowthWorld growing = new GrowthWorld(1, new GrowthRules());
+        assertThat(growing.acknowledges(5, "k")).isTrue();
+        growing.node(5).storage.damageBlock();
+        growing.raiseTo(3);
+        growing.pass(Duration.ofSeconds(10));
+        assertThat(growing.phase()).isEqualTo(Growth.GrowthPhase.COPYING);
+        assertThat(growing.node(5).core.shard().replica().lost().accept()).isCompleted();
+        growing.awaitEnd();
+        assertThat(growing.misses(5, "k")).isTrue();
+    }
+
+    @Test
+    void anAddedOwnerCopiesAgainWhatItHasErased() {
+        GrowthWorld growing = new GrowthWorld(1, new GrowthRules());
+        assertThat(growing.acknowledges(5, "k")).isTrue();
+        growing.hold(message -> !message.isRequest() && message.request() instanceof PeerRequest.SyncRange);
+        growing.raiseTo(5);
+        assertThat(growing.acknowledges(5, "during")).isTrue();
+        growing.node(1).storage.findDamagedBlock();
+        growing.pass(Duration.ofMillis(100));
+        assertThat(growing.node(1).storage.content(Table.DATA)).isEmpty();
+        growing.releaseAll();
+        growing.awaitEnd();
+        assertThat(growing.node(1).storage.content(Table.DATA)).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anAcceptedLossMakesTheKeyAbsentForGood(boolean wholeBlock) {
+        ManualCluster one = new ManualCluster(1, 1, Bucket.BlindWrites.OVERWRITE_SEEN);
+        NodeId only = new NodeId(1);
+        ClientCalls.wrote(one, only, ManualCluster.put("k", "v", Bytes.EMPTY));
+        if (wholeBlock) {
+            one.node(only).storage.findDamagedBlock();
+        } else {
+            one.node(only).storage.damageData();
+        }
+        one.pass(REPAIR);
+        assertThat(ClientCalls.failure(one.write(only, ClientCalls.ifAbsent("k", "w")))
+                        .kind())
+                .isEqualTo(Failure.Kind.RECORD_CORRUPT);
+
+        CompletionStage<LostKeys.LossReport> accepted =
+                one.node(only).core().shard().replica().lost().accept();
+        one.pass(REPAIR);
+        assertThat(accepted).isCompleted();
+        one.node(only).start();
+        assertThat(ClientCalls.values(one.get(only, "k", 1))).isEmpty();
+    }
+
+    private LocalReplica replica(int node) {
+        return world.node(node).core().shard().replica();
+    }
+
+    private int recovering(int node) {
+        return replica(node).recovering().count();
+    }
+}
