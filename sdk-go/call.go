@@ -119,16 +119,17 @@ func (c *call) prepare(ctx context.Context) *Error {
 	if size := proto.Size(c.request); size > maxRequestBytes {
 		return newError(ReasonValueTooLarge, "the request has %d bytes; nodes take at most 1 MiB", size)
 	}
+	needed, feature := levelFor(c.request)
 	// A client whose calls are all refused here would never hear of an upgrade, so it asks again.
-	if known := c.client.ring.Load(); known.epoch == 0 || known.level < typesLevel && needsTypesLevel(c.request) {
+	if known := c.client.ring.Load(); known.epoch == 0 || known.level < needed {
 		if err, failed := errors.AsType[*Error](c.client.fetchRing(ctx, known, nil)); failed {
 			return err
 		}
 	}
 	level := c.client.ring.Load().level
-	if level < typesLevel && needsTypesLevel(c.request) {
+	if level < needed {
 		return newError(ReasonNotBuilt,
-			"bucket types need cluster level %d, not %d; run 'kvctl cluster upgrade'", typesLevel, level)
+			"%s need cluster level %d, not %d; run 'kvctl cluster upgrade'", feature, needed, level)
 	}
 	if level < expiryLevel && needsExpiryLevel(c.request) {
 		return newError(ReasonNotBuilt,

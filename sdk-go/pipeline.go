@@ -19,6 +19,7 @@ import (
 const (
 	pipelineMethod = "/quorate.kv.v1.KvService/Pipeline"
 	scanMethod     = "/quorate.kv.v1.KvService/Scan"
+	changesMethod  = "/quorate.kv.v1.KvService/Changes"
 	topologyMethod = "/quorate.kv.v1.TopologyService/GetTopology"
 )
 
@@ -135,6 +136,8 @@ func (p *pipeline) add(a *attempt) {
 		operation.Op = &kvpb.PipelineRequest_Operation_Increment{Increment: request}
 	case *kvpb.UpdateSetRequest:
 		operation.Op = &kvpb.PipelineRequest_Operation_UpdateSet{UpdateSet: request}
+	case *kvpb.ChangesRequest:
+		go p.invoke(a, changesMethod, &kvpb.ChangesResponse{})
 	case *kvpb.ScanRequest:
 		go p.invoke(a, scanMethod, &kvpb.ScanResponse{})
 		return

@@ -46,7 +46,7 @@ func parsePosition(text string) (position, error) {
 	if text == "" {
 		return position{}, nil
 	}
-	data, err := base64.RawURLEncoding.DecodeString(strings.TrimRight(strings.TrimSpace(text), "="))
+	data, err := decodePosition(text)
 	if err == nil && len(data) > 0 {
 		switch form, rest := data[0], data[1:]; {
 		case form == formAtEnd && len(rest) == 0:
@@ -61,4 +61,8 @@ func parsePosition(text string) (position, error) {
 		}
 	}
 	return position{}, invalidRequest("", "ResumeAfter is not the position of a scan; use the text of Scanner.Position")
+}
+
+func decodePosition(text string) ([]byte, error) {
+	return base64.RawURLEncoding.DecodeString(strings.TrimRight(strings.TrimSpace(text), "="))
 }

@@ -4,9 +4,11 @@ package quorate
 // A newer node may send others.
 const (
 	ReasonBucketNotFound         = "BUCKET_NOT_FOUND"
+	ReasonChangesOff             = "CHANGES_OFF"
 	ReasonClusterMismatch        = "CLUSTER_MISMATCH"
 	ReasonContextInvalid         = "CONTEXT_INVALID"
 	ReasonContextRequired        = "CONTEXT_REQUIRED"
+	ReasonCursorExpired          = "CURSOR_EXPIRED"
 	ReasonDeadline               = "DEADLINE"
 	ReasonInternal               = "INTERNAL"
 	ReasonKeyEmpty               = "KEY_EMPTY"
@@ -62,7 +64,7 @@ func nothingWritten(reason string) bool {
 		ReasonNodeStarting, ReasonNotBuilt, ReasonNotEnoughReplicasAlive, ReasonOverloaded,
 		ReasonPreconditionFailed, ReasonQuorumInvalid, ReasonRecordCorrupt, ReasonRequestInvalid,
 		ReasonRightMissing, ReasonStorageFull, ReasonTokenUnknown, ReasonTooManySiblings,
-		ReasonValueTooLarge, ReasonWrongBucketType:
+		ReasonValueTooLarge, ReasonWrongBucketType, ReasonCursorExpired, ReasonChangesOff:
 		return true
 	}
 	return false

@@ -12,6 +12,9 @@ const expiryLevel = 3
 // typesLevel is the cluster level from which buckets have types.
 const typesLevel = 6
 
+// changesLevel is the cluster level from which buckets can have a change feed.
+const changesLevel = 7
+
 // writeRequest is the request of a put, a delete, an increment or a change of a set.
 type writeRequest interface {
 	proto.Message
@@ -55,8 +58,13 @@ func needsExpiryLevel(request proto.Message) bool {
 	return false
 }
 
-// needsTypesLevel reports whether older nodes do not know the request.
-func needsTypesLevel(request proto.Message) bool {
-	operation := operationOf(request)
-	return operation == OperationIncrement || operation == OperationUpdateSet
+// levelFor returns the cluster level from which nodes know the request, and the feature that it belongs to.
+func levelFor(request proto.Message) (level uint32, feature string) {
+	switch request.(type) {
+	case *kvpb.IncrementRequest, *kvpb.UpdateSetRequest:
+		return typesLevel, "bucket types"
+	case *kvpb.ChangesRequest:
+		return changesLevel, "watches"
+	}
+	return 0, ""
 }

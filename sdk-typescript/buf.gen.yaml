@@ -12,7 +12,9 @@ inputs:
       - quorate.kv.v1.PipelineRequest
       - quorate.kv.v1.PipelineResponse
       - quorate.kv.v1.ScanRequest
+      - quorate.kv.v1.ChangesRequest
       - quorate.kv.v1.ScanResponse
+      - quorate.kv.v1.ChangesResponse
 plugins:
   - local: node_modules/.bin/protoc-gen-ts_proto
     out: .

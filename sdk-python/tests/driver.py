@@ -16,6 +16,7 @@ CODECS |= {"text": quorate.TEXT, "set": quorate.SET, "map": quorate.MAP, "counte
 clients: dict[str, Any] = {}
 heard: dict[str, list[quorate.CallEvent]] = {}
 leases: dict[tuple[str, str], Any] = {}
+watches: dict[str, Any] = {}
 
 
 def change_of(step: dict[str, Any]) -> Callable[[Any], Any]:
@@ -91,6 +92,16 @@ async def scan(bucket: Any, step: dict[str, Any]) -> dict[str, Any]:
     return result
 
 
+async def watch(bucket: Any, step: dict[str, Any]) -> dict[str, Any]:
+    if step["op"] == "watch":
+        shape = {"existing": step.get("existing", False), "cursor": step.get("cursor"), "part": step.get("part")}
+        watches[step["client"]] = bucket.watch(step["prefix"], **shape, **options_of(step))
+    pages = watches[step["client"]]
+    page = next(pages) if BLOCKING else await anext(pages)
+    entries = {entry.key: entry.siblings if entry.found else None for entry in page.entries}
+    return {"entries": entries, "cursor": page.cursor, "complete": page.complete, "missing": len(page.missing_nodes)}
+
+
 async def perform(step: dict[str, Any]) -> dict[str, Any]:
     if step["op"] == "connect":
         connect(step)
@@ -146,6 +157,8 @@ async def perform(step: dict[str, Any]) -> dict[str, Any]:
             await call(bucket.delete_many, step["keys"], **options)
         case "scan":
             return await scan(bucket, step)
+        case "watch" | "page":
+            return await watch(bucket, step)
     return {}
 
 

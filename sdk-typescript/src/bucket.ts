@@ -11,11 +11,13 @@ import { acquire } from './operations/lease.js';
 import { forEachKey } from './operations/many.js';
 import { Scan } from './operations/scan.js';
 import { Update } from './operations/update.js';
+import { watch } from './operations/watch.js';
 import { write } from './operations/write.js';
 import {
   checkedLeaseOptions,
   checkedOptions,
   checkedScanOptions,
+  checkedWatchOptions,
   type Options,
   type ScanOptions,
   warnOfWriteOptions,
@@ -25,6 +27,7 @@ import type { Scope } from './scope.js';
 import type { Session } from './session.js';
 import { Store } from './store.js';
 import { Versioned } from './versioned.js';
+import type { WatchOptions, WatchPage } from './watch.js';
 
 /** A scan that keeps its place. After a `break` or an error, another loop over it continues with the next key. */
 export interface Cursor<T> extends AsyncIterable<Versioned<T>> {
@@ -256,6 +259,25 @@ export class Bucket<T, K extends Key = string> {
    */
   cursor(prefix: K | string = '', options: ScanOptions = {}): Cursor<T> {
     return new Scan(this.store, this.scope(prefix, checkedScanOptions(options)), this.codec, true);
+  }
+
+  /**
+   * Yields the changes of the keys with the prefix, from the moment at which the first page is read. After a key changes,
+   * its state from then or later is delivered at least once. While nothing changes, a few empty pages arrive each second.
+   * The bucket needs a feed: `kvctl bucket set NAME --changes 3d`.
+   *
+   * The watch ends at its first error, and another one with the last cursor continues it. After CURSOR_EXPIRED, changes
+   * are missing: discard your copy, and begin again with `existing` and no cursor.
+   *
+   * @example
+   * for await (const page of carts.watch('eu/', { existing: true, cursor: saved })) {
+   *   for (const entry of page.entries) console.log(entry.key, entry.siblings);
+   *   saved = page.cursor;
+   * }
+   */
+  watch(prefix: K | string = '', options: WatchOptions = {}): AsyncGenerator<WatchPage<T>, never> {
+    const checked = checkedWatchOptions(options);
+    return watch(this.store.session, this.scope(prefix, checked), this.codec, checked);
   }
 
   private readScope(key: K, options: Options): Scope {

@@ -23,6 +23,7 @@ const PATIENCE_MILLIS = 500;
 /** An oversized message would end the stream, and with it all other calls to that node. */
 const MAX_REQUEST_BYTES = 2 << 20;
 const TYPES_LEVEL = 6;
+const CHANGES_LEVEL = 7;
 
 /** What a call needs from its client. */
 export interface CallHost {
@@ -76,7 +77,7 @@ export class Call<R extends Request> {
     const { host, scope } = this;
     this.checkSize();
     // A client whose calls are all refused for the level would never hear of an upgrade, so it asks again.
-    if ((!host.ring.epoch && this.request.kind !== 'topology') || this.lacksTypes()) {
+    if ((!host.ring.epoch && this.request.kind !== 'topology') || this.lacksTypes() || this.lacksChanges()) {
       await host.discover(scope).catch((error: QuorateError) => this.fail(error));
     }
     this.checkLevel();
@@ -107,11 +108,19 @@ export class Call<R extends Request> {
     return isMutation(this.request) && this.host.ring.level < TYPES_LEVEL;
   }
 
+  private lacksChanges(): boolean {
+    return this.request.kind === 'changes' && this.host.ring.level < CHANGES_LEVEL;
+  }
+
   /** Refuses the calls and options that older nodes do not know. */
   private checkLevel(): void {
     const { options } = this.scope;
     if (this.lacksTypes()) {
       const message = `bucket types need cluster level ${TYPES_LEVEL}; run 'kvctl cluster upgrade'`;
+      this.fail(new QuorateError('NOT_BUILT', message));
+    }
+    if (this.lacksChanges()) {
+      const message = `watches need cluster level ${CHANGES_LEVEL}; run 'kvctl cluster upgrade'`;
       this.fail(new QuorateError('NOT_BUILT', message));
     }
     if (this.host.ring.level < 3 && (options.ttl || options.touch || options.ifCurrent)) {

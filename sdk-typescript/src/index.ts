@@ -11,3 +11,4 @@ export type { Options, ScanOptions } from './options.js';
 export type { Report, WriteResult } from './results.js';
 export type { Settings } from './settings.js';
 export { Versioned } from './versioned.js';
+export type { WatchOptions, WatchPage } from './watch.js';

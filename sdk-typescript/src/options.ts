@@ -2,6 +2,7 @@ import { types } from 'node:util';
 import { checkNames, count, flag, MAX_TIMEOUT_MILLIS, millis, oneOf, resembles, type Vocabulary } from './arguments.js';
 import type { LeaseOptions } from './lease.js';
 import { warnOnce } from './warnings.js';
+import type { WatchOptions } from './watch.js';
 
 /** The options of a call. A misspelt name is a TypeError, and any other unknown name causes a warning. */
 export interface Options {
@@ -59,6 +60,11 @@ const OPTIONS: Vocabulary = {
   isMistake: (name) => OF_OTHER_STORES.test(name) || SPELL_CHECKED.some((known) => resembles(name, known)),
 };
 const SCAN_OPTIONS: Vocabulary = { ...OPTIONS, names: [...OPTIONS.names, 'keysOnly', 'pageSize', 'resumeAfter'] };
+const WATCH_OPTIONS: Vocabulary = {
+  noun: 'option',
+  names: ['existing', 'cursor', 'part', 'timeout', 'signal'],
+  isMistake: () => true,
+};
 const LEASE_OPTIONS: Vocabulary = { noun: 'option', names: ['wait', 'timeout', 'signal'], isMistake: () => true };
 
 /** Returns a checked copy, since the program may change its object while the call waits. */
@@ -90,6 +96,24 @@ export function checkedScanOptions(given: ScanOptions): ScanOptions {
     keysOnly: flag('keysOnly', given.keysOnly),
     pageSize: count('pageSize', given.pageSize),
     resumeAfter: given.resumeAfter ?? undefined,
+  };
+}
+
+export function checkedWatchOptions(given: WatchOptions): WatchOptions {
+  checkNames(given, WATCH_OPTIONS);
+  const part = given.part ?? undefined;
+  if (
+    part !== undefined &&
+    !(Number.isInteger(part[0]) && Number.isInteger(part[1]) && part[0] >= 0 && part[0] < part[1])
+  ) {
+    throw new RangeError(`part must be [index, count] with an index from 0 to count - 1, not ${String(part)}`);
+  }
+  return {
+    existing: flag('existing', given.existing),
+    cursor: given.cursor ?? undefined,
+    part: part && [part[0], part[1]],
+    timeout: millis('timeout', given.timeout, MAX_TIMEOUT_MILLIS),
+    signal: given.signal,
   };
 }
 

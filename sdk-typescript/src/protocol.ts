@@ -21,6 +21,7 @@ export type KeyRequest = { readonly kind: 'get'; readonly message: kv.GetRequest
 export type Request =
   | KeyRequest
   | { readonly kind: 'scan'; readonly message: kv.ScanRequest }
+  | { readonly kind: 'changes'; readonly message: kv.ChangesRequest }
   | { readonly kind: 'topology'; readonly message: GetTopologyRequest };
 
 export type ResponseTo<R extends Request> = {
@@ -30,6 +31,7 @@ export type ResponseTo<R extends Request> = {
   increment: kv.IncrementResponse;
   update_set: kv.UpdateSetResponse;
   scan: kv.ScanResponse;
+  changes: kv.ChangesResponse;
   topology: GetTopologyResponse;
 }[R['kind']];
 
@@ -68,6 +70,8 @@ export function payloadBytes({ kind, message }: Request): number {
     }
     case 'scan':
       return message.bucket.length + message.prefix.length + message.pageToken.length;
+    case 'changes':
+      return message.bucket.length + message.prefix.length + message.cursor.length;
     case 'topology':
       return 0;
   }

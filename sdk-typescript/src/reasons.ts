@@ -17,9 +17,11 @@ export const RETRYABLE: ReadonlySet<string> = new Set([
 /** A node gives these reasons only if the attempt has changed nothing. */
 export const NOTHING_WRITTEN: ReadonlySet<string> = new Set([
   'BUCKET_NOT_FOUND',
+  'CHANGES_OFF',
   'CLUSTER_MISMATCH',
   'CONTEXT_INVALID',
   'CONTEXT_REQUIRED',
+  'CURSOR_EXPIRED',
   'KEY_EMPTY',
   'KEY_TOO_LARGE',
   'NODE_DRAINING',

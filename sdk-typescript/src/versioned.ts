@@ -53,6 +53,11 @@ export class Versioned<T> {
     this.version = siblings[0]?.version || undefined;
   }
 
+  /** Whether the key has a value. */
+  get found(): boolean {
+    return this.keysOnly || this.stored.length > 0;
+  }
+
   /** The concurrent values, oldest first. */
   get siblings(): T[] {
     this.requireValues();

@@ -20,10 +20,12 @@ import {
   set,
   type Settings,
   text,
+  type WatchOptions,
+  type WatchPage,
   type WriteResult,
 } from '../src/index.js';
 
-interface Step extends Omit<Settings, 'listener'>, Omit<ScanOptions, 'context'> {
+interface Step extends Omit<Settings, 'listener'>, Omit<ScanOptions, 'context'>, WatchOptions {
   op: string;
   client: string;
   clients: string[];
@@ -59,6 +61,7 @@ const hex: Codec<string> = {
   decode: (stored) => toHex(bytes.decode(stored)),
 };
 const codecs: Record<string, unknown> = { json: json(), latest: json(latest), text, hex, set, map, counter };
+const watches = new Map<string, AsyncGenerator<WatchPage<unknown>, never>>();
 const clients = new Map<string, { client: Client; heard: CallEvent[]; leases: Map<string, Lease> }>();
 
 function connect(step: Step): void {
@@ -116,6 +119,14 @@ async function scan(step: Step): Promise<object> {
     if (keys.length === step.limit) break;
   }
   return { keys, values, count: keys.length, position: cursor.position };
+}
+
+async function watch(step: Step): Promise<object> {
+  const { client, prefix, existing, cursor, part, timeout } = step;
+  if (step.op === 'watch') watches.set(client, bucketOf(step).watch(prefix, { existing, cursor, part, timeout }));
+  const { value: page } = await watches.get(client)!.next();
+  const entries = Object.fromEntries(page.entries.map((entry) => [entry.key, entry.found ? entry.siblings : null]));
+  return { entries, cursor: page.cursor, complete: page.complete, missing: page.missingNodes.length };
 }
 
 const written = ({ context, report, version = 0n }: WriteResult) => ({
@@ -182,6 +193,9 @@ async function perform(step: Step): Promise<object | void> {
       return bucketOf(step).putMany(Object.entries(step.values), options);
     case 'deleteMany':
       return bucketOf(step).deleteMany(step.keys, options);
+    case 'watch':
+    case 'page':
+      return watch(step);
     case 'scan':
       return scan(step);
     default:

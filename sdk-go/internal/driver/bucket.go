@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"iter"
 	"strconv"
 	"sync"
 	"time"
@@ -58,6 +59,9 @@ func onBucket[T any](s step, codec quorate.Codec[T], change func(T) (T, error)) 
 		return result{}, bucket.PutMany(ctx, decode[map[string]T](s.Values))
 	case "deleteMany":
 		return result{}, bucket.DeleteMany(ctx, s.Keys...)
+	case "watch":
+		clients[s.Client].nextPage = watch(s, bucket)
+		return clients[s.Client].nextPage()
 	case "scan":
 		return scan(ctx, s, bucket)
 	}
@@ -176,4 +180,27 @@ func scan[T any](ctx context.Context, s step, bucket quorate.Bucket[T]) (result,
 		answer["values"] = values
 	}
 	return answer, nil
+}
+
+// watch returns the function that reads the next page. The watch outlives its step, so it has a deadline of its own.
+func watch[T any](s step, bucket quorate.Bucket[T]) func() (result, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute)
+	next, _ := iter.Pull2(bucket.Watch(ctx, quorate.WatchOptions{
+		Prefix: s.Prefix, Existing: s.Existing, Cursor: s.Cursor, Part: s.Part[0], Parts: s.Part[1],
+	}))
+	return func() (result, error) {
+		page, err, _ := next()
+		if err != nil {
+			cancel()
+			return nil, err
+		}
+		entries := result{}
+		for _, entry := range page.Entries {
+			entries[entry.Key] = nil
+			if entry.Found() {
+				entries[entry.Key] = must(entry.Siblings())
+			}
+		}
+		return result{"entries": entries, "cursor": page.Cursor, "complete": page.Complete, "missing": len(page.MissingNodes)}, nil
+	}
 }

@@ -20,6 +20,8 @@ type result = map[string]any
 type client struct {
 	*quorate.Client
 	leases map[string]*quorate.Lease
+	// nextPage continues the latest watch.
+	nextPage func() (result, error)
 
 	mu           sync.Mutex
 	heard        []string
@@ -52,6 +54,8 @@ func perform(s step) (result, error) {
 		return result{}, nil
 	case "rotateToken":
 		return result{}, c.RotateToken(s.Token)
+	case "page":
+		return c.nextPage()
 	case "heard":
 		return result{"calls": c.heard, "attempts": c.lastAttempts}, nil
 	}

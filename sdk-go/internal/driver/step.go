@@ -41,6 +41,10 @@ type step struct {
 	Prefix, Resume  string
 	KeysOnly        bool
 	PageSize, Limit int
+
+	Cursor   string
+	Existing bool
+	Part     [2]int
 }
 
 var (

@@ -1432,6 +1432,166 @@ func (x *ScanResponse) GetNextPageToken() []byte {
 	return nil
 }
 
+type ChangesRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Bucket        string                 `protobuf:"bytes,1,opt,name=bucket,proto3" json:"bucket,omitempty"`
+	Prefix        []byte                 `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	Cursor        []byte                 `protobuf:"bytes,3,opt,name=cursor,proto3" json:"cursor,omitempty"`
+	Wait          *durationpb.Duration   `protobuf:"bytes,4,opt,name=wait,proto3" json:"wait,omitempty"`
+	FirstHash     []byte                 `protobuf:"bytes,5,opt,name=first_hash,json=firstHash,proto3" json:"first_hash,omitempty"`
+	LastHash      []byte                 `protobuf:"bytes,6,opt,name=last_hash,json=lastHash,proto3" json:"last_hash,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ChangesRequest) Reset() {
+	*x = ChangesRequest{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ChangesRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ChangesRequest) ProtoMessage() {}
+
+func (x *ChangesRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ChangesRequest.ProtoReflect.Descriptor instead.
+func (*ChangesRequest) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{19}
+}
+
+func (x *ChangesRequest) GetBucket() string {
+	if x != nil {
+		return x.Bucket
+	}
+	return ""
+}
+
+func (x *ChangesRequest) GetPrefix() []byte {
+	if x != nil {
+		return x.Prefix
+	}
+	return nil
+}
+
+func (x *ChangesRequest) GetCursor() []byte {
+	if x != nil {
+		return x.Cursor
+	}
+	return nil
+}
+
+func (x *ChangesRequest) GetWait() *durationpb.Duration {
+	if x != nil {
+		return x.Wait
+	}
+	return nil
+}
+
+func (x *ChangesRequest) GetFirstHash() []byte {
+	if x != nil {
+		return x.FirstHash
+	}
+	return nil
+}
+
+func (x *ChangesRequest) GetLastHash() []byte {
+	if x != nil {
+		return x.LastHash
+	}
+	return nil
+}
+
+type ChangesResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Entries       []*ScanResponse_Entry  `protobuf:"bytes,1,rep,name=entries,proto3" json:"entries,omitempty"`
+	Cursor        []byte                 `protobuf:"bytes,2,opt,name=cursor,proto3" json:"cursor,omitempty"`
+	Complete      bool                   `protobuf:"varint,3,opt,name=complete,proto3" json:"complete,omitempty"`
+	MissingNodes  []string               `protobuf:"bytes,4,rep,name=missing_nodes,json=missingNodes,proto3" json:"missing_nodes,omitempty"`
+	CaughtUp      bool                   `protobuf:"varint,5,opt,name=caught_up,json=caughtUp,proto3" json:"caught_up,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ChangesResponse) Reset() {
+	*x = ChangesResponse{}
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[20]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ChangesResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ChangesResponse) ProtoMessage() {}
+
+func (x *ChangesResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[20]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ChangesResponse.ProtoReflect.Descriptor instead.
+func (*ChangesResponse) Descriptor() ([]byte, []int) {
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{20}
+}
+
+func (x *ChangesResponse) GetEntries() []*ScanResponse_Entry {
+	if x != nil {
+		return x.Entries
+	}
+	return nil
+}
+
+func (x *ChangesResponse) GetCursor() []byte {
+	if x != nil {
+		return x.Cursor
+	}
+	return nil
+}
+
+func (x *ChangesResponse) GetComplete() bool {
+	if x != nil {
+		return x.Complete
+	}
+	return false
+}
+
+func (x *ChangesResponse) GetMissingNodes() []string {
+	if x != nil {
+		return x.MissingNodes
+	}
+	return nil
+}
+
+func (x *ChangesResponse) GetCaughtUp() bool {
+	if x != nil {
+		return x.CaughtUp
+	}
+	return false
+}
+
 type PipelineRequest struct {
 	state         protoimpl.MessageState       `protogen:"open.v1"`
 	Operations    []*PipelineRequest_Operation `protobuf:"bytes,1,rep,name=operations,proto3" json:"operations,omitempty"`
@@ -1441,7 +1601,7 @@ type PipelineRequest struct {
 
 func (x *PipelineRequest) Reset() {
 	*x = PipelineRequest{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[19]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1453,7 +1613,7 @@ func (x *PipelineRequest) String() string {
 func (*PipelineRequest) ProtoMessage() {}
 
 func (x *PipelineRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[19]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1466,7 +1626,7 @@ func (x *PipelineRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineRequest.ProtoReflect.Descriptor instead.
 func (*PipelineRequest) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{19}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *PipelineRequest) GetOperations() []*PipelineRequest_Operation {
@@ -1488,7 +1648,7 @@ type PipelineResponse struct {
 
 func (x *PipelineResponse) Reset() {
 	*x = PipelineResponse{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[20]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1500,7 +1660,7 @@ func (x *PipelineResponse) String() string {
 func (*PipelineResponse) ProtoMessage() {}
 
 func (x *PipelineResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[20]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1513,7 +1673,7 @@ func (x *PipelineResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineResponse.ProtoReflect.Descriptor instead.
 func (*PipelineResponse) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{20}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *PipelineResponse) GetGreeting() *PipelineResponse_Greeting {
@@ -1559,7 +1719,7 @@ type MultiWriteRequest_Write struct {
 
 func (x *MultiWriteRequest_Write) Reset() {
 	*x = MultiWriteRequest_Write{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[21]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1571,7 +1731,7 @@ func (x *MultiWriteRequest_Write) String() string {
 func (*MultiWriteRequest_Write) ProtoMessage() {}
 
 func (x *MultiWriteRequest_Write) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[21]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1671,7 +1831,7 @@ type ScanResponse_Entry struct {
 
 func (x *ScanResponse_Entry) Reset() {
 	*x = ScanResponse_Entry{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[22]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1683,7 +1843,7 @@ func (x *ScanResponse_Entry) String() string {
 func (*ScanResponse_Entry) ProtoMessage() {}
 
 func (x *ScanResponse_Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[22]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1752,7 +1912,7 @@ type PipelineRequest_Operation struct {
 
 func (x *PipelineRequest_Operation) Reset() {
 	*x = PipelineRequest_Operation{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1764,7 +1924,7 @@ func (x *PipelineRequest_Operation) String() string {
 func (*PipelineRequest_Operation) ProtoMessage() {}
 
 func (x *PipelineRequest_Operation) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1777,7 +1937,7 @@ func (x *PipelineRequest_Operation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineRequest_Operation.ProtoReflect.Descriptor instead.
 func (*PipelineRequest_Operation) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{19, 0}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{21, 0}
 }
 
 func (x *PipelineRequest_Operation) GetId() uint64 {
@@ -1894,7 +2054,7 @@ type PipelineResponse_Greeting struct {
 
 func (x *PipelineResponse_Greeting) Reset() {
 	*x = PipelineResponse_Greeting{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[24]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1906,7 +2066,7 @@ func (x *PipelineResponse_Greeting) String() string {
 func (*PipelineResponse_Greeting) ProtoMessage() {}
 
 func (x *PipelineResponse_Greeting) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[24]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1919,7 +2079,7 @@ func (x *PipelineResponse_Greeting) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineResponse_Greeting.ProtoReflect.Descriptor instead.
 func (*PipelineResponse_Greeting) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{20, 0}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{22, 0}
 }
 
 func (x *PipelineResponse_Greeting) GetNode() string {
@@ -1982,7 +2142,7 @@ type PipelineResponse_Outcome struct {
 
 func (x *PipelineResponse_Outcome) Reset() {
 	*x = PipelineResponse_Outcome{}
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1994,7 +2154,7 @@ func (x *PipelineResponse_Outcome) String() string {
 func (*PipelineResponse_Outcome) ProtoMessage() {}
 
 func (x *PipelineResponse_Outcome) ProtoReflect() protoreflect.Message {
-	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25]
+	mi := &file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2007,7 +2167,7 @@ func (x *PipelineResponse_Outcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PipelineResponse_Outcome.ProtoReflect.Descriptor instead.
 func (*PipelineResponse_Outcome) Descriptor() ([]byte, []int) {
-	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{20, 1}
+	return file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP(), []int{22, 1}
 }
 
 func (x *PipelineResponse_Outcome) GetId() uint64 {
@@ -2255,7 +2415,21 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x125\n" +
 	"\bsiblings\x18\x03 \x03(\v2\x19.quorate.sdkgo.v1.SiblingR\bsiblings\x12\x18\n" +
 	"\acontext\x18\x04 \x01(\fR\acontext\x12\x18\n" +
-	"\apartial\x18\x05 \x01(\bR\apartial\"\xdf\x03\n" +
+	"\apartial\x18\x05 \x01(\bR\apartial\"\xc3\x01\n" +
+	"\x0eChangesRequest\x12\x16\n" +
+	"\x06bucket\x18\x01 \x01(\tR\x06bucket\x12\x16\n" +
+	"\x06prefix\x18\x02 \x01(\fR\x06prefix\x12\x16\n" +
+	"\x06cursor\x18\x03 \x01(\fR\x06cursor\x12-\n" +
+	"\x04wait\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\x04wait\x12\x1d\n" +
+	"\n" +
+	"first_hash\x18\x05 \x01(\fR\tfirstHash\x12\x1b\n" +
+	"\tlast_hash\x18\x06 \x01(\fR\blastHash\"\xc7\x01\n" +
+	"\x0fChangesResponse\x12>\n" +
+	"\aentries\x18\x01 \x03(\v2$.quorate.sdkgo.v1.ScanResponse.EntryR\aentries\x12\x16\n" +
+	"\x06cursor\x18\x02 \x01(\fR\x06cursor\x12\x1a\n" +
+	"\bcomplete\x18\x03 \x01(\bR\bcomplete\x12#\n" +
+	"\rmissing_nodes\x18\x04 \x03(\tR\fmissingNodes\x12\x1b\n" +
+	"\tcaught_up\x18\x05 \x01(\bR\bcaughtUp\"\xdf\x03\n" +
 	"\x0fPipelineRequest\x12K\n" +
 	"\n" +
 	"operations\x18\x01 \x03(\v2+.quorate.sdkgo.v1.PipelineRequest.OperationR\n" +
@@ -2292,7 +2466,7 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\tincrement\x18\x06 \x01(\v2#.quorate.sdkgo.v1.IncrementResponseH\x00R\tincrement\x12D\n" +
 	"\n" +
 	"update_set\x18\a \x01(\v2#.quorate.sdkgo.v1.UpdateSetResponseH\x00R\tupdateSetB\t\n" +
-	"\aoutcome2\xda\x05\n" +
+	"\aoutcome2\xaa\x06\n" +
 	"\tKvService\x12B\n" +
 	"\x03Get\x12\x1c.quorate.sdkgo.v1.GetRequest\x1a\x1d.quorate.sdkgo.v1.GetResponse\x12B\n" +
 	"\x03Put\x12\x1c.quorate.sdkgo.v1.PutRequest\x1a\x1d.quorate.sdkgo.v1.PutResponse\x12K\n" +
@@ -2303,7 +2477,8 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\n" +
 	"MultiWrite\x12#.quorate.sdkgo.v1.MultiWriteRequest\x1a$.quorate.sdkgo.v1.MultiWriteResponse0\x01\x12U\n" +
 	"\bPipeline\x12!.quorate.sdkgo.v1.PipelineRequest\x1a\".quorate.sdkgo.v1.PipelineResponse(\x010\x01\x12E\n" +
-	"\x04Scan\x12\x1d.quorate.sdkgo.v1.ScanRequest\x1a\x1e.quorate.sdkgo.v1.ScanResponseB\x7f\n" +
+	"\x04Scan\x12\x1d.quorate.sdkgo.v1.ScanRequest\x1a\x1e.quorate.sdkgo.v1.ScanResponse\x12N\n" +
+	"\aChanges\x12 .quorate.sdkgo.v1.ChangesRequest\x1a!.quorate.sdkgo.v1.ChangesResponseB\x7f\n" +
 	"\x17dev.quorate.proto.kv.v1B\x0eKvServiceProtoP\x01Z quorate.dev/sdk-go/internal/kvpb\xaa\x02\rQuorate.Kv.V1\xca\x02\rQuorate\\Kv\\V1\xea\x02\x0fQuorate::Kv::V1b\x06proto3"
 
 var (
@@ -2318,7 +2493,7 @@ func file_quorate_sdkgo_v1_kv_service_proto_rawDescGZIP() []byte {
 	return file_quorate_sdkgo_v1_kv_service_proto_rawDescData
 }
 
-var file_quorate_sdkgo_v1_kv_service_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
+var file_quorate_sdkgo_v1_kv_service_proto_msgTypes = make([]protoimpl.MessageInfo, 28)
 var file_quorate_sdkgo_v1_kv_service_proto_goTypes = []any{
 	(*ReadOptions)(nil),               // 0: quorate.sdkgo.v1.ReadOptions
 	(*WriteOptions)(nil),              // 1: quorate.sdkgo.v1.WriteOptions
@@ -2339,97 +2514,103 @@ var file_quorate_sdkgo_v1_kv_service_proto_goTypes = []any{
 	(*MultiWriteResponse)(nil),        // 16: quorate.sdkgo.v1.MultiWriteResponse
 	(*ScanRequest)(nil),               // 17: quorate.sdkgo.v1.ScanRequest
 	(*ScanResponse)(nil),              // 18: quorate.sdkgo.v1.ScanResponse
-	(*PipelineRequest)(nil),           // 19: quorate.sdkgo.v1.PipelineRequest
-	(*PipelineResponse)(nil),          // 20: quorate.sdkgo.v1.PipelineResponse
-	(*MultiWriteRequest_Write)(nil),   // 21: quorate.sdkgo.v1.MultiWriteRequest.Write
-	(*ScanResponse_Entry)(nil),        // 22: quorate.sdkgo.v1.ScanResponse.Entry
-	(*PipelineRequest_Operation)(nil), // 23: quorate.sdkgo.v1.PipelineRequest.Operation
-	(*PipelineResponse_Greeting)(nil), // 24: quorate.sdkgo.v1.PipelineResponse.Greeting
-	(*PipelineResponse_Outcome)(nil),  // 25: quorate.sdkgo.v1.PipelineResponse.Outcome
-	(Consistency)(0),                  // 26: quorate.sdkgo.v1.Consistency
-	(Mode)(0),                         // 27: quorate.sdkgo.v1.Mode
-	(*durationpb.Duration)(nil),       // 28: google.protobuf.Duration
-	(*timestamppb.Timestamp)(nil),     // 29: google.protobuf.Timestamp
-	(*Sibling)(nil),                   // 30: quorate.sdkgo.v1.Sibling
-	(*Report)(nil),                    // 31: quorate.sdkgo.v1.Report
-	(*status.Status)(nil),             // 32: google.rpc.Status
+	(*ChangesRequest)(nil),            // 19: quorate.sdkgo.v1.ChangesRequest
+	(*ChangesResponse)(nil),           // 20: quorate.sdkgo.v1.ChangesResponse
+	(*PipelineRequest)(nil),           // 21: quorate.sdkgo.v1.PipelineRequest
+	(*PipelineResponse)(nil),          // 22: quorate.sdkgo.v1.PipelineResponse
+	(*MultiWriteRequest_Write)(nil),   // 23: quorate.sdkgo.v1.MultiWriteRequest.Write
+	(*ScanResponse_Entry)(nil),        // 24: quorate.sdkgo.v1.ScanResponse.Entry
+	(*PipelineRequest_Operation)(nil), // 25: quorate.sdkgo.v1.PipelineRequest.Operation
+	(*PipelineResponse_Greeting)(nil), // 26: quorate.sdkgo.v1.PipelineResponse.Greeting
+	(*PipelineResponse_Outcome)(nil),  // 27: quorate.sdkgo.v1.PipelineResponse.Outcome
+	(Consistency)(0),                  // 28: quorate.sdkgo.v1.Consistency
+	(Mode)(0),                         // 29: quorate.sdkgo.v1.Mode
+	(*durationpb.Duration)(nil),       // 30: google.protobuf.Duration
+	(*timestamppb.Timestamp)(nil),     // 31: google.protobuf.Timestamp
+	(*Sibling)(nil),                   // 32: quorate.sdkgo.v1.Sibling
+	(*Report)(nil),                    // 33: quorate.sdkgo.v1.Report
+	(*status.Status)(nil),             // 34: google.rpc.Status
 }
 var file_quorate_sdkgo_v1_kv_service_proto_depIdxs = []int32{
-	26, // 0: quorate.sdkgo.v1.ReadOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
-	27, // 1: quorate.sdkgo.v1.ReadOptions.mode:type_name -> quorate.sdkgo.v1.Mode
-	26, // 2: quorate.sdkgo.v1.WriteOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
-	27, // 3: quorate.sdkgo.v1.WriteOptions.mode:type_name -> quorate.sdkgo.v1.Mode
-	28, // 4: quorate.sdkgo.v1.WriteOptions.expire_after:type_name -> google.protobuf.Duration
+	28, // 0: quorate.sdkgo.v1.ReadOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
+	29, // 1: quorate.sdkgo.v1.ReadOptions.mode:type_name -> quorate.sdkgo.v1.Mode
+	28, // 2: quorate.sdkgo.v1.WriteOptions.consistency:type_name -> quorate.sdkgo.v1.Consistency
+	29, // 3: quorate.sdkgo.v1.WriteOptions.mode:type_name -> quorate.sdkgo.v1.Mode
+	30, // 4: quorate.sdkgo.v1.WriteOptions.expire_after:type_name -> google.protobuf.Duration
 	2,  // 5: quorate.sdkgo.v1.WriteOptions.kept_expiry:type_name -> quorate.sdkgo.v1.KeptExpiry
-	29, // 6: quorate.sdkgo.v1.KeptExpiry.expire_time:type_name -> google.protobuf.Timestamp
+	31, // 6: quorate.sdkgo.v1.KeptExpiry.expire_time:type_name -> google.protobuf.Timestamp
 	0,  // 7: quorate.sdkgo.v1.GetRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	28, // 8: quorate.sdkgo.v1.GetRequest.touch:type_name -> google.protobuf.Duration
-	30, // 9: quorate.sdkgo.v1.GetResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	31, // 10: quorate.sdkgo.v1.GetResponse.report:type_name -> quorate.sdkgo.v1.Report
+	30, // 8: quorate.sdkgo.v1.GetRequest.touch:type_name -> google.protobuf.Duration
+	32, // 9: quorate.sdkgo.v1.GetResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	33, // 10: quorate.sdkgo.v1.GetResponse.report:type_name -> quorate.sdkgo.v1.Report
 	1,  // 11: quorate.sdkgo.v1.PutRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	30, // 12: quorate.sdkgo.v1.PutResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	31, // 13: quorate.sdkgo.v1.PutResponse.report:type_name -> quorate.sdkgo.v1.Report
+	32, // 12: quorate.sdkgo.v1.PutResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	33, // 13: quorate.sdkgo.v1.PutResponse.report:type_name -> quorate.sdkgo.v1.Report
 	1,  // 14: quorate.sdkgo.v1.DeleteRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	30, // 15: quorate.sdkgo.v1.DeleteResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	31, // 16: quorate.sdkgo.v1.DeleteResponse.report:type_name -> quorate.sdkgo.v1.Report
+	32, // 15: quorate.sdkgo.v1.DeleteResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	33, // 16: quorate.sdkgo.v1.DeleteResponse.report:type_name -> quorate.sdkgo.v1.Report
 	1,  // 17: quorate.sdkgo.v1.IncrementRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	31, // 18: quorate.sdkgo.v1.IncrementResponse.report:type_name -> quorate.sdkgo.v1.Report
+	33, // 18: quorate.sdkgo.v1.IncrementResponse.report:type_name -> quorate.sdkgo.v1.Report
 	1,  // 19: quorate.sdkgo.v1.UpdateSetRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	31, // 20: quorate.sdkgo.v1.UpdateSetResponse.report:type_name -> quorate.sdkgo.v1.Report
+	33, // 20: quorate.sdkgo.v1.UpdateSetResponse.report:type_name -> quorate.sdkgo.v1.Report
 	0,  // 21: quorate.sdkgo.v1.MultiGetRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
 	4,  // 22: quorate.sdkgo.v1.MultiGetResponse.response:type_name -> quorate.sdkgo.v1.GetResponse
-	32, // 23: quorate.sdkgo.v1.MultiGetResponse.error:type_name -> google.rpc.Status
-	21, // 24: quorate.sdkgo.v1.MultiWriteRequest.writes:type_name -> quorate.sdkgo.v1.MultiWriteRequest.Write
+	34, // 23: quorate.sdkgo.v1.MultiGetResponse.error:type_name -> google.rpc.Status
+	23, // 24: quorate.sdkgo.v1.MultiWriteRequest.writes:type_name -> quorate.sdkgo.v1.MultiWriteRequest.Write
 	6,  // 25: quorate.sdkgo.v1.MultiWriteResponse.put:type_name -> quorate.sdkgo.v1.PutResponse
 	8,  // 26: quorate.sdkgo.v1.MultiWriteResponse.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
-	32, // 27: quorate.sdkgo.v1.MultiWriteResponse.error:type_name -> google.rpc.Status
+	34, // 27: quorate.sdkgo.v1.MultiWriteResponse.error:type_name -> google.rpc.Status
 	10, // 28: quorate.sdkgo.v1.MultiWriteResponse.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
 	12, // 29: quorate.sdkgo.v1.MultiWriteResponse.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
 	0,  // 30: quorate.sdkgo.v1.ScanRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	22, // 31: quorate.sdkgo.v1.ScanResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
-	23, // 32: quorate.sdkgo.v1.PipelineRequest.operations:type_name -> quorate.sdkgo.v1.PipelineRequest.Operation
-	24, // 33: quorate.sdkgo.v1.PipelineResponse.greeting:type_name -> quorate.sdkgo.v1.PipelineResponse.Greeting
-	25, // 34: quorate.sdkgo.v1.PipelineResponse.outcomes:type_name -> quorate.sdkgo.v1.PipelineResponse.Outcome
-	5,  // 35: quorate.sdkgo.v1.MultiWriteRequest.Write.put:type_name -> quorate.sdkgo.v1.PutRequest
-	7,  // 36: quorate.sdkgo.v1.MultiWriteRequest.Write.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
-	9,  // 37: quorate.sdkgo.v1.MultiWriteRequest.Write.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
-	11, // 38: quorate.sdkgo.v1.MultiWriteRequest.Write.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
-	30, // 39: quorate.sdkgo.v1.ScanResponse.Entry.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	28, // 40: quorate.sdkgo.v1.PipelineRequest.Operation.timeout:type_name -> google.protobuf.Duration
-	3,  // 41: quorate.sdkgo.v1.PipelineRequest.Operation.get:type_name -> quorate.sdkgo.v1.GetRequest
-	5,  // 42: quorate.sdkgo.v1.PipelineRequest.Operation.put:type_name -> quorate.sdkgo.v1.PutRequest
-	7,  // 43: quorate.sdkgo.v1.PipelineRequest.Operation.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
-	9,  // 44: quorate.sdkgo.v1.PipelineRequest.Operation.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
-	11, // 45: quorate.sdkgo.v1.PipelineRequest.Operation.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
-	4,  // 46: quorate.sdkgo.v1.PipelineResponse.Outcome.get:type_name -> quorate.sdkgo.v1.GetResponse
-	6,  // 47: quorate.sdkgo.v1.PipelineResponse.Outcome.put:type_name -> quorate.sdkgo.v1.PutResponse
-	8,  // 48: quorate.sdkgo.v1.PipelineResponse.Outcome.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
-	32, // 49: quorate.sdkgo.v1.PipelineResponse.Outcome.error:type_name -> google.rpc.Status
-	10, // 50: quorate.sdkgo.v1.PipelineResponse.Outcome.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
-	12, // 51: quorate.sdkgo.v1.PipelineResponse.Outcome.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
-	3,  // 52: quorate.sdkgo.v1.KvService.Get:input_type -> quorate.sdkgo.v1.GetRequest
-	5,  // 53: quorate.sdkgo.v1.KvService.Put:input_type -> quorate.sdkgo.v1.PutRequest
-	7,  // 54: quorate.sdkgo.v1.KvService.Delete:input_type -> quorate.sdkgo.v1.DeleteRequest
-	9,  // 55: quorate.sdkgo.v1.KvService.Increment:input_type -> quorate.sdkgo.v1.IncrementRequest
-	11, // 56: quorate.sdkgo.v1.KvService.UpdateSet:input_type -> quorate.sdkgo.v1.UpdateSetRequest
-	13, // 57: quorate.sdkgo.v1.KvService.MultiGet:input_type -> quorate.sdkgo.v1.MultiGetRequest
-	15, // 58: quorate.sdkgo.v1.KvService.MultiWrite:input_type -> quorate.sdkgo.v1.MultiWriteRequest
-	19, // 59: quorate.sdkgo.v1.KvService.Pipeline:input_type -> quorate.sdkgo.v1.PipelineRequest
-	17, // 60: quorate.sdkgo.v1.KvService.Scan:input_type -> quorate.sdkgo.v1.ScanRequest
-	4,  // 61: quorate.sdkgo.v1.KvService.Get:output_type -> quorate.sdkgo.v1.GetResponse
-	6,  // 62: quorate.sdkgo.v1.KvService.Put:output_type -> quorate.sdkgo.v1.PutResponse
-	8,  // 63: quorate.sdkgo.v1.KvService.Delete:output_type -> quorate.sdkgo.v1.DeleteResponse
-	10, // 64: quorate.sdkgo.v1.KvService.Increment:output_type -> quorate.sdkgo.v1.IncrementResponse
-	12, // 65: quorate.sdkgo.v1.KvService.UpdateSet:output_type -> quorate.sdkgo.v1.UpdateSetResponse
-	14, // 66: quorate.sdkgo.v1.KvService.MultiGet:output_type -> quorate.sdkgo.v1.MultiGetResponse
-	16, // 67: quorate.sdkgo.v1.KvService.MultiWrite:output_type -> quorate.sdkgo.v1.MultiWriteResponse
-	20, // 68: quorate.sdkgo.v1.KvService.Pipeline:output_type -> quorate.sdkgo.v1.PipelineResponse
-	18, // 69: quorate.sdkgo.v1.KvService.Scan:output_type -> quorate.sdkgo.v1.ScanResponse
-	61, // [61:70] is the sub-list for method output_type
-	52, // [52:61] is the sub-list for method input_type
-	52, // [52:52] is the sub-list for extension type_name
-	52, // [52:52] is the sub-list for extension extendee
-	0,  // [0:52] is the sub-list for field type_name
+	24, // 31: quorate.sdkgo.v1.ScanResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	30, // 32: quorate.sdkgo.v1.ChangesRequest.wait:type_name -> google.protobuf.Duration
+	24, // 33: quorate.sdkgo.v1.ChangesResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	25, // 34: quorate.sdkgo.v1.PipelineRequest.operations:type_name -> quorate.sdkgo.v1.PipelineRequest.Operation
+	26, // 35: quorate.sdkgo.v1.PipelineResponse.greeting:type_name -> quorate.sdkgo.v1.PipelineResponse.Greeting
+	27, // 36: quorate.sdkgo.v1.PipelineResponse.outcomes:type_name -> quorate.sdkgo.v1.PipelineResponse.Outcome
+	5,  // 37: quorate.sdkgo.v1.MultiWriteRequest.Write.put:type_name -> quorate.sdkgo.v1.PutRequest
+	7,  // 38: quorate.sdkgo.v1.MultiWriteRequest.Write.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
+	9,  // 39: quorate.sdkgo.v1.MultiWriteRequest.Write.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
+	11, // 40: quorate.sdkgo.v1.MultiWriteRequest.Write.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
+	32, // 41: quorate.sdkgo.v1.ScanResponse.Entry.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	30, // 42: quorate.sdkgo.v1.PipelineRequest.Operation.timeout:type_name -> google.protobuf.Duration
+	3,  // 43: quorate.sdkgo.v1.PipelineRequest.Operation.get:type_name -> quorate.sdkgo.v1.GetRequest
+	5,  // 44: quorate.sdkgo.v1.PipelineRequest.Operation.put:type_name -> quorate.sdkgo.v1.PutRequest
+	7,  // 45: quorate.sdkgo.v1.PipelineRequest.Operation.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
+	9,  // 46: quorate.sdkgo.v1.PipelineRequest.Operation.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
+	11, // 47: quorate.sdkgo.v1.PipelineRequest.Operation.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
+	4,  // 48: quorate.sdkgo.v1.PipelineResponse.Outcome.get:type_name -> quorate.sdkgo.v1.GetResponse
+	6,  // 49: quorate.sdkgo.v1.PipelineResponse.Outcome.put:type_name -> quorate.sdkgo.v1.PutResponse
+	8,  // 50: quorate.sdkgo.v1.PipelineResponse.Outcome.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
+	34, // 51: quorate.sdkgo.v1.PipelineResponse.Outcome.error:type_name -> google.rpc.Status
+	10, // 52: quorate.sdkgo.v1.PipelineResponse.Outcome.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
+	12, // 53: quorate.sdkgo.v1.PipelineResponse.Outcome.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
+	3,  // 54: quorate.sdkgo.v1.KvService.Get:input_type -> quorate.sdkgo.v1.GetRequest
+	5,  // 55: quorate.sdkgo.v1.KvService.Put:input_type -> quorate.sdkgo.v1.PutRequest
+	7,  // 56: quorate.sdkgo.v1.KvService.Delete:input_type -> quorate.sdkgo.v1.DeleteRequest
+	9,  // 57: quorate.sdkgo.v1.KvService.Increment:input_type -> quorate.sdkgo.v1.IncrementRequest
+	11, // 58: quorate.sdkgo.v1.KvService.UpdateSet:input_type -> quorate.sdkgo.v1.UpdateSetRequest
+	13, // 59: quorate.sdkgo.v1.KvService.MultiGet:input_type -> quorate.sdkgo.v1.MultiGetRequest
+	15, // 60: quorate.sdkgo.v1.KvService.MultiWrite:input_type -> quorate.sdkgo.v1.MultiWriteRequest
+	21, // 61: quorate.sdkgo.v1.KvService.Pipeline:input_type -> quorate.sdkgo.v1.PipelineRequest
+	17, // 62: quorate.sdkgo.v1.KvService.Scan:input_type -> quorate.sdkgo.v1.ScanRequest
+	19, // 63: quorate.sdkgo.v1.KvService.Changes:input_type -> quorate.sdkgo.v1.ChangesRequest
+	4,  // 64: quorate.sdkgo.v1.KvService.Get:output_type -> quorate.sdkgo.v1.GetResponse
+	6,  // 65: quorate.sdkgo.v1.KvService.Put:output_type -> quorate.sdkgo.v1.PutResponse
+	8,  // 66: quorate.sdkgo.v1.KvService.Delete:output_type -> quorate.sdkgo.v1.DeleteResponse
+	10, // 67: quorate.sdkgo.v1.KvService.Increment:output_type -> quorate.sdkgo.v1.IncrementResponse
+	12, // 68: quorate.sdkgo.v1.KvService.UpdateSet:output_type -> quorate.sdkgo.v1.UpdateSetResponse
+	14, // 69: quorate.sdkgo.v1.KvService.MultiGet:output_type -> quorate.sdkgo.v1.MultiGetResponse
+	16, // 70: quorate.sdkgo.v1.KvService.MultiWrite:output_type -> quorate.sdkgo.v1.MultiWriteResponse
+	22, // 71: quorate.sdkgo.v1.KvService.Pipeline:output_type -> quorate.sdkgo.v1.PipelineResponse
+	18, // 72: quorate.sdkgo.v1.KvService.Scan:output_type -> quorate.sdkgo.v1.ScanResponse
+	20, // 73: quorate.sdkgo.v1.KvService.Changes:output_type -> quorate.sdkgo.v1.ChangesResponse
+	64, // [64:74] is the sub-list for method output_type
+	54, // [54:64] is the sub-list for method input_type
+	54, // [54:54] is the sub-list for extension type_name
+	54, // [54:54] is the sub-list for extension extendee
+	0,  // [0:54] is the sub-list for field type_name
 }
 
 func init() { file_quorate_sdkgo_v1_kv_service_proto_init() }
@@ -2452,20 +2633,20 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 		(*MultiWriteResponse_Increment)(nil),
 		(*MultiWriteResponse_UpdateSet)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[21].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23].OneofWrappers = []any{
 		(*MultiWriteRequest_Write_Put)(nil),
 		(*MultiWriteRequest_Write_Delete)(nil),
 		(*MultiWriteRequest_Write_Increment)(nil),
 		(*MultiWriteRequest_Write_UpdateSet)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25].OneofWrappers = []any{
 		(*PipelineRequest_Operation_Get)(nil),
 		(*PipelineRequest_Operation_Put)(nil),
 		(*PipelineRequest_Operation_Delete)(nil),
 		(*PipelineRequest_Operation_Increment)(nil),
 		(*PipelineRequest_Operation_UpdateSet)(nil),
 	}
-	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[25].OneofWrappers = []any{
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[27].OneofWrappers = []any{
 		(*PipelineResponse_Outcome_Get)(nil),
 		(*PipelineResponse_Outcome_Put)(nil),
 		(*PipelineResponse_Outcome_Delete)(nil),
@@ -2479,7 +2660,7 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_quorate_sdkgo_v1_kv_service_proto_rawDesc), len(file_quorate_sdkgo_v1_kv_service_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   26,
+			NumMessages:   28,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -18,6 +18,7 @@ from ._options import Options, Settings
 from ._results import Report, Versioned, WriteResult
 from ._scan import AsyncScan, Scan
 from ._update import DELETE
+from ._watch import AsyncWatch, Watch, WatchPage
 
 __version__ = "0.1.0"
 __all__ = [
@@ -32,6 +33,7 @@ __all__ = [
     "AsyncClient",
     "AsyncLease",
     "AsyncScan",
+    "AsyncWatch",
     "Bucket",
     "CallEvent",
     "Client",
@@ -44,6 +46,8 @@ __all__ = [
     "Scan",
     "Settings",
     "Versioned",
+    "Watch",
+    "WatchPage",
     "WriteResult",
     "json_codec",
     "latest",

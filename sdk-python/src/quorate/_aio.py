@@ -31,6 +31,8 @@ from ._sessions import Sessions
 from ._state import ClientState
 from ._types import MEMBERS, read_for, resolve_empty_context
 from ._update import DELETE, Change, Update
+from ._watch import AsyncWatch, Feed, hash_range
+from ._watch_position import WatchPosition, parse_cursor
 
 
 class AsyncClient:
@@ -205,6 +207,24 @@ class AsyncBucket(Generic[T]):
             bucket=self._name, prefix=target.key, keys_only=bool(keys_only), page_size=page_size, options=read_options(target)
         )
         return AsyncScan(Cursor(self._sessions, self._codec, request, lambda: self._target(prefix, options), start))
+
+    def watch(
+        self,
+        prefix: Key = "",
+        *,
+        existing: bool = False,
+        cursor: str | None = None,
+        part: tuple[int, int] | None = None,
+        timeout: float | None = None,
+    ) -> AsyncWatch[T]:
+        """Follows the changes of the keys that begin with `prefix`: `async for page in carts.watch("eu/")`."""
+        check_flag("existing", existing)
+        prefix, options = key_bytes(prefix), Options(consistency="quorum")
+        if timeout is not None:
+            check_seconds("timeout", timeout)
+            options["timeout"] = timeout
+        start = WatchPosition(b"", b"" if existing else None) if cursor is None else parse_cursor(cursor)
+        return AsyncWatch(Feed(self._sessions, self._codec, lambda: self._target(prefix, options), *hash_range(part)), start)
 
     async def _update_set(self, target: Target, *, add: Sequence[T] = (), remove: Sequence[T] = ()) -> None:
         if isinstance(self._codec, Merged):

@@ -12,7 +12,7 @@ from ._errors import QuorateError
 TICK_SECONDS = 0.02
 
 #: All but the last two are also the names of the fields in the messages of a pipeline.
-Operation = Literal["get", "put", "delete", "increment", "update_set", "scan", "topology"]
+Operation = Literal["get", "put", "delete", "increment", "update_set", "scan", "changes", "topology"]
 
 
 @dataclass(slots=True, eq=False)

@@ -14,6 +14,7 @@ from ._options import Options, Settings, checked_settings
 from ._results import Versioned, WriteResult
 from ._scan import Scan
 from ._update import Change
+from ._watch import Watch
 
 
 class Client:
@@ -179,3 +180,29 @@ class Bucket(Generic[T]):
                 print(entry.key, entry.value)
         """
         return self._bucket.scan(prefix, keys_only=keys_only, page_size=page_size, resume_after=resume_after, **options).blocking()
+
+    def watch(
+        self,
+        prefix: Key = "",
+        *,
+        existing: bool = False,
+        cursor: str | None = None,
+        part: tuple[int, int] | None = None,
+        timeout: float | None = None,
+    ) -> Watch[T]:
+        """Follows the changes of the keys that begin with `prefix`, from the moment at which the first page is read.
+
+        After a key changes, its state from then or later is delivered at least once. While nothing changes, a few empty pages arrive
+        each second. The bucket needs a feed: "kvctl bucket set NAME --changes 3d".
+
+        With `existing`, a new watch delivers the present keys first. `cursor` continues after a page of a watch with the same bucket,
+        prefix and part. `part=(0, 4)` takes the first of four shares of the keys. `timeout` applies to each page. After the error
+        CURSOR_EXPIRED, changes are missing: discard your copy, and begin again with `existing` and no cursor.
+
+        Example:
+            for page in carts.watch(existing=True, cursor=saved):
+                for entry in page.entries:
+                    print(entry.key, entry.siblings)
+                saved = page.cursor
+        """
+        return self._bucket.watch(prefix, existing=existing, cursor=cursor, part=part, timeout=timeout).blocking()

@@ -381,6 +381,36 @@ class ScanResponse(_message.Message):
     next_page_token: bytes
     def __init__(self, entries: _Optional[_Iterable[_Union[ScanResponse.Entry, _Mapping]]] = ..., next_page_token: _Optional[bytes] = ...) -> None: ...
 
+class ChangesRequest(_message.Message):
+    __slots__ = ("bucket", "prefix", "cursor", "wait", "first_hash", "last_hash")
+    BUCKET_FIELD_NUMBER: _ClassVar[int]
+    PREFIX_FIELD_NUMBER: _ClassVar[int]
+    CURSOR_FIELD_NUMBER: _ClassVar[int]
+    WAIT_FIELD_NUMBER: _ClassVar[int]
+    FIRST_HASH_FIELD_NUMBER: _ClassVar[int]
+    LAST_HASH_FIELD_NUMBER: _ClassVar[int]
+    bucket: str
+    prefix: bytes
+    cursor: bytes
+    wait: Duration
+    first_hash: bytes
+    last_hash: bytes
+    def __init__(self, bucket: _Optional[str] = ..., prefix: _Optional[bytes] = ..., cursor: _Optional[bytes] = ..., wait: _Optional[_Union[Duration, _Mapping]] = ..., first_hash: _Optional[bytes] = ..., last_hash: _Optional[bytes] = ...) -> None: ...
+
+class ChangesResponse(_message.Message):
+    __slots__ = ("entries", "cursor", "complete", "missing_nodes", "caught_up")
+    ENTRIES_FIELD_NUMBER: _ClassVar[int]
+    CURSOR_FIELD_NUMBER: _ClassVar[int]
+    COMPLETE_FIELD_NUMBER: _ClassVar[int]
+    MISSING_NODES_FIELD_NUMBER: _ClassVar[int]
+    CAUGHT_UP_FIELD_NUMBER: _ClassVar[int]
+    entries: _containers.RepeatedCompositeFieldContainer[ScanResponse.Entry]
+    cursor: bytes
+    complete: bool
+    missing_nodes: _containers.RepeatedScalarFieldContainer[str]
+    caught_up: bool
+    def __init__(self, entries: _Optional[_Iterable[_Union[ScanResponse.Entry, _Mapping]]] = ..., cursor: _Optional[bytes] = ..., complete: _Optional[bool] = ..., missing_nodes: _Optional[_Iterable[str]] = ..., caught_up: _Optional[bool] = ...) -> None: ...
+
 class PipelineRequest(_message.Message):
     __slots__ = ("operations",)
     class Operation(_message.Message):

@@ -27,6 +27,7 @@ MAX_BATCH_BYTES = 1 << 20
 _PIPELINE_METHOD = "/quorate.kv.v1.KvService/Pipeline"
 _UNARY_METHODS: dict[Operation, tuple[str, type[Message]]] = {
     "scan": ("/quorate.kv.v1.KvService/Scan", pb.ScanResponse),
+    "changes": ("/quorate.kv.v1.KvService/Changes", pb.ChangesResponse),
     "topology": ("/quorate.kv.v1.TopologyService/GetTopology", pb.GetTopologyResponse),
 }
 

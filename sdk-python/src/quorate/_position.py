@@ -29,17 +29,13 @@ def format_position(position: Position) -> str:
         raw = _AT_PAGE + position.page_token
     else:
         raw = _AFTER_KEY + _LAST_KEY.pack(*position.last_key) + position.page_token
-    return base64.urlsafe_b64encode(raw).decode().rstrip("=")
+    return to_base64(raw)
 
 
 def parse_position(text: str) -> Position:
     if not isinstance(text, str):
         raise TypeError(f"resume_after must be the text of a scan's position, not {type(text).__name__}")
-    digits = text.strip()
-    try:
-        raw = base64.b64decode(digits + "=" * (-len(digits) % 4), altchars="-_", validate=True)
-    except ValueError:
-        raw = b""
+    raw = from_base64(text)
     form, rest = raw[:1], raw[1:]
     if raw == _AT_END:
         return Position(None)
@@ -48,3 +44,16 @@ def parse_position(text: str) -> Position:
     if form == _AFTER_KEY and len(rest) >= _LAST_KEY.size:
         return Position(rest[_LAST_KEY.size :], LastKey(*_LAST_KEY.unpack_from(rest)))
     raise ValueError(f"{text!r} is not the position of a scan; give resume_after the text of scan.position")
+
+
+def to_base64(raw: bytes) -> str:
+    return base64.urlsafe_b64encode(raw).decode().rstrip("=")
+
+
+def from_base64(text: str) -> bytes:
+    """Returns no bytes for a text that is not base64url."""
+    digits = text.strip()
+    try:
+        return base64.b64decode(digits + "=" * (-len(digits) % 4), altchars="-_", validate=True)
+    except ValueError:
+        return b""

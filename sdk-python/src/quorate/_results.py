@@ -89,6 +89,11 @@ class Versioned(Generic[T]):
         self._expires_at = _to_datetime(latest_expiry(siblings))
 
     @property
+    def found(self) -> bool:
+        """Whether the key has a value. Unlike `value`, this tells an absent key from a stored JSON null."""
+        return bool(self._stored)
+
+    @property
     def value(self) -> T | None:
         """The only value, or what the codec makes of several. It is None if the key is absent."""
         return decode(self._codec, self.key_bytes, self._stored) if self._stored else None
@@ -106,6 +111,10 @@ class Versioned(Generic[T]):
 
 class KeyOnly(Versioned[T]):
     """An entry of a scan with `keys_only`. Asking for its value fails, since None would mean that the key is absent."""
+
+    @property
+    def found(self) -> bool:
+        return True
 
     @property
     def value(self) -> T | None:

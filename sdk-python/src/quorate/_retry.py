@@ -30,9 +30,11 @@ RETRYABLE = frozenset(
 NOTHING_WRITTEN = frozenset(
     {
         "BUCKET_NOT_FOUND",
+        "CHANGES_OFF",
         "CLUSTER_MISMATCH",
         "CONTEXT_INVALID",
         "CONTEXT_REQUIRED",
+        "CURSOR_EXPIRED",
         "KEY_EMPTY",
         "KEY_TOO_LARGE",
         "NODE_DRAINING",

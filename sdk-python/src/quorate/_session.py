@@ -20,6 +20,7 @@ from ._tasks import Tasks
 MAX_REQUEST_BYTES = 2 << 20
 REFRESH_PAUSE_SECONDS = 0.25
 TYPES_LEVEL = 6
+CHANGES_LEVEL = 7
 _LEVEL_3_OPTIONS = ("ttl", "touch", "if_current")
 
 
@@ -47,7 +48,9 @@ class Session:
             if self.state.ring.level < 3 and (ignored := [name for name in _LEVEL_3_OPTIONS if target.options.get(name)]):
                 raise QuorateError("NOT_BUILT", f"{ignored[0]} needs cluster level 3; nothing was sent; run 'kvctl cluster upgrade'")
             if call.operation in ("increment", "update_set"):
-                await self._require_types(target.deadline)
+                await self._require_level(TYPES_LEVEL, "bucket types", target.deadline)
+            elif call.operation == "changes":
+                await self._require_level(CHANGES_LEVEL, "watches", target.deadline)
             response = await call.run(self._router)
         except QuorateError as error:
             error.key = key_text(target.key)
@@ -79,11 +82,11 @@ class Session:
             if topology.epoch >= self.state.ring.epoch:
                 self.state.ring = Ring(topology, self.state.client.seeds, self.state.client.datacenter)
 
-    async def _require_types(self, deadline: float) -> None:
-        if self.state.ring.level < TYPES_LEVEL:
+    async def _require_level(self, level: int, features: str, deadline: float) -> None:
+        if self.state.ring.level < level:
             await self.fetch_ring(deadline)  # A client that sends nothing else would never hear of an upgrade.
-        if self.state.ring.level < TYPES_LEVEL:
-            raise QuorateError("NOT_BUILT", f"bucket types need cluster level {TYPES_LEVEL}; nothing was sent; run 'kvctl cluster upgrade'")
+        if self.state.ring.level < level:
+            raise QuorateError("NOT_BUILT", f"{features} need cluster level {level}; nothing was sent; run 'kvctl cluster upgrade'")
 
     def _refresh_ring(self, announcing: Node | None) -> None:
         if self.state.ring.epoch and not self._refreshing and not self.state.client.closed:
@@ -101,7 +104,7 @@ class Session:
 
     def _report(self, operation: Operation, target: Target, began: float, attempts: int, error: QuorateError | None) -> None:
         listener = self.state.client.listener
-        if listener is None or operation == "scan":
+        if listener is None or operation in ("scan", "changes"):
             return
         duration = time.monotonic() - began
         event = CallEvent(

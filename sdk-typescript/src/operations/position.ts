@@ -18,18 +18,15 @@ export interface Position {
 export const START: Position = { pageToken: EMPTY };
 
 export function formatPosition({ pageToken, lastKey }: Position): string {
-  const text = (form: string, ...parts: Uint8Array[]) =>
-    Buffer.concat([Buffer.from(form), ...parts]).toString('base64url');
-  if (!pageToken) return text('e');
-  if (!lastKey) return text('p', pageToken);
+  if (!pageToken) return toBase64('e');
+  if (!lastKey) return toBase64('p', pageToken);
   const bucketId = Buffer.alloc(4);
   bucketId.writeUInt32BE(lastKey.bucketId);
-  return text('k', bucketId, lastKey.hash, pageToken);
+  return toBase64('k', bucketId, lastKey.hash, pageToken);
 }
 
 export function parsePosition(text: unknown): Position {
-  const isBase64 = typeof text === 'string' && /^[\w-]+=*$/.test(text.trim());
-  const bytes = isBase64 ? Buffer.from(text.trim(), 'base64url') : EMPTY;
+  const bytes = fromBase64(text);
   const form = bytes.toString('latin1', 0, 1);
   if (form === 'e' && bytes.length === 1) return { pageToken: undefined };
   if (form === 'p') return { pageToken: bytes.subarray(1) };
@@ -38,4 +35,14 @@ export function parsePosition(text: unknown): Position {
     return { pageToken: bytes.subarray(PAGE_TOKEN_OFFSET), lastKey };
   }
   throw new TypeError("resumeAfter is not the position of a scan; pass a cursor's position, or omit it to start over");
+}
+
+export function toBase64(form: string, ...parts: Uint8Array[]): string {
+  return Buffer.concat([Buffer.from(form), ...parts]).toString('base64url');
+}
+
+/** Returns no bytes for anything but a text in base64url. */
+export function fromBase64(text: unknown): Buffer {
+  const isBase64 = typeof text === 'string' && /^[\w-]+=*$/.test(text.trim());
+  return isBase64 ? Buffer.from(text.trim(), 'base64url') : EMPTY;
 }

@@ -6,6 +6,8 @@ import {
   PipelineResponse,
   type PipelineResponse_Greeting,
   type PipelineResponse_Outcome,
+  ChangesRequest,
+  ChangesResponse,
   ScanRequest,
   ScanResponse,
 } from '../generated/quorate/kv/v1/kv_service.js';
@@ -15,6 +17,7 @@ import type { Attempt } from './attempt.js';
 import { grpcError, statusError } from './status.js';
 
 const PIPELINE = '/quorate.kv.v1.KvService/Pipeline';
+const CHANGES = '/quorate.kv.v1.KvService/Changes';
 const SCAN = '/quorate.kv.v1.KvService/Scan';
 const GET_TOPOLOGY = '/quorate.kv.v1.TopologyService/GetTopology';
 const MAX_SILENT_SECONDS = 25;
@@ -28,7 +31,7 @@ export interface PipelineOwner {
 }
 
 /**
- * One Pipeline stream, with the attempts that wait for an answer on it. Scans and topology requests are unary calls
+ * One Pipeline stream, with the attempts that wait for an answer on it. Pages and topology requests are unary calls
  * that share its channel and its token.
  */
 export class Pipeline {
@@ -79,6 +82,8 @@ export class Pipeline {
       const { request } = attempt;
       if (request.kind === 'scan') {
         this.callUnary(attempt, SCAN, serialize(ScanRequest, request.message), ScanResponse);
+      } else if (request.kind === 'changes') {
+        this.callUnary(attempt, CHANGES, serialize(ChangesRequest, request.message), ChangesResponse);
       } else if (request.kind === 'topology') {
         this.callUnary(attempt, GET_TOPOLOGY, serialize(GetTopologyRequest, request.message), GetTopologyResponse);
       } else {

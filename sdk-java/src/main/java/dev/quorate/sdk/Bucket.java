@@ -3,6 +3,7 @@ package dev.quorate.sdk;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.proto.kv.v1.ScanResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Cluster level</h2>
  *
- * <p>Expiry, touch, {@code ifCurrent} and scans need level 3, and the types level 6. Below that, such a call fails with {@code NOT_BUILT} and is not sent.
+ * <p>Expiry, touch, {@code ifCurrent} and scans need level 3, the types level 6, and watches level 7. Below that, such a call fails with {@code NOT_BUILT} and is not sent.
  *
  * <h2>Threads</h2>
  *
@@ -637,6 +638,24 @@ public final class Bucket<T> {
 
     public Scan<T> scan(ScanOptions options) {
         return new Scan<>(engine, shape, requireNonNull(options, "options"));
+    }
+
+    /** The changes of all keys; see {@link Watch}. The bucket needs a feed: {@code kvctl bucket set NAME --changes 3d}. */
+    public Watch<T> watch() {
+        return watch(WatchOptions.DEFAULT);
+    }
+
+    public Watch<T> watch(WatchOptions options) {
+        return watch(options, entry -> Versioned.listed(shape, entry));
+    }
+
+    <V> Watch<V> watch(WatchOptions options, Function<ScanResponse.Entry, Versioned<V>> reader) {
+        return new Watch<>(engine, shape.bucket(), requireNonNull(options, "options"), reader);
+    }
+
+    /** One page of a {@link Watch}. Ask for the next with {@code options.withCursor(page.cursor())}; so a future that you abandon loses no change. */
+    public CompletableFuture<WatchPage<T>> watchAsync(WatchOptions options) {
+        return watch(options).read(false);
     }
 
     /** The owners of a key in preference order, as this client knows the ring: {@code n1 host:port}. Empty before the first answer. */

@@ -378,7 +378,7 @@ abstract class Call<A> extends Exchange implements Runnable {
             case PUT, INCREMENT, UPDATE_SET -> RequestListener.Operation.PUT;
             case DELETE -> RequestListener.Operation.DELETE;
             // A new constant would break the exhaustive switches in existing listeners.
-            case SCAN -> throw new IllegalStateException("a scan is not reported to the listener");
+            case SCAN, CHANGES -> throw new IllegalStateException("a page is not reported to the listener");
         };
     }
 }

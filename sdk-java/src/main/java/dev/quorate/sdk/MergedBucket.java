@@ -26,13 +26,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MergedBucket<T> {
     private final Bucket<MergedValue> stored;
+    private final ValueShape<MergedValue> shape;
     private final MergedType<T> type;
     private final MergedValue empty;
     private final String writer;
 
     MergedBucket(Engine engine, String name, MergedType<T> type, String writer) {
         Codec<MergedValue> codec = Codec.of(MergedValue::toByteArray, bytes -> MergedValues.decode(type.kind, bytes));
-        this.stored = new Bucket<>(engine, new ValueShape<>(name, codec, MergedValues.JOIN));
+        this.shape = new ValueShape<>(name, codec, MergedValues.JOIN);
+        this.stored = new Bucket<>(engine, shape);
         this.type = type;
         this.empty = MergedValue.newBuilder().setKind(type.kind).build();
         this.writer = writer;
@@ -131,6 +133,16 @@ public final class MergedBucket<T> {
     public Stream<Map.Entry<byte[], T>> scan(byte[] prefix) {
         return stored.scan(ScanOptions.DEFAULT.withPrefix(prefix)).stream()
                 .map(entry -> Map.entry(entry.keyBytes(), view(entry.versioned().value())));
+    }
+
+    /** The changes of the keys, as in {@link Bucket#watch}. An entry has the merged value, and no expiry. */
+    public Watch<T> watch(WatchOptions options) {
+        return stored.watch(options, entry -> view(Versioned.listed(shape, entry)));
+    }
+
+    @SuppressWarnings("unchecked") // An absent key has no value of either type.
+    private Versioned<T> view(Versioned<MergedValue> state) {
+        return state.isPresent() ? Versioned.of(view(state.value()), state.context()) : (Versioned<T>) state;
     }
 
     private @Nullable MergedValue changed(MergedValue old, UnaryOperator<@Nullable T> change) {

@@ -87,7 +87,11 @@ public final class QuorateException extends RuntimeException {
         /** The type of the bucket cannot serve this call or option; the message names a type that can. Written: no. Retry: no. */
         WRONG_BUCKET_TYPE,
         /** In a linearizable or counter bucket, the node cannot tell whether the write was applied. Written: maybe. Retry: no. */
-        OUTCOME_UNKNOWN
+        OUTCOME_UNKNOWN,
+        /** The feed no longer has all changes after this cursor. Rebuild your copy with a new watch of the existing keys. Written: no. Retry: no. */
+        CURSOR_EXPIRED,
+        /** The bucket has no change feed; {@code kvctl bucket set NAME --changes 3d} turns it on. Written: no. Retry: no. */
+        CHANGES_OFF
     }
 
     /**

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Hooks for metrics and tracing. The client reports on its only thread, so a listener must never block. What a listener throws is logged
- * and dropped, since the request did not cause it. The pages of a scan are not reported.
+ * and dropped, since the request did not cause it. The pages of scans and watches are not reported.
  */
 public interface RequestListener {
     /**

@@ -120,6 +120,8 @@ final class RetryPolicy {
                     NOT_BUILT,
                     NODE_NOT_FOUND,
                     WRONG_BUCKET_TYPE,
+                    CURSOR_EXPIRED,
+                    CHANGES_OFF,
                     TOKEN_UNKNOWN,
                     RIGHT_MISSING,
                     INTERNAL,
@@ -155,6 +157,8 @@ final class RetryPolicy {
                     NOT_BUILT,
                     NODE_NOT_FOUND,
                     WRONG_BUCKET_TYPE,
+                    CURSOR_EXPIRED,
+                    CHANGES_OFF,
                     TOKEN_UNKNOWN,
                     RIGHT_MISSING -> true;
             case QUORUM_NOT_MET,

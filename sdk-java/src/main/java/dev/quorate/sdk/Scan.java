@@ -163,16 +163,6 @@ public final class Scan<T> implements Iterable<ScanEntry<T>> {
 
     private ScanEntry<T> give(ScanResponse.Entry entry) {
         lastGiven = entry.getKey();
-        return new ScanEntry<>(
-                entry.getKey(),
-                options.keysOnly()
-                        ? null
-                        : Versioned.answered(
-                                shape,
-                                entry.getKey(),
-                                entry.getSiblingsList(),
-                                Context.of(entry.getContext()),
-                                null,
-                                entry.getPartial()));
+        return new ScanEntry<>(entry.getKey(), options.keysOnly() ? null : Versioned.listed(shape, entry));
     }
 }

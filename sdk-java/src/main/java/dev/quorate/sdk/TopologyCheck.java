@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class TopologyCheck {
     static final int LIFECYCLE_LEVEL = 3;
     static final int TYPES_LEVEL = 6;
+    static final int CHANGES_LEVEL = 7;
 
     private final RingFetcher fetcher;
     private final Consumer<Call<?>> dispatch;

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import dev.quorate.proto.kv.v1.ScanResponse;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -75,6 +76,16 @@ public final class Versioned<T> {
             long version) {
         List<Sibling<T>> siblings = value == null ? List.of() : List.of(unwritten(value));
         return new Versioned<>(shape, key, List.of(), siblings, context, report, false, version);
+    }
+
+    static <T> Versioned<T> listed(ValueShape<T> shape, ScanResponse.Entry entry) {
+        return answered(
+                shape,
+                entry.getKey(),
+                entry.getSiblingsList(),
+                Context.of(entry.getContext()),
+                null,
+                entry.getPartial());
     }
 
     private static <T> Sibling<T> unwritten(T value) {

@@ -58,6 +58,7 @@ class NullArgumentsTest {
                         WriteOptions.DEFAULT,
                         ScanOptions.DEFAULT,
                         ScanToken.START,
+                        WatchOptions.DEFAULT,
                         Consistency.DEFAULT,
                         Mode.DEFAULT,
                         Transport.PIPELINE,

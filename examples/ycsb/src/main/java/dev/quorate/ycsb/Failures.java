@@ -46,6 +46,8 @@ final class Failures {
                     CONTEXT_REQUIRED,
                     QUORUM_INVALID,
                     WRONG_BUCKET_TYPE,
+                    CURSOR_EXPIRED,
+                    CHANGES_OFF,
                     REQUEST_INVALID -> Status.BAD_REQUEST;
             case TOKEN_UNKNOWN, RIGHT_MISSING -> Status.FORBIDDEN;
             case RECORD_CORRUPT, CODEC_FAILED -> Status.UNEXPECTED_STATE;

@@ -1,6 +1,7 @@
 package dev.quorate.sdk.transport;
 
 import com.google.protobuf.MessageLite;
+import dev.quorate.proto.kv.v1.ChangesResponse;
 import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.IncrementResponse;
@@ -20,10 +21,15 @@ public abstract class Exchange {
         GET,
         PUT,
         DELETE,
-        /** Always a call of its own: the pipeline has no such operation. */
         SCAN,
         INCREMENT,
-        UPDATE_SET
+        UPDATE_SET,
+        CHANGES;
+
+        /** A page is always a call of its own: the pipeline has no such operation. */
+        boolean isPage() {
+            return this == SCAN || this == CHANGES;
+        }
     }
 
     /** Zero while it has not been sent on a stream. */
@@ -63,6 +69,10 @@ public abstract class Exchange {
     protected abstract void deleted(NodeConnection from, DeleteResponse response);
 
     protected abstract void scanned(NodeConnection from, ScanResponse response);
+
+    protected void changed(NodeConnection from, ChangesResponse response) {
+        throw new IllegalStateException("a " + kind() + " was answered as a page of changes");
+    }
 
     protected void incremented(NodeConnection from, IncrementResponse response) {
         throw new IllegalStateException("a " + kind() + " was answered as an increment");

@@ -414,7 +414,7 @@ public final class NodeConnection {
             if (exchange == null) {
                 break;
             }
-            if (exchange.kind() == Exchange.RequestKind.SCAN) {
+            if (exchange.kind().isPage()) {
                 sendAsCall(exchange, nowNanos);
                 continue;
             }

@@ -1,5 +1,7 @@
 package dev.quorate.sdk.transport;
 
+import dev.quorate.proto.kv.v1.ChangesRequest;
+import dev.quorate.proto.kv.v1.ChangesResponse;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetRequest;
@@ -45,6 +47,8 @@ final class UnaryCall {
                 start(channel, KvServiceGrpc.getIncrementMethod(), (IncrementRequest) exchange.request(), nowNanos);
             case UPDATE_SET ->
                 start(channel, KvServiceGrpc.getUpdateSetMethod(), (UpdateSetRequest) exchange.request(), nowNanos);
+            case CHANGES ->
+                start(channel, KvServiceGrpc.getChangesMethod(), (ChangesRequest) exchange.request(), nowNanos);
             case SCAN -> start(channel, KvServiceGrpc.getScanMethod(), (ScanRequest) exchange.request(), nowNanos);
         }
     }
@@ -85,7 +89,7 @@ final class UnaryCall {
                     connection, Failures.ofCall(status, trailers, connection.node(), connection.address(), boot));
             return;
         }
-        if (exchange.kind() == Exchange.RequestKind.SCAN) {
+        if (exchange.kind().isPage()) {
             connection.heard(System.nanoTime()); // the time of a page would make the node look slow to gets and puts
         } else {
             connection.answered(exchange, System.nanoTime());
@@ -97,6 +101,7 @@ final class UnaryCall {
             case DELETE -> exchange.deleted(connection, (DeleteResponse) response);
             case INCREMENT -> exchange.incremented(connection, (IncrementResponse) response);
             case UPDATE_SET -> exchange.setUpdated(connection, (UpdateSetResponse) response);
+            case CHANGES -> exchange.changed(connection, (ChangesResponse) response);
             case SCAN -> exchange.scanned(connection, (ScanResponse) response);
         }
     }

@@ -1,0 +1,152 @@
+package quorate
+
+import (
+	"context"
+	"iter"
+	"math/big"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/durationpb"
+
+	"quorate.dev/sdk-go/internal/kvpb"
+)
+
+// changesWait is how long a node waits for a change. After much longer, it would look as if it hung.
+const changesWait = 200 * time.Millisecond
+
+// WatchOptions say which keys [Bucket.Watch] follows, and where it begins.
+type WatchOptions struct {
+	// Prefix limits the watch to the keys that begin with these bytes.
+	Prefix string
+	// Existing delivers the present keys first. It has no effect on a watch that continues at a Cursor.
+	Existing bool
+	// Cursor continues after a page of a watch with the same bucket, Prefix, Part and Parts.
+	Cursor string
+	// Parts divides the keys into equal shares for parallel consumers, and Part chooses one, from 0.
+	Part, Parts int
+}
+
+// WatchPage is one step of a watch. Handle its entries, and then store its cursor.
+type WatchPage[T any] struct {
+	// Entries hold the present state of keys that have changed. [Versioned.Found] is false for a key
+	// that was deleted or has expired.
+	Entries []Versioned[T]
+	// Cursor is the place after this page. Store it also after empty pages, since an old cursor expires.
+	Cursor string
+	// Complete is true if the watch has now delivered every write that was acknowledged between its
+	// start and the request for this page.
+	Complete bool
+	// MissingNodes names the members that did not answer. Changes that only they hold come later.
+	MissingNodes []string
+}
+
+// Watch yields the changes of the bucket, from the moment at which the first page is read. After a key
+// changes, its state from then or later is delivered at least once. While nothing changes, a few empty
+// pages arrive each second. The bucket needs a feed: "kvctl bucket set NAME --changes 3d".
+//
+// Any node can serve a page. If the context has no deadline, [Config.Timeout] applies to each one. The
+// sequence ends at its first error, and another Watch with the last cursor continues it. After
+// [ReasonCursorExpired], changes are missing: discard your copy, and begin again with Existing.
+func (b Bucket[T]) Watch(ctx context.Context, options WatchOptions) iter.Seq2[WatchPage[T], error] {
+	return func(yield func(WatchPage[T], error) bool) {
+		w, err := newWatcher(b, options)
+		if err != nil {
+			yield(WatchPage[T]{}, err)
+			return
+		}
+		for {
+			if page, err := w.next(ctx); !yield(page, err) || err != nil {
+				return
+			}
+		}
+	}
+}
+
+type watcher[T any] struct {
+	bucket                      Bucket[T]
+	prefix, firstHash, lastHash []byte
+	position                    watchPosition
+}
+
+func newWatcher[T any](b Bucket[T], options WatchOptions) (w *watcher[T], err error) {
+	if b.options.Touch != 0 {
+		return nil, invalidRequest("", "a watch cannot touch keys; watch without Touch")
+	}
+	w = &watcher[T]{bucket: b, prefix: []byte(options.Prefix), position: watchPosition{scanning: options.Existing}}
+	if part, parts := options.Part, options.Parts; part != 0 || parts != 0 {
+		if part < 0 || part >= parts {
+			return nil, invalidRequest("", "Part must be from 0 to Parts - 1, but is %d of %d", part, parts)
+		}
+		w.firstHash, w.lastHash = hashRange(part, parts)
+	}
+	if options.Cursor != "" {
+		w.position, err = parseWatchPosition(options.Cursor)
+	}
+	return w, err
+}
+
+// hashRange returns the first and the last hash of one of several equal shares.
+func hashRange(part, parts int) (first, last []byte) {
+	const size = len(keyHash{})
+	bound := func(index int, offset int64) []byte {
+		n := big.NewInt(int64(index))
+		n.Lsh(n, uint(8*size)).Div(n, big.NewInt(int64(parts))).Add(n, big.NewInt(offset))
+		return n.FillBytes(make([]byte, size))
+	}
+	return bound(part, 0), bound(part+1, -1)
+}
+
+// next takes the feed's cursor before the scan, so that it covers the changes during the scan.
+func (w *watcher[T]) next(ctx context.Context) (WatchPage[T], error) {
+	if w.position.scanning && len(w.position.feed) > 0 {
+		return w.existing(ctx)
+	}
+	return w.changes(ctx)
+}
+
+func (w *watcher[T]) existing(ctx context.Context) (WatchPage[T], error) {
+	response, err := run[*kvpb.ScanResponse](ctx, w.call(&kvpb.ScanRequest{
+		Bucket: w.bucket.name, Prefix: w.prefix, FirstHash: w.firstHash, LastHash: w.lastHash,
+		PageToken: w.position.scanToken,
+		Options:   &kvpb.ReadOptions{Consistency: kvpb.Consistency_CONSISTENCY_QUORUM},
+	}))
+	if err != nil {
+		return WatchPage[T]{}, err
+	}
+	w.position.scanToken = response.GetNextPageToken()
+	w.position.scanning = len(w.position.scanToken) > 0
+	return w.page(response.GetEntries()), nil
+}
+
+func (w *watcher[T]) changes(ctx context.Context) (WatchPage[T], error) {
+	request := &kvpb.ChangesRequest{
+		Bucket: w.bucket.name, Prefix: w.prefix, FirstHash: w.firstHash, LastHash: w.lastHash,
+		Cursor: w.position.feed,
+	}
+	if len(w.position.feed) > 0 {
+		timeLeft := max(0, time.Until(w.bucket.client.deadline(ctx)))
+		request.Wait = durationpb.New(min(changesWait, timeLeft/4))
+	}
+	response, err := run[*kvpb.ChangesResponse](ctx, w.call(request))
+	if err != nil {
+		return WatchPage[T]{}, err
+	}
+	w.position.feed = response.GetCursor()
+	page := w.page(response.GetEntries())
+	page.Complete = response.GetComplete() && !w.position.scanning
+	page.MissingNodes = response.GetMissingNodes()
+	return page, nil
+}
+
+func (w *watcher[T]) call(request proto.Message) *call {
+	return &call{client: w.bucket.client, bucket: w.bucket.name, request: request, terms: retryTerms{persistent: true}}
+}
+
+func (w *watcher[T]) page(sent []*kvpb.ScanResponse_Entry) WatchPage[T] {
+	entries := make([]Versioned[T], len(sent))
+	for i, entry := range sent {
+		entries[i] = newVersioned(w.bucket.codec, string(entry.GetKey()), entry)
+	}
+	return WatchPage[T]{Entries: entries, Cursor: w.position.String()}
+}

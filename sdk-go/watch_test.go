@@ -1,0 +1,19 @@
+package quorate
+
+import "testing"
+
+func TestAWatchWithAWrongCursorOrPartEndsWithOneError(t *testing.T) {
+	wrong := []WatchOptions{{Part: 4, Parts: 4}, {Part: -1, Parts: 4}, {Part: 1}}
+	for _, text := range []string{" ", "é", "no cursor", "Zg", "cwAA", "cwAAAAB4", "cwAAAAJ4", "c_____94", "cHg"} {
+		wrong = append(wrong, WatchOptions{Cursor: text})
+	}
+	for _, options := range wrong {
+		var failures []error
+		for _, err := range (Bucket[string]{}).Watch(t.Context(), options) {
+			failures = append(failures, err)
+		}
+		if len(failures) != 1 || !refused(failures[0], ReasonRequestInvalid) {
+			t.Errorf("%+v gave %v", options, failures)
+		}
+	}
+}

@@ -1,0 +1,93 @@
+package dev.quorate.sdk;
+
+import dev.quorate.proto.kv.v1.ChangesRequest;
+import dev.quorate.proto.kv.v1.ScanRequest;
+import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.sdk.transport.FeedPosition;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes of a bucket, as an endless series of pages. After a key changes, its state from then or later is delivered at least once. The watch
+ * begins when its first page is read. While nothing changes, a few empty pages arrive each second.
+ *
+ * <p>A watch is for one thread, and all its iterators share one position. Any node can serve a page. If none does within the timeout, the read throws
+ * a {@link QuorateException} and the position stays, so you can read again. After {@code CURSOR_EXPIRED}, changes are missing: discard your copy, and
+ * begin again with {@link WatchOptions#withExisting}. Nodes keep no state for a watch, so there is nothing to close.
+ */
+public final class Watch<T> implements Iterable<WatchPage<T>> {
+    /** A node that waited much longer for a change would look as if it hung. */
+    private static final long WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private final Engine engine;
+    private final Waiting waiting;
+    private final ChangesRequest filters;
+    private final @Nullable Duration timeout;
+    private final Function<ScanResponse.Entry, Versioned<T>> reader;
+    private FeedPosition position;
+
+    Watch(Engine engine, String bucket, WatchOptions options, Function<ScanResponse.Entry, Versioned<T>> reader) {
+        this.engine = engine;
+        this.waiting = new Waiting(engine);
+        this.filters = options.filters(bucket);
+        this.timeout = options.timeout();
+        this.reader = reader;
+        this.position = options.start();
+    }
+
+    /** Waits for the next page. */
+    public WatchPage<T> next() {
+        waiting.refuseLoopThread();
+        WatchPage<T> page = waiting.await(read(true), timeout, false);
+        position = page.position();
+        return page;
+    }
+
+    /** Continues at the position of this watch, and never ends. */
+    @Override
+    public Iterator<WatchPage<T>> iterator() {
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return true;
+            }
+
+            @Override
+            public WatchPage<T> next() {
+                return Watch.this.next();
+            }
+        };
+    }
+
+    /** Reads the page at the position, and leaves the position as it is. */
+    CompletableFuture<WatchPage<T>> read(boolean mayBlock) {
+        FeedPosition from = position;
+        long nowNanos = System.nanoTime();
+        long deadlineNanos = engine.deadlineNanos(nowNanos, timeout);
+        ScanRequest scan = from.scanRequest(filters);
+        if (scan != null) {
+            ScanCall call = new ScanCall(engine, scan, false, nowNanos, deadlineNanos);
+            engine.submit(call, scan.getSerializedSize(), mayBlock);
+            return call.result.thenApply(
+                    page -> new WatchPage<>(entries(page.getEntriesList()), from.after(page), false, List.of()));
+        }
+        ChangesRequest request =
+                from.changesRequest(filters, Duration.ofNanos(Math.min(WAIT_NANOS, (deadlineNanos - nowNanos) / 4)));
+        ChangesCall call = new ChangesCall(engine, request, nowNanos, deadlineNanos);
+        engine.submit(call, request.getSerializedSize(), mayBlock);
+        return call.result.thenApply(page -> new WatchPage<>(
+                entries(page.getEntriesList()),
+                from.after(page),
+                from.isCompletedBy(page),
+                page.getMissingNodesList()));
+    }
+
+    private List<WatchEntry<T>> entries(List<ScanResponse.Entry> sent) {
+        return sent.stream().map(entry -> new WatchEntry<>(entry, reader)).toList();
+    }
+}

@@ -1,0 +1,121 @@
+"""Follows the changes of a bucket page by page."""
+
+import time
+from collections.abc import AsyncIterator, Callable, Iterable, Iterator
+from dataclasses import dataclass
+from typing import Generic
+
+from . import _background as background
+from . import _messages as pb
+from ._call import PERSISTENT, Call, Target
+from ._codecs import Codec, Merged, T
+from ._keys import key_text
+from ._requests import read_options
+from ._results import Versioned
+from ._sessions import Sessions
+from ._watch_position import WatchPosition, format_cursor
+
+WAIT_SECONDS = 0.2  # A node that waited much longer for a change would look as if it hung.
+_HASH_BYTES = 16
+
+
+@dataclass(frozen=True)
+class WatchPage(Generic[T]):
+    """One step of a watch. Handle its entries, and then store its cursor.
+
+    Attributes:
+        entries: The present state of keys that have changed. `found` is False for a key that was deleted or has expired.
+        cursor: The place after this page. Store it also after empty pages, since an old cursor expires.
+        complete: The watch has now delivered every write that was acknowledged between its start and the request for this page.
+        missing_nodes: The members that did not answer. Changes that only they hold come later.
+    """
+
+    entries: list[Versioned[T]]
+    cursor: str
+    complete: bool = False
+    missing_nodes: tuple[str, ...] = ()
+
+
+def hash_range(part: tuple[int, int] | None) -> tuple[bytes, bytes]:
+    """Returns the first and the last hash of one of several equal shares."""
+    match part:
+        case None:
+            return b"", b""
+        case (int(index), int(count)) if 0 <= index < count:
+            first, end = ((number << 8 * _HASH_BYTES) // count for number in (index, index + 1))
+            return first.to_bytes(_HASH_BYTES), (end - 1).to_bytes(_HASH_BYTES)
+    raise ValueError(f"part must be (index, count) with an index from 0 to count - 1, not {part!r}")
+
+
+@dataclass(frozen=True)
+class Feed(Generic[T]):
+    """Reads the page at a position. It keeps no position itself, so a read that fails or is interrupted loses nothing."""
+
+    sessions: Sessions
+    codec: Codec[T] | Merged[T]
+    new_target: Callable[[], Target]
+    first_hash: bytes
+    last_hash: bytes
+
+    async def read(self, at: WatchPosition) -> tuple[WatchPage[T], WatchPosition]:
+        # The feed's cursor is taken before the scan, so that it covers the changes during the scan.
+        return await (self._existing(at) if at.feed and at.scan_token is not None else self._changes(at))
+
+    async def _existing(self, at: WatchPosition) -> tuple[WatchPage[T], WatchPosition]:
+        target = self.new_target()
+        request = pb.ScanRequest(
+            bucket=target.bucket,
+            prefix=target.key,
+            first_hash=self.first_hash,
+            last_hash=self.last_hash,
+            page_token=at.scan_token,
+            options=read_options(target),
+        )
+        call: Call[pb.ScanResponse] = Call("scan", request, target, PERSISTENT)
+        page = await self.sessions.current().run(call)
+        after = at._replace(scan_token=page.next_page_token or None)
+        return WatchPage(self._entries(page.entries), format_cursor(after)), after
+
+    async def _changes(self, at: WatchPosition) -> tuple[WatchPage[T], WatchPosition]:
+        target = self.new_target()
+        request = pb.ChangesRequest(
+            bucket=target.bucket, prefix=target.key, first_hash=self.first_hash, last_hash=self.last_hash, cursor=at.feed
+        )
+        if at.feed:
+            request.wait.nanos = int(1e9 * min(WAIT_SECONDS, max(0, target.deadline - time.monotonic()) / 4))
+        call: Call[pb.ChangesResponse] = Call("changes", request, target, PERSISTENT)
+        page = await self.sessions.current().run(call)
+        after = at._replace(feed=page.cursor)
+        complete = page.complete and at.scan_token is None
+        return WatchPage(self._entries(page.entries), format_cursor(after), complete, tuple(page.missing_nodes)), after
+
+    def _entries(self, sent: Iterable[pb.ScanResponse.Entry]) -> list[Versioned[T]]:
+        return [Versioned(self.codec, key_text(entry.key), entry.siblings, entry.context, entry.partial) for entry in sent]
+
+
+class Watch(Iterator[WatchPage[T]]):
+    """The endless pages of a watch, for one thread. After a QuorateError, iterating again continues after the last page."""
+
+    def __init__(self, feed: Feed[T], start: WatchPosition) -> None:
+        self._feed = feed
+        self._position = start
+
+    def __next__(self) -> WatchPage[T]:
+        page, self._position = background.run(self._feed.read(self._position))
+        return page
+
+
+class AsyncWatch(AsyncIterator[WatchPage[T]]):
+    """A `Watch` for `async for`, in one task."""
+
+    def __init__(self, feed: Feed[T], start: WatchPosition) -> None:
+        self._feed = feed
+        self._position = start
+
+    async def __anext__(self) -> WatchPage[T]:
+        page, self._position = await self._feed.read(self._position)
+        return page
+
+    def blocking(self) -> Watch[T]:
+        """Returns a watch from the same position, for code that cannot await."""
+        return Watch(self._feed, self._position)

@@ -1,0 +1,14 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Client, text, type WatchOptions } from '../src/index.js';
+
+void test('a watch refuses a wrong cursor, part or option before it sends anything', async (context) => {
+  const client = new Client(['127.0.0.1:1']);
+  context.after(() => client.close());
+  const bucket = client.bucket('default', text);
+  for (const cursor of ['', 'é', 'no cursor', 'Zg', 'cwAA', 'cwAAAAB4', 'cwAAAAJ4', 'c_____94', 'cHg']) {
+    await assert.rejects(bucket.watch('', { cursor }).next(), /not the cursor/);
+  }
+  for (const index of [4, -1, 0.5]) assert.throws(() => bucket.watch('', { part: [index, 4] }), /part must be/);
+  assert.throws(() => bucket.watch('', { resumeAfter: 'Zng' } as WatchOptions), /unknown option/);
+});
