@@ -12,7 +12,7 @@ const maxPageSize = 1000
 
 // ScanOptions select the keys of a [Scanner].
 type ScanOptions struct {
-	// Prefix limits the scan to the keys that begin with these bytes. The nodes still read every record.
+	// Prefix limits the scan to the keys that begin with these bytes. The nodes still read the whole bucket.
 	Prefix string
 	// KeysOnly leaves out values and contexts. [Versioned.Value] then returns an error.
 	KeysOnly bool

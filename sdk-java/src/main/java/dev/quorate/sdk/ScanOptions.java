@@ -29,7 +29,7 @@ public final class ScanOptions {
         this.start = start;
     }
 
-    /** Only keys that begin with it. Nodes still read every record. */
+    /** Only keys that begin with it. Nodes still read the whole bucket. */
     public ScanOptions withPrefix(String prefix) {
         return withPrefix(Utf8.encode("prefix", requireNonNull(prefix, "prefix")));
     }

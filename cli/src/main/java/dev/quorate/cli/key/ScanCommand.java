@@ -46,7 +46,7 @@ public final class ScanCommand extends KeyCommand {
     @Option(
             names = "--prefix",
             paramLabel = "KEY",
-            description = "Only keys that begin with these bytes. Nodes still read every record.")
+            description = "Only keys that begin with these bytes. Nodes still read the whole bucket.")
     private @Nullable String prefix;
 
     @Option(names = "--hash", paramLabel = "HEX", description = "Only the key with this hash, by which logs name it.")

@@ -118,6 +118,7 @@ class ArchitectureTest {
                                 "CommitLog DiskLogFiles Segments DirectoryLock",
                                 "Checkpoints DiskSpace DiskWatcher Flusher Headroom LmdbStorage LmdbTables NativeCalls Reads SharedStorage",
                                 "Merger RunCounts RunFile RunReader RunStore",
+                                "ReadPool",
                                 "ClientConnections ConnectionLiveness PeerConnector SharedPort",
                                 "AddressBook CallingMembers HostLookup NewMembership NodeAccess OpenConnections PeerGrpcService",
                                 "LoopMetrics NodeMonitoring PrometheusText ReportMessages",

@@ -191,6 +191,8 @@ public final class NodeProcess implements AutoCloseable {
             named.accept(self);
             loop.rename("node-" + self);
             this.settings = loader.effective(cluster);
+            storage.expectRecordsOf((long) settings.replication().maxSiblings()
+                    * settings.replication().maxRecordBytes());
             loader.keepDictionaries(cluster);
             IdentityFile identity = loader.identity(cluster, loop);
             loop.addSiblings(

@@ -76,7 +76,8 @@ public final class ConfigText {
               reservePercent: 5
               # Which thread reads LMDB: loop, pool or auto.
               reads: auto
-              readThreads: 4
+              # The pool grows to this size while reads wait for the disk.
+              readThreads: 64
 
             replication:
               timeout: 2s

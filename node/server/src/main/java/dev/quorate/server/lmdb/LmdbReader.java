@@ -7,11 +7,13 @@ import dev.quorate.core.storage.Storage.Page;
 import dev.quorate.core.storage.Storage.ScanBudget;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.server.lmdb.runs.BucketScan;
 import dev.quorate.server.lmdb.runs.RunReader;
 import dev.quorate.server.lmdb.runs.RunStore;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.GetOp;
@@ -89,6 +91,22 @@ final class LmdbReader {
         } finally {
             exit();
         }
+    }
+
+    /** @param bucketIds null for a scan that skips nothing; otherwise the table is that of records */
+    Found scan(Table table, @Nullable Set<Integer> bucketIds, KeyRange range, ScanBudget budget) {
+        if (bucketIds != null && isInRuns(table)) {
+            enter();
+            try {
+                Page page = BucketScan.page(runs, bucketIds, range, budget);
+                if (page != null) {
+                    return new Found(page.entries(), page.resumeAfter(), 0);
+                }
+            } finally {
+                exit();
+            }
+        }
+        return scan(table, range, budget);
     }
 
     private Found scan(Cursor<ByteBuffer> cursor, KeyRange range, ScanBudget budget, long checkpoint) {

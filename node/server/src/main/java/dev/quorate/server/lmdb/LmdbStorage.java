@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -111,6 +112,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
         metrics.gauge("storage_free_disk_bytes", "Free space on the disk", disk::freeBytes);
         metrics.gauge("storage_disk_bytes", "Size of the disk", disk::totalBytes);
         metrics.gauge("storage_limit_bytes", "Data at which puts are refused", room::limitBytes);
+        metrics.gauge("storage_read_threads", "Threads that read the disk", shared.reads.pool()::threads);
         metrics.gauge("storage_untaken_read_bytes", "Bytes read but not processed", shared.reads::untakenBytes);
         metrics.gauge("storage_checkpoint_lsn", "Log position stored in LMDB", () -> checkpointLsn);
         metrics.gauge("storage_synced_lsn", "Log position synced to disk", log::syncedLsn);
@@ -165,6 +167,11 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
             lock.close();
             throw failure;
         }
+    }
+
+    /** Keeps the threads that read so few that the heap can hold a record of this size for each. */
+    public void expectRecordsOf(long largestBytes) {
+        shared.reads.pool().fitInto(Runtime.getRuntime().maxMemory(), largestBytes);
     }
 
     /** The storage of one more loop, which may use it after {@link #shareWithAllLoops}. Call before that, not on a loop. */
@@ -236,6 +243,16 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
 
     @Override
     public CompletionStage<Page> scan(Table table, KeyRange range, ScanBudget budget) {
+        return scan(table, null, range, budget);
+    }
+
+    @Override
+    public CompletionStage<Page> scanBuckets(Set<Integer> bucketIds, KeyRange range, ScanBudget budget) {
+        return scan(Table.DATA, bucketIds, range, budget);
+    }
+
+    private CompletionStage<Page> scan(
+            Table table, @Nullable Set<Integer> bucketIds, KeyRange range, ScanBudget budget) {
         if (ended != null) {
             return CompletableFuture.failedFuture(ended);
         }
@@ -244,21 +261,22 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
             return CompletableFuture.completedFuture(new Page(List.of(), null));
         }
         if (shared.reads.onLoop()) {
-            return reads.scanNow(table, range, budget)
-                    .thenApply(found -> ScanMerge.page(memory.newestFirst(), table, range, budget, found));
+            return reads.scanNow(table, bucketIds, range, budget)
+                    .thenApply(found -> ScanMerge.page(memory.newestFirst(), table, bucketIds, range, budget, found));
         }
         // Pinned before LMDB is read: a table flushed and dropped meanwhile may be newer than what the reader saw.
         List<MemoryTable> pinned = memory.newestFirst();
         pinned.forEach(MemoryTable::pin);
-        CompletionStage<Page> page = reads.scanFromPool(table, range, budget).thenApply(found -> {
-            List<MemoryTable> newestFirst = memory.newestFirst();
-            for (MemoryTable each : pinned) {
-                if (!newestFirst.contains(each)) {
-                    newestFirst.add(each);
-                }
-            }
-            return ScanMerge.page(newestFirst, table, range, budget, found);
-        });
+        CompletionStage<Page> page = reads.scanFromPool(table, bucketIds, range, budget)
+                .thenApply(found -> {
+                    List<MemoryTable> newestFirst = memory.newestFirst();
+                    for (MemoryTable each : pinned) {
+                        if (!newestFirst.contains(each)) {
+                            newestFirst.add(each);
+                        }
+                    }
+                    return ScanMerge.page(newestFirst, table, bucketIds, range, budget, found);
+                });
         return page.whenComplete((merged, failure) -> pinned.forEach(memory::unpin));
     }
 
@@ -401,7 +419,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
         if (!shared.tables.hasSeveralLoops()) {
             return CompletableFuture.completedFuture(List.of());
         }
-        return reads.scanNow(Table.META, KeyRange.ALL, new ScanBudget(Integer.MAX_VALUE, Integer.MAX_VALUE))
+        return reads.scanNow(Table.META, null, KeyRange.ALL, new ScanBudget(Integer.MAX_VALUE, Integer.MAX_VALUE))
                 .thenApply(all -> forOneLoop.apply(all.entries()).changes());
     }
 

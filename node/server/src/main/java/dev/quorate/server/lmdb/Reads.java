@@ -7,18 +7,15 @@ import dev.quorate.core.storage.Storage.ScanBudget;
 import dev.quorate.core.storage.StorageFailedException;
 import dev.quorate.core.storage.Table;
 import dev.quorate.server.log.FatalErrors;
-import dev.quorate.server.system.Daemons;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.ArrayBlockingQueue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -32,9 +29,6 @@ import org.slf4j.LoggerFactory;
 final class Reads {
     private static final Logger LOG = LoggerFactory.getLogger(Reads.class);
 
-    /** Reads that wait for the pool. The loop itself does further ones, which slows the callers down. */
-    private static final int QUEUED_READS = 4096;
-
     /**
      * Limit for values that the pool has read and the loop has not processed. After that they count towards the memory limit of the node. While the loop is
      * busy, the pool waits here.
@@ -46,7 +40,8 @@ final class Reads {
     private final FatalErrors fatalErrors;
     private final Queue<LmdbReader> loopReaders = new ConcurrentLinkedQueue<>();
     private final Queue<LmdbReader> idleReaders = new ConcurrentLinkedQueue<>();
-    private final ThreadPoolExecutor pool;
+    private final ReadPool pool;
+    private final ReadAhead readAhead;
     // Fair, or small reads would keep a large one waiting.
     private final Semaphore untaken = new Semaphore(UNTAKEN_BYTES, true);
     private volatile boolean onLoop;
@@ -55,14 +50,15 @@ final class Reads {
         this.mode = config.reads();
         this.tables = tables;
         this.fatalErrors = fatalErrors;
-        this.pool = Daemons.pool("quorate-read", config.readThreads(), 10, new ArrayBlockingQueue<>(QUEUED_READS));
+        this.pool = new ReadPool(config.readThreads());
+        this.readAhead = new ReadAhead(LmdbFile.in(config.directory()));
         this.onLoop = mode != StorageConfig.ReadMode.POOL;
         reconsider();
     }
 
     /**
      * Whether a fault should bring in what lies around the page as well. Where all finds room, that soon has the file in memory after a
-     * start; where it does not, each read of a record would move megabytes, to drop them unread. LMDB takes it when it opens, for good.
+     * start; where it does not, each read of a record would move megabytes, to drop them unread. LMDB takes it when it opens; see {@link ReadAhead} for later.
      */
     static boolean readAhead(StorageConfig.ReadMode mode, long fileBytes) {
         return switch (mode) {
@@ -79,10 +75,15 @@ final class Reads {
 
     /** Not on the loop, now and then: compares the data with the memory that could cache it. */
     void reconsider() {
-        if (mode != StorageConfig.ReadMode.AUTO) {
-            return;
+        pool.shrinkIfAmple();
+        if (mode == StorageConfig.ReadMode.AUTO) {
+            follow(PageCache.holds(tables.usedBytes()));
         }
-        boolean fits = PageCache.holds(tables.usedBytes());
+    }
+
+    /** @param fits whether the memory can hold the data */
+    void follow(boolean fits) {
+        readAhead.set(fits);
         if (fits != onLoop) {
             LOG.info(
                     "LMDB is now read {}: it has {} bytes of data, and the system has {} bytes of memory for them",
@@ -91,6 +92,10 @@ final class Reads {
                     PageCache.bytes());
             onLoop = fits;
         }
+    }
+
+    ReadPool pool() {
+        return pool;
     }
 
     OfLoop ofLoop(EventLoop loop) {
@@ -117,12 +122,14 @@ final class Reads {
             return fromPool(reader -> reader.get(table, key), value -> value == null ? 0 : value.length());
         }
 
-        CompletionStage<LmdbReader.Found> scanNow(Table table, KeyRange range, ScanBudget budget) {
-            return now(reader -> reader.scan(table, range, budget));
+        CompletionStage<LmdbReader.Found> scanNow(
+                Table table, @Nullable Set<Integer> bucketIds, KeyRange range, ScanBudget budget) {
+            return now(reader -> reader.scan(table, bucketIds, range, budget));
         }
 
-        CompletionStage<LmdbReader.Found> scanFromPool(Table table, KeyRange range, ScanBudget budget) {
-            return fromPool(reader -> reader.scan(table, range, budget), LmdbReader.Found::bytes);
+        CompletionStage<LmdbReader.Found> scanFromPool(
+                Table table, @Nullable Set<Integer> bucketIds, KeyRange range, ScanBudget budget) {
+            return fromPool(reader -> reader.scan(table, bucketIds, range, budget), LmdbReader.Found::bytes);
         }
 
         private <T extends @Nullable Object> CompletionStage<T> now(Function<LmdbReader, T> read) {
@@ -141,7 +148,9 @@ final class Reads {
                     try {
                         LmdbReader idle = idleReaders.poll();
                         LmdbReader reader = idle == null ? tables.newReader() : idle;
+                        long beganNanos = System.nanoTime();
                         T value = read.apply(reader);
+                        pool.readTook(System.nanoTime() - beganNanos);
                         idleReaders.add(reader);
                         int bytes = (int) Math.min(UNTAKEN_BYTES, size.applyAsLong(value));
                         untaken.acquireUninterruptibly(bytes);
@@ -176,8 +185,7 @@ final class Reads {
 
     /** Ends the pool and returns all readers, so that the caller can close their transactions. */
     List<LmdbReader> close() throws InterruptedException {
-        pool.shutdown();
-        if (!pool.awaitTermination(10, TimeUnit.SECONDS)) {
+        if (!pool.close()) {
             LOG.warn("the storage is closed while reads of LMDB are still under way");
         }
         List<LmdbReader> readers = new ArrayList<>(idleReaders);

@@ -8,13 +8,18 @@ import dev.quorate.core.storage.Storage.Page;
 import dev.quorate.core.storage.Storage.ScanBudget;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch.TableMutation;
+import dev.quorate.core.version.RecordCodec;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One page of a scan from what LMDB has and what the memory tables know better. */
 final class ScanMerge {
+    /** Skipping is cheap, and has a budget of its own: a slot of a small bucket should take one page, however full the memory tables are. */
+    private static final int MOST_SKIPPED_BYTES = 512 << 10;
+
     /** An iterator whose next element can be looked at. */
     private static final class Peeking<T> {
         private final Iterator<T> source;
@@ -45,22 +50,28 @@ final class ScanMerge {
         this.onDisk = onDisk;
     }
 
-    /** The range is not empty. */
+    /** The range is not empty. With {@code bucketIds}, the records of other buckets in the memory tables are skipped. */
     static Page page(
-            List<MemoryTable> newestFirst, Table table, KeyRange range, ScanBudget budget, LmdbReader.Found found) {
+            List<MemoryTable> newestFirst,
+            Table table,
+            @Nullable Set<Integer> bucketIds,
+            KeyRange range,
+            ScanBudget budget,
+            LmdbReader.Found found) {
         List<Peeking<TableMutation>> inMemory = newestFirst.stream()
                 // What LMDB has from a table already must not be added to it again.
                 .filter(each -> !table.combining() || each.lastLsn() > found.checkpoint())
                 .map(each -> new Peeking<>(each.range(table, range)))
                 .toList();
         return new ScanMerge(table, inMemory, new Peeking<>(found.entries().iterator()))
-                .page(budget, found.coveredTo());
+                .page(bucketIds, budget, found.coveredTo());
     }
 
-    private Page page(ScanBudget budget, @Nullable Bytes coveredTo) {
+    private Page page(@Nullable Set<Integer> bucketIds, ScanBudget budget, @Nullable Bytes coveredTo) {
         List<Entry> entries = new ArrayList<>();
         int looked = 0;
         long bytes = 0;
+        long skippedBytes = 0;
         @Nullable Bytes last = null;
         while (true) {
             @Nullable Bytes key = smallestKey();
@@ -68,17 +79,23 @@ final class ScanMerge {
                 // Beyond that key LMDB may have entries that were not read.
                 return new Page(entries, coveredTo);
             }
-            if (looked >= budget.maxEntries() || bytes >= budget.maxBytes()) {
+            if (looked >= budget.maxEntries() || bytes >= budget.maxBytes() || skippedBytes >= MOST_SKIPPED_BYTES) {
                 return new Page(entries, last);
             }
+            @Nullable Entry read = onDisk.head();
+            boolean onlyInMemory = read == null || !read.key().equals(key);
             @Nullable Bytes value = take(key);
+            last = key;
+            if (bucketIds != null && onlyInMemory && (value == null || !RecordCodec.mayBeIn(bucketIds, value))) {
+                skippedBytes += key.length() + (value == null ? 0 : value.length());
+                continue;
+            }
             if (value != null) {
                 entries.add(new Entry(key, value));
                 bytes += value.length();
             }
             bytes += key.length();
             looked++;
-            last = key;
         }
     }
 

@@ -17,7 +17,7 @@ import java.time.Duration;
  * @param mapBytes of address space for LMDB, and the most it can hold; 0 chooses what the disk can hold
  * @param diskReserveBytes free disk below which values from clients are refused; {@code diskReservePercent} of the disk if that is more
  * @param reads where LMDB is read
- * @param readThreads of the pool that reads LMDB when the loop should not
+ * @param readThreads the most in the pool that reads LMDB when the loop should not
  * @param closeTimeout how long an orderly end may flush
  */
 public record StorageConfig(
@@ -39,7 +39,7 @@ public record StorageConfig(
         LOOP,
         /** A pool of threads, and a fault brings in no more than its page. */
         POOL,
-        /** The loop while the data file fits in the memory that is available, else the pool. What a fault brings in is decided at start. */
+        /** The loop while the data file fits in the memory that is available, else the pool. Read-ahead ends with the move to the pool. */
         AUTO
     }
 
@@ -77,7 +77,7 @@ public record StorageConfig(
                 1024 * MIB,
                 5,
                 ReadMode.AUTO,
-                4,
+                64,
                 Duration.ofSeconds(30));
     }
 

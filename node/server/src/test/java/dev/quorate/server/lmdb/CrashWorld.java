@@ -282,7 +282,7 @@ final class CrashWorld implements AutoCloseable {
         for (Table table : Table.values()) {
             Map<Bytes, Bytes> entries = new TreeMap<>();
             LmdbReader.Found onDisk = reader.scan(table, KeyRange.ALL, EVERYTHING);
-            for (Entry entry : ScanMerge.page(List.of(active), table, KeyRange.ALL, EVERYTHING, onDisk)
+            for (Entry entry : ScanMerge.page(List.of(active), table, null, KeyRange.ALL, EVERYTHING, onDisk)
                     .entries()) {
                 entries.put(entry.key(), entry.value());
             }

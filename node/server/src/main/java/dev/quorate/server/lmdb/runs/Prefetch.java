@@ -11,6 +11,8 @@ import org.slf4j.LoggerFactory;
 public final class Prefetch {
     private static final Logger LOG = LoggerFactory.getLogger(Prefetch.class);
 
+    private static final int MADV_NORMAL = 0;
+    private static final int MADV_RANDOM = 1;
     private static final int MADV_WILLNEED = 3;
     /** Linux reads no more for one call than the disk's read-ahead or largest request, which is rarely below this. */
     private static final long STEP_BYTES = 128 << 10;
@@ -52,5 +54,10 @@ public final class Prefetch {
                 SYSTEM.madvise(at, Math.min(STEP_BYTES, start + bytes - at), MADV_WILLNEED);
             }
         }
+    }
+
+    /** Sets whether a fault in this map also reads the pages around it. Returns false if the system refuses. */
+    public static boolean setReadAhead(long address, long bytes, boolean on) {
+        return SYSTEM != null && SYSTEM.madvise(address, bytes, on ? MADV_NORMAL : MADV_RANDOM) == 0;
     }
 }

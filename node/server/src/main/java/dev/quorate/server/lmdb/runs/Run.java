@@ -3,6 +3,7 @@ package dev.quorate.server.lmdb.runs;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Immutable entries in the order of their hashes. Any thread may read them, under the protection of its {@link RunReader}. */
@@ -32,4 +33,9 @@ public interface Run {
 
     /** Runs after {@link #close} if the manifest no longer lists the run. */
     default void retired() throws IOException {}
+
+    /** The unverified {@link BucketIndex} of the span with this hash; null if the run has none. */
+    default @Nullable ByteBuffer bucketIndex(KeyHash hash) {
+        return null;
+    }
 }

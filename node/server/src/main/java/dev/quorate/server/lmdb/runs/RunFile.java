@@ -8,18 +8,22 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.Env;
 import org.lmdbjava.EnvFlags;
+import org.lmdbjava.LmdbException;
 import org.lmdbjava.Txn;
 
 /** A run that {@link RunWriter} wrote: a read-only LMDB environment, which costs one file descriptor and one map. */
 public final class RunFile implements Run {
     static final String BLOCKS = "blocks";
     static final String FILTERS = "filters";
+    static final String BUCKETS = "buckets";
     static final int MOST_TABLES = 4;
     static final int FILE_MODE = 0b110_000_000;
 
@@ -31,6 +35,7 @@ public final class RunFile implements Run {
     private final Env<ByteBuffer> env;
     private final Dbi<ByteBuffer> blocks;
     private final RunFilters filters;
+    private final TreeMap<KeyHash, ByteBuffer> bucketIndexes = new TreeMap<>();
     private final AtomicReferenceArray<@Nullable BlockCursor> idle = new AtomicReferenceArray<>(IDLE_CURSORS);
 
     private RunFile(Path file, RunInfo info) {
@@ -53,10 +58,33 @@ public final class RunFile implements Run {
                     Cursor<ByteBuffer> cursor = table.openCursor(txn)) {
                 this.filters = new RunFilters(file, cursor, info.entries());
             }
+            listBucketIndexes();
         } catch (RuntimeException failure) {
             env.close();
             throw failure;
         }
+    }
+
+    private void listBucketIndexes() {
+        try {
+            Dbi<ByteBuffer> table = env.openDbi(BUCKETS);
+            try (Txn<ByteBuffer> txn = env.txnRead();
+                    Cursor<ByteBuffer> cursor = table.openCursor(txn)) {
+                while (cursor.next()) {
+                    bucketIndexes.put(
+                            KeyHash.fromBytes(Bytes.copyOf(cursor.key())),
+                            cursor.val().slice());
+                }
+            }
+        } catch (LmdbException | IllegalArgumentException damaged) {
+            // Scans read the spans without an index whole.
+        }
+    }
+
+    @Override
+    public @Nullable ByteBuffer bucketIndex(KeyHash hash) {
+        Map.Entry<KeyHash, ByteBuffer> span = bucketIndexes.ceilingEntry(hash);
+        return span == null ? null : span.getValue();
     }
 
     /** Throws {@link CorruptStorageException} if the file is missing or truncated (rules.md R1). */

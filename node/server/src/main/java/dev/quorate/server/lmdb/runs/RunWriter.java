@@ -16,8 +16,8 @@ import org.lmdbjava.PutFlags;
 import org.lmdbjava.Txn;
 
 /**
- * Writes one run, from the first page to the last. Its tables {@code blocks} and {@code filters} map the last hash of a span to the {@link Block} or
- * {@link BloomFilter} of that span. One thread uses it.
+ * Writes one run, from the first page to the last. Its tables {@code blocks}, {@code filters} and {@code buckets} map the last hash of a span to the
+ * {@link Block}, {@link BloomFilter} or {@link BucketIndex} of that span. One thread uses it.
  */
 final class RunWriter implements AutoCloseable {
     /** Short syncs here keep those of the commit log short. */
@@ -29,6 +29,8 @@ final class RunWriter implements AutoCloseable {
     private final Env<ByteBuffer> env;
     private final Dbi<ByteBuffer> blocks;
     private final Dbi<ByteBuffer> filters;
+    private final Dbi<ByteBuffer> buckets;
+    private final BucketIndexBuilder bucketIndex = new BucketIndexBuilder();
     private final BlockBuilder block;
     private final ByteBuffer key = ByteBuffer.allocateDirect(KeyHash.LENGTH);
     private Txn<ByteBuffer> txn;
@@ -65,6 +67,7 @@ final class RunWriter implements AutoCloseable {
         this.txn = env.txnWrite();
         this.blocks = create(RunFile.BLOCKS);
         this.filters = create(RunFile.FILTERS);
+        this.buckets = create(RunFile.BUCKETS);
     }
 
     private Dbi<ByteBuffer> create(String table) {
@@ -82,6 +85,7 @@ final class RunWriter implements AutoCloseable {
             endFilter(new KeyHash(lastHigh, lastLow));
         }
         block.add(entry);
+        bucketIndex.add(entry);
         lastHigh = entry.high();
         lastLow = entry.low();
         if (2 * hashCount == hashes.length) {
@@ -110,6 +114,8 @@ final class RunWriter implements AutoCloseable {
     private void endFilter(KeyHash to) {
         ByteBuffer filter = BloomFilter.build(hashes, hashCount, bitsPerKey, filterFrom, to);
         append(filters, to, filter.limit()).put(filter);
+        ByteBuffer index = bucketIndex.endSpan(hashes, filterFrom, to);
+        append(buckets, to, index.limit()).put(index);
         filterFrom = to.next();
         hashCount = 0;
     }
