@@ -119,6 +119,7 @@ class ArchitectureTest {
                                 "Checkpoints DiskSpace DiskWatcher Flusher Headroom LmdbStorage LmdbTables NativeCalls Reads SharedStorage",
                                 "Merger RunCounts RunFile RunReader RunStore",
                                 "ReadPool",
+                                "Conversion ConversionReport MainEnvironment OldTree",
                                 "ClientConnections ConnectionLiveness PeerConnector SharedPort",
                                 "AddressBook CallingMembers HostLookup NewMembership NodeAccess OpenConnections PeerGrpcService",
                                 "LoopMetrics NodeMonitoring PrometheusText ReportMessages",

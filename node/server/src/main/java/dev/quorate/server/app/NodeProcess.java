@@ -227,6 +227,7 @@ public final class NodeProcess implements AutoCloseable {
             }
             runOnLoop(() -> access.nodeIs(self, core.whole().topology()));
             runOnLoop(network::followOwnRing);
+            runOnLoop(() -> core.whole().ring().once(Feature.RUNS, storage::allowRuns));
             runOnLoop(monitoring::start);
             boolean mayHoldRecords = onLoop(core.whole().topology()::mayHoldRecords);
             onEachLoop(index -> {

@@ -47,7 +47,7 @@ final class DataDirectory {
         for (String file : List.of(DirectoryLock.FILE, IdentityFile.NAME, JoinedFile.SETTINGS.fileName())) {
             requireAccess(directory, directory.resolve(file));
         }
-        for (String part : List.of("log", "lmdb")) {
+        for (String part : List.of("log", "lmdb", "lmdb/runs")) {
             Path folder = directory.resolve(part);
             if (Files.exists(folder)) {
                 requireAccess(directory, folder);

@@ -1,7 +1,6 @@
 package dev.quorate.server.lmdb;
 
 import dev.quorate.core.model.Bytes;
-import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Storage.KeyRange;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch.TableMutation;
@@ -81,6 +80,11 @@ final class Flusher {
 
         /** The flusher has nothing to flush, or waits for room. Repeats at least once a second. */
         default void waiting() {}
+
+        /** Between two flushes. See {@link Conversion#begin}. */
+        default boolean switchToRuns(int loggedLevel) throws IOException {
+            return false;
+        }
 
         void failed(Throwable cause);
     }
@@ -170,6 +174,7 @@ final class Flusher {
                     return;
                 } else {
                     events.waiting();
+                    events.switchToRuns(0);
                     waitMillis = lookAfterSpace();
                 }
             }
@@ -205,9 +210,8 @@ final class Flusher {
     }
 
     /** Below the level of runs, the former release must be able to read what is written (rules.md U1). */
-    private boolean writesRuns(List<MemoryTable> frozen) {
-        return tables.usesRuns()
-                || (Math.max(tables.level(), RunFlush.levelIn(frozen)) >= Feature.RUNS.level() && tables.isTreeEmpty());
+    private boolean writesRuns(List<MemoryTable> frozen) throws IOException {
+        return tables.usesRuns() || events.switchToRuns(RunFlush.levelIn(frozen));
     }
 
     private void flushToRun(List<MemoryTable> frozen, long checkpoint, Pace pace)

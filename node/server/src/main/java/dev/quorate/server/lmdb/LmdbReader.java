@@ -25,17 +25,17 @@ import org.lmdbjava.Txn;
  */
 final class LmdbReader {
     private final LmdbTables tables;
-    private final Txn<ByteBuffer> txn;
     private final NativeCalls.Gate gate;
     private final RunReader runs;
     private final ByteBuffer key = ByteBuffer.allocateDirect(WriteBatch.MAX_KEY_LENGTH);
 
-    LmdbReader(LmdbTables tables, Txn<ByteBuffer> txn, NativeCalls.Gate gate) {
+    private @Nullable MainEnvironment environment;
+    private @Nullable Txn<ByteBuffer> reused;
+
+    LmdbReader(LmdbTables tables, NativeCalls.Gate gate) {
         this.tables = tables;
         this.gate = gate;
         this.runs = tables.runs().newReader();
-        this.txn = txn;
-        txn.reset();
     }
 
     /**
@@ -62,9 +62,10 @@ final class LmdbReader {
             if (isInRuns(table)) {
                 return runs.get(wanted);
             }
-            txn.renew();
+            MainEnvironment main = tables.environment();
+            Txn<ByteBuffer> txn = renewedIn(main);
             try {
-                ByteBuffer value = tables.database(table).get(txn, keyBuffer(wanted));
+                ByteBuffer value = main.database(table).get(txn, keyBuffer(wanted));
                 return value == null ? null : Bytes.copyOf(value);
             } finally {
                 txn.reset();
@@ -81,9 +82,10 @@ final class LmdbReader {
                 Page page = runs.scan(range, budget);
                 return new Found(page.entries(), page.resumeAfter(), 0);
             }
-            txn.renew();
-            try (Cursor<ByteBuffer> cursor = tables.database(table).openCursor(txn)) {
-                long checkpoint = table.combining() ? tables.checkpoint(txn) : 0;
+            MainEnvironment main = tables.environment();
+            Txn<ByteBuffer> txn = renewedIn(main);
+            try (Cursor<ByteBuffer> cursor = main.database(table).openCursor(txn)) {
+                long checkpoint = table.combining() ? LmdbTables.checkpoint(main, txn) : 0;
                 return scan(cursor, range, budget, checkpoint);
             } finally {
                 txn.reset();
@@ -137,6 +139,16 @@ final class LmdbReader {
         return new Found(entries, null, checkpoint);
     }
 
+    /** An environment that a {@link TablesCopy} has replaced closes its transactions itself. */
+    private Txn<ByteBuffer> renewedIn(MainEnvironment main) {
+        if (reused == null || environment != main) {
+            reused = main.newReusedTransaction();
+            environment = main;
+        }
+        reused.renew();
+        return reused;
+    }
+
     private boolean isInRuns(Table table) {
         return table == Table.DATA && tables.usesRuns();
     }
@@ -159,6 +171,8 @@ final class LmdbReader {
 
     /** For {@link LmdbTables#close}, after the last read. */
     void closeTransaction() {
-        txn.close();
+        if (reused != null && environment == tables.environment()) {
+            reused.close();
+        }
     }
 }

@@ -117,6 +117,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
         metrics.gauge("storage_checkpoint_lsn", "Log position stored in LMDB", () -> checkpointLsn);
         metrics.gauge("storage_synced_lsn", "Log position synced to disk", log::syncedLsn);
         metrics.gauge("log_segments", "Commit log files", log::segments);
+        shared.conversion.report().publish(metrics);
         tables.runs().counts().publish(metrics, tables.runs(), shared.merger);
         checkpoints.add(this);
         loop.execute(this::tick);
@@ -428,6 +429,11 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
                 .map(each -> CompletableFuture.supplyAsync(() -> work.apply(each), each.loop)
                         .thenCompose(stage -> stage))
                 .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Call once the node has a ring with the level of runs on its disk. The ring with which it was founded or admitted is not in the storage. */
+    public void allowRuns() {
+        shared.conversion.allow();
     }
 
     SharedStorage shared() {

@@ -15,6 +15,7 @@ import dev.quorate.server.lmdb.runs.RunFile;
 import dev.quorate.server.lmdb.runs.RunFolder;
 import dev.quorate.server.lmdb.runs.RunHost;
 import dev.quorate.server.lmdb.runs.RunInfo;
+import dev.quorate.server.lmdb.runs.RunKind;
 import dev.quorate.server.lmdb.runs.RunStore;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.log.DiskLogFiles;
@@ -22,26 +23,23 @@ import dev.quorate.server.system.DamageAdvice;
 import dev.quorate.server.system.NativeLibraries;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
-import org.lmdbjava.DbiFlags;
 import org.lmdbjava.Env;
-import org.lmdbjava.EnvFlags;
 import org.lmdbjava.GetOp;
 import org.lmdbjava.LmdbException;
 import org.lmdbjava.Stat;
@@ -57,14 +55,10 @@ import org.lmdbjava.Txn;
  */
 final class LmdbTables {
     private static final int FIRST_FORMAT = 1;
-    private static final int MAX_READERS = 512;
-    private static final int FILE_MODE = 0b110_000_000;
 
     /** Added to the format while META may have entries of several loops, so that releases with one loop refuse the data. */
     private static final int SEVERAL_LOOPS = 1000;
 
-    private static final EnvFlags[] READ_AHEAD = {EnvFlags.MDB_NOTLS};
-    private static final EnvFlags[] NO_READ_AHEAD = {EnvFlags.MDB_NOTLS, EnvFlags.MDB_NORDAHEAD};
     /** The file grows in steps of this many bytes, without using disk for them. */
     private static final long GROWTH_BYTES = 64L << 20;
 
@@ -99,11 +93,9 @@ final class LmdbTables {
 
     private final Path file;
     private final long mapBytes;
-    private final Env<ByteBuffer> env;
-    private final Map<Table, Dbi<ByteBuffer>> databases = new EnumMap<>(Table.class);
-    private final Dbi<ByteBuffer> facts;
+    private final boolean readAhead;
+    private final OldTree oldTree;
     private final int pageBytes;
-    private final @Nullable Object fileKey;
     private final NativeCalls calls = new NativeCalls();
     private final NativeCalls.Gate writes = calls.newGate();
 
@@ -116,9 +108,20 @@ final class LmdbTables {
     private volatile long treeBytes;
     private volatile long setAsideBytes;
 
+    private volatile long oldTreeBytes;
+    private volatile long convertedBytes;
+    private volatile long holeBytes;
+
+    // Written under this. Without the lock, only a read that RunStore.awaitReaders waits for may use it.
+    private volatile MainEnvironment main;
+
     private final RunStore runs;
 
     // Guarded by this.
+    private Env<ByteBuffer> env;
+    private Dbi<ByteBuffer> facts;
+    private Consumer<TableMutation> observer = change -> {};
+    private @Nullable Consumer<CorruptStorageException> onAssertion;
     private final Manifest manifest;
     private final ByteBuffer key = ByteBuffer.allocateDirect(WriteBatch.MAX_KEY_LENGTH);
     private ByteBuffer value = ByteBuffer.allocateDirect(1 << 16);
@@ -128,24 +131,15 @@ final class LmdbTables {
         this.mapBytes = mapBytes;
         this.manifest = new Manifest(file);
         this.runs = new RunStore(new RunFolder(directory, disk), new HostOfRuns());
-        this.env = Env.create()
-                .setMapSize(mapBytes)
-                .setMaxDbs(Table.values().length + 1)
-                .setMaxReaders(MAX_READERS)
-                .open(directory.toFile(), FILE_MODE, readAhead ? READ_AHEAD : NO_READ_AHEAD);
+        this.readAhead = readAhead;
+        this.main = new MainEnvironment(directory, mapBytes, readAhead);
+        this.env = main.env;
+        this.facts = main.facts;
+        this.oldTree = new OldTree(main, runs, file);
         try {
-            this.fileKey = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
-            for (Table table : Table.values()) {
-                databases.put(table, env.openDbi(table.name().toLowerCase(Locale.ROOT), DbiFlags.MDB_CREATE));
-            }
-            this.facts = env.openDbi("storage", DbiFlags.MDB_CREATE);
             this.pageBytes = env.stat().pageSize;
-            try (Txn<ByteBuffer> txn = env.txnRead()) {
-                treeBytes = treeBytes(txn);
-                setAsideBytes = setAsideBytes(txn);
-            }
-            measureExtent();
-        } catch (IOException | RuntimeException failure) {
+            measure();
+        } catch (RuntimeException failure) {
             env.close();
             throw failure;
         }
@@ -166,7 +160,7 @@ final class LmdbTables {
         LmdbFile.check(file);
         boolean readAhead = Reads.readAhead(reads, Files.exists(file) ? Files.size(file) : 0);
         LmdbTables tables;
-        try (ReaderTable readers = ReaderTable.prepare(directory, MAX_READERS)) {
+        try {
             tables = new LmdbTables(directory, mapBytes, readAhead, disk);
         } catch (LmdbException failure) {
             String message = "LMDB cannot open " + file + ": ";
@@ -206,6 +200,9 @@ final class LmdbTables {
     }
 
     private Run openRun(RunInfo info) throws IOException {
+        if (info.kind() == RunKind.TREE) {
+            return oldTree.open(info);
+        }
         Path runFile = runs.file(info.id());
         try {
             return RunFile.open(runFile, info);
@@ -259,13 +256,95 @@ final class LmdbTables {
     }
 
     boolean isTreeEmpty() {
+        return oldTreeBytes == 0;
+    }
+
+    OldTree oldTree() {
+        return oldTree;
+    }
+
+    /** The pages of the B-tree of records, converted or not. From any thread. */
+    long oldTreeBytes() {
+        return oldTreeBytes;
+    }
+
+    synchronized long oldTreeEntries() {
         try (Txn<ByteBuffer> txn = env.txnRead()) {
-            return database(Table.DATA).stat(txn).entries == 0;
+            return database(Table.DATA).stat(txn).entries;
+        }
+    }
+
+    synchronized TreePages.TreeRoot oldTreeRoot() throws IOException {
+        try (TreePages pages = openPages()) {
+            return pages.records();
+        }
+    }
+
+    TreePages openPages() throws IOException {
+        return new TreePages(file, pageBytes);
+    }
+
+    long otherTablesBytes() {
+        return Math.max(0, treeBytes - oldTreeBytes);
+    }
+
+    /** That much of the old tree no longer counts as data. */
+    void accountForConversion(long bytes) throws IOException {
+        convertedBytes = bytes;
+        holeBytes = Math.max(0, extentBytes - FileHoles.allocatedBytes(file));
+    }
+
+    /** What the conversion has punched out of the file. From any thread. */
+    long holeBytes() {
+        return holeBytes;
+    }
+
+    Path file() {
+        return file;
+    }
+
+    int pageBytes() {
+        return pageBytes;
+    }
+
+    MainEnvironment environment() {
+        return main;
+    }
+
+    MainEnvironment newEnvironment(Path directory) throws IOException {
+        return new MainEnvironment(directory, mapBytes, readAhead && PageCache.holds(usedBytes()));
+    }
+
+    /** The observer runs under the lock of these tables, also for changes whose transaction then fails. */
+    synchronized void observeChanges(Consumer<TableMutation> observer) {
+        this.observer = observer;
+    }
+
+    /** Puts a synced copy of these tables in their place (rules.md R10). The caller closes the former environment after its last reader. */
+    synchronized void install(MainEnvironment copy, Path copyFile) throws IOException {
+        var unused = attributes();
+        Files.move(copyFile, file, StandardCopyOption.ATOMIC_MOVE);
+        main = copy;
+        env = copy.env;
+        facts = copy.facts;
+        measure();
+        convertedBytes = 0;
+        holeBytes = 0;
+        if (onAssertion != null) {
+            onFailedAssertion(onAssertion);
+        }
+        try {
+            runs.disk().syncDirectory(Objects.requireNonNull(file.getParent()));
+        } catch (IOException failure) {
+            // A loss of power could bring back the former file, so nothing more may be committed.
+            calls.close(0);
+            throw new UncheckedIOException(failure);
         }
     }
 
     /** {@code stop} has to end the process, or LMDB aborts it. */
-    void onFailedAssertion(Consumer<CorruptStorageException> stop) {
+    synchronized void onFailedAssertion(Consumer<CorruptStorageException> stop) {
+        onAssertion = stop;
         assertionHandler = LmdbDamage.onAssertion(env, file, stop);
     }
 
@@ -378,6 +457,7 @@ final class LmdbTables {
     }
 
     private void write(Txn<ByteBuffer> txn, TableMutation change) {
+        observer.accept(change);
         Dbi<ByteBuffer> database = database(change.table());
         keyBuffer(change.key());
         Bytes bytes = change.value();
@@ -439,8 +519,18 @@ final class LmdbTables {
     /** From any thread. Of the file that LMDB has open; if that is not in its place any more, what goes on being written would be gone with the process. */
     BasicFileAttributes attributes() throws IOException {
         try {
+            return attributesOfOpenFile();
+        } catch (CorruptStorageException perhapsInstalling) {
+            synchronized (this) {
+                return attributesOfOpenFile();
+            }
+        }
+    }
+
+    private BasicFileAttributes attributesOfOpenFile() throws IOException {
+        try {
             BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-            if (Objects.equals(attributes.fileKey(), fileKey)) {
+            if (Objects.equals(attributes.fileKey(), main.fileKey)) {
                 return attributes;
             }
         } catch (NoSuchFileException gone) {
@@ -463,10 +553,21 @@ final class LmdbTables {
     private void commitAndMeasure(Txn<ByteBuffer> txn) {
         long used = treeBytes(txn);
         long setAside = setAsideBytes(txn);
+        long records = pages(database(Table.DATA).stat(txn)) * pageBytes;
         txn.commit();
+        oldTreeBytes = records;
         treeBytes = used;
         setAsideBytes = setAside;
         measureExtent();
+    }
+
+    private void measure() {
+        measureExtent();
+        try (Txn<ByteBuffer> txn = env.txnRead()) {
+            treeBytes = treeBytes(txn);
+            setAsideBytes = setAsideBytes(txn);
+            oldTreeBytes = pages(database(Table.DATA).stat(txn)) * pageBytes;
+        }
     }
 
     private void measureExtent() {
@@ -476,8 +577,8 @@ final class LmdbTables {
     /** Not the list of free pages, which takes a five-hundredth of what it lists. */
     private long treeBytes(Txn<ByteBuffer> txn) {
         long pages = META_PAGES + pages(env.stat()) + pages(facts.stat(txn));
-        for (Dbi<ByteBuffer> database : databases.values()) {
-            pages += pages(database.stat(txn));
+        for (Table table : Table.values()) {
+            pages += pages(database(table).stat(txn));
         }
         return pages * pageBytes;
     }
@@ -559,7 +660,8 @@ final class LmdbTables {
 
     /** Bytes of the file that hold data, and the files of the runs, from any thread. */
     long usedBytes() {
-        return Math.max(0, treeBytes - setAsideBytes) + runs.root().fileBytes();
+        return Math.max(0, treeBytes - convertedBytes - setAsideBytes)
+                + runs.root().fileBytes();
     }
 
     /** Bytes of the file that were used and are free: they take data without any free disk. From any thread. */
@@ -569,7 +671,7 @@ final class LmdbTables {
 
     /** From any thread. */
     int mapUsePercent() {
-        return (int) ((treeBytes + runs.root().fileBytes()) * 100 / mapBytes);
+        return (int) ((treeBytes - convertedBytes + runs.root().fileBytes()) * 100 / mapBytes);
     }
 
     long mapBytes() {
@@ -581,6 +683,10 @@ final class LmdbTables {
      * LMDB never joins those by itself. Changes nothing where that would free less than a third of the pages.
      */
     synchronized Packed pack(Bytes from) throws IOException {
+        if (usesRuns()) {
+            // rules.md R8
+            return new Packed(false, null);
+        }
         writes.enter();
         try (Txn<ByteBuffer> txn = env.txnWrite()) {
             Dbi<ByteBuffer> data = database(Table.DATA);
@@ -633,16 +739,16 @@ final class LmdbTables {
     }
 
     /** As that transaction sees it. */
-    long checkpoint(Txn<ByteBuffer> txn) {
-        return fact(txn, CHECKPOINT_KEY, 0);
+    static long checkpoint(MainEnvironment of, Txn<ByteBuffer> txn) {
+        return fact(of.facts, txn, CHECKPOINT_KEY, 0);
     }
 
     LmdbReader newReader() {
-        return new LmdbReader(this, env.txnRead(), calls.newGate());
+        return new LmdbReader(this, calls.newGate());
     }
 
     Dbi<ByteBuffer> database(Table table) {
-        return Objects.requireNonNull(databases.get(table));
+        return main.database(table);
     }
 
     boolean isClosing() {
@@ -659,17 +765,21 @@ final class LmdbTables {
         }
         readers.forEach(LmdbReader::closeTransaction);
         runs.close();
-        env.close();
+        main.close();
         return true;
     }
 
-    private long fact(Bytes name, long absent) {
+    private synchronized long fact(Bytes name, long absent) {
         try (Txn<ByteBuffer> txn = env.txnRead()) {
             return fact(txn, name, absent);
         }
     }
 
     private long fact(Txn<ByteBuffer> txn, Bytes name, long absent) {
+        return fact(facts, txn, name, absent);
+    }
+
+    private static long fact(Dbi<ByteBuffer> facts, Txn<ByteBuffer> txn, Bytes name, long absent) {
         ByteBuffer found = facts.get(txn, direct(name));
         return found == null ? absent : found.order(ByteOrder.BIG_ENDIAN).getLong();
     }

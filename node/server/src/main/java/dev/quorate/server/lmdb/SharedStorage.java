@@ -49,6 +49,7 @@ final class SharedStorage {
     final CommitLog log;
     final Flusher flusher;
     final Merger merger;
+    final Conversion conversion;
     final Reads reads;
     final Checkpoints checkpoints;
     final List<LmdbStorage> loops = new CopyOnWriteArrayList<>();
@@ -93,6 +94,9 @@ final class SharedStorage {
             this.merger = new Merger(tables.runs(), policy, this::fatal);
             this.flusher = new Flusher(tables, disk, new FlushEvents());
             this.room = flusher.room();
+            this.conversion = new Conversion(tables, merger, ConversionDisk.of(disk, tables.pageBytes()), this::fatal);
+            merger.advise(conversion);
+            room.reportConversion(conversion.report()::progress);
             CommitLog.Recovery recovery = newLog == null
                     ? recover(logFiles, tables.checkpoint(), tables.run() != 0, tables.closedCleanly())
                     : result(newLog);
@@ -122,6 +126,7 @@ final class SharedStorage {
             room.look();
             flusher.start();
             merger.start();
+            conversion.start();
             diskWatcher.start(tables, reads, log, room, () -> loops.forEach(LmdbStorage::roomIsShort));
         } catch (IOException | RuntimeException failure) {
             tables.close(0, List.of());
@@ -193,6 +198,11 @@ final class SharedStorage {
         }
 
         @Override
+        public boolean switchToRuns(int loggedLevel) throws IOException {
+            return conversion.begin(loggedLevel);
+        }
+
+        @Override
         public void waiting() {
             merger.wake();
         }
@@ -207,6 +217,7 @@ final class SharedStorage {
     void close(long timeoutMillis) throws IOException, InterruptedException {
         diskWatcher.close();
         flusher.halt();
+        conversion.stop();
         merger.stop();
         boolean logClosed = log.close(timeoutMillis);
         boolean readersGone = tables.close(timeoutMillis, reads.close());

@@ -1,0 +1,80 @@
+package dev.quorate.server.lmdb;
+
+import dev.quorate.core.storage.Table;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+import org.lmdbjava.Dbi;
+import org.lmdbjava.DbiFlags;
+import org.lmdbjava.Env;
+import org.lmdbjava.EnvFlags;
+import org.lmdbjava.Txn;
+
+/** One open {@code data.mdb}, with a database for each {@link Table} and one for the facts of the storage. Any thread may call. */
+final class MainEnvironment {
+    private static final int MAX_READERS = 512;
+    private static final int FILE_MODE = 0b110_000_000;
+    private static final EnvFlags[] READ_AHEAD = {EnvFlags.MDB_NOTLS};
+    private static final EnvFlags[] NO_READ_AHEAD = {EnvFlags.MDB_NOTLS, EnvFlags.MDB_NORDAHEAD};
+
+    final Env<ByteBuffer> env;
+    final Dbi<ByteBuffer> facts;
+    final @Nullable Object fileKey;
+
+    private final Map<Table, Dbi<ByteBuffer>> databases = new EnumMap<>(Table.class);
+    private final Queue<Txn<ByteBuffer>> reusedTransactions = new ConcurrentLinkedQueue<>();
+
+    /** Creates the file and its databases if they are absent. */
+    @SuppressWarnings("try")
+    MainEnvironment(Path directory, long mapBytes, boolean readAhead) throws IOException {
+        try (ReaderTable readers = ReaderTable.prepare(directory, MAX_READERS)) {
+            this.env = Env.create()
+                    .setMapSize(mapBytes)
+                    .setMaxDbs(Table.values().length + 1)
+                    .setMaxReaders(MAX_READERS)
+                    .open(directory.toFile(), FILE_MODE, readAhead ? READ_AHEAD : NO_READ_AHEAD);
+        }
+        try {
+            this.fileKey = Files.readAttributes(directory.resolve(LmdbFile.NAME), BasicFileAttributes.class)
+                    .fileKey();
+            for (Table table : Table.values()) {
+                databases.put(table, env.openDbi(nameOf(table), DbiFlags.MDB_CREATE));
+            }
+            this.facts = env.openDbi("storage", DbiFlags.MDB_CREATE);
+        } catch (IOException | RuntimeException failure) {
+            env.close();
+            throw failure;
+        }
+    }
+
+    static String nameOf(Table table) {
+        return table.name().toLowerCase(Locale.ROOT);
+    }
+
+    Dbi<ByteBuffer> database(Table table) {
+        return Objects.requireNonNull(databases.get(table));
+    }
+
+    /** A read transaction that is reset. The caller renews and resets it for each read, and it is closed with the environment. */
+    Txn<ByteBuffer> newReusedTransaction() {
+        Txn<ByteBuffer> txn = env.txnRead();
+        txn.reset();
+        reusedTransactions.add(txn);
+        return txn;
+    }
+
+    /** Call after the last read and write. */
+    void close() {
+        reusedTransactions.forEach(Txn::close);
+        env.close();
+    }
+}
