@@ -36,10 +36,12 @@ final class FullDiskIT {
     @TempDir
     private Path folder;
 
-    @Test
-    void aNodeWithAFullDiskRefusesOnlyPutsUntilThereIsRoom() throws Exception {
+    /** The records are in runs at the latest level, and in one B-tree at level 1. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNodeWithAFullDiskRefusesOnlyPutsUntilThereIsRoom(boolean latestLevel) throws Exception {
         try (SmallDisk disk = SmallDisk.mount(folder.resolve("disk"))) {
-            fillUpAndMakeRoom(disk);
+            fillUpAndMakeRoom(disk, latestLevel ? ClusterPlan.of(1, 51) : ClusterPlan.plaintextAtLevelOne(1, 51));
         }
     }
 
@@ -179,8 +181,8 @@ final class FullDiskIT {
         }
     }
 
-    private void fillUpAndMakeRoom(SmallDisk disk) throws Exception {
-        ClusterPlan plan = ClusterPlan.of(1, 51).withStorage(disk.folder().resolve("data"), SMALL_STORAGE);
+    private void fillUpAndMakeRoom(SmallDisk disk, ClusterPlan shape) throws Exception {
+        ClusterPlan plan = shape.withStorage(disk.folder().resolve("data"), SMALL_STORAGE);
         try (Cluster cluster = Cluster.start(folder, plan);
                 QuorateClient client = cluster.client()) {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
             "",
             "Nodes also do this by themselves, and serve meanwhile. The command takes one node at a time, and shows its progress."
                     + " After Ctrl-C, that node continues. Expired values take space until they are collected.",
-            "Exits with 6 below level 7, with 5 if a node restarts, with 8 if work is left after --for, and with 9 if only some nodes failed.",
+            "Needs level 7. Exits with 5 if a node restarts, with 8 if work is left after --for, and with 9 if only some nodes failed.",
             "",
             "Example:",
             "  kvctl node compact n2"

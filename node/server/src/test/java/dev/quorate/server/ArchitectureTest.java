@@ -120,6 +120,7 @@ class ArchitectureTest {
                                 "Merger RunCounts RunFile RunReader RunStore",
                                 "ReadPool",
                                 "Conversion ConversionReport MainEnvironment OldTree",
+                                "Compactions LackOfRoom SpaceKeeper SpareFile",
                                 "ClientConnections ConnectionLiveness PeerConnector SharedPort",
                                 "AddressBook CallingMembers HostLookup NewMembership NodeAccess OpenConnections PeerGrpcService",
                                 "LoopMetrics NodeMonitoring PrometheusText ReportMessages",

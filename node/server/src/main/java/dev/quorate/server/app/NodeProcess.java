@@ -304,7 +304,7 @@ public final class NodeProcess implements AutoCloseable {
                                 version(),
                                 core,
                                 monitoring.metrics(),
-                                storage::stats,
+                                storage,
                                 monitoring.metricsText()::page,
                                 ConfigText.effective(settings),
                                 monitoringAddress().map(Address::toString).orElse("")),

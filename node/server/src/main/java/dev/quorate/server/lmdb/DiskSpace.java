@@ -22,22 +22,29 @@ final class DiskSpace {
     /** A quota is used up: on Linux, and on macOS. */
     private static final Set<Integer> EDQUOT = Set.of(122, 69);
 
+    /** ENFILE and EMFILE. */
+    private static final Set<Integer> TOO_MANY_FILES = Set.of(23, 24);
+
     private final Path directory;
-    private final long totalBytes;
+    private final int reservePercent;
     private final long reserveBytes;
+    private volatile long totalBytes;
     private volatile long freeBytes;
 
     DiskSpace(Path directory, long reserveBytes, int reservePercent) {
         this.directory = directory;
         this.totalBytes = directory.toFile().getTotalSpace();
-        this.reserveBytes = Math.max(reserveBytes, totalBytes / 100 * reservePercent);
+        this.reserveBytes = reserveBytes;
+        this.reservePercent = reservePercent;
         this.freeBytes = directory.toFile().getUsableSpace();
     }
 
     /** Asks the file system, and keeps the last value if that fails. */
     long measure() {
         File file = directory.toFile();
-        if (file.getTotalSpace() > 0) {
+        long total = file.getTotalSpace();
+        if (total > 0) {
+            totalBytes = total;
             freeBytes = file.getUsableSpace();
         } else {
             LOG.warn(
@@ -62,6 +69,15 @@ final class DiskSpace {
         return code == ENOSPC || EDQUOT.contains(code) ? failure : null;
     }
 
+    static boolean isInputOutputError(Exception failure) {
+        return failure instanceof LmdbNativeException error && error.getResultCode() == EIO;
+    }
+
+    /** Each run needs a file descriptor, and connections may have taken the last one. */
+    static boolean isLackOfDescriptors(Exception failure) {
+        return failure instanceof LmdbNativeException error && TOO_MANY_FILES.contains(error.getResultCode());
+    }
+
     long freeBytes() {
         return freeBytes;
     }
@@ -70,9 +86,9 @@ final class DiskSpace {
         return totalBytes;
     }
 
-    /** Puts leave this space free, so that LMDB can still copy the pages that deletes change. */
+    /** Puts leave this space free, so that deletes can still be flushed and merged. */
     long reserveBytes() {
-        return reserveBytes;
+        return Math.max(reserveBytes, totalBytes / 100 * reservePercent);
     }
 
     Path directory() {

@@ -40,6 +40,7 @@ final class DiskWatcher {
 
     /** @param onShortage runs after each look that found too little room */
     void start(LmdbTables tables, Reads reads, CommitLog log, Headroom room, Runnable onShortage) {
+        logFiles.leaveFree(room::missingSpareBytes);
         thread = Daemons.thread("quorate-upkeep", () -> repeat(() -> look(tables, reads, log, room, onShortage)));
         thread.start();
     }

@@ -86,6 +86,9 @@ final class Flusher {
             return false;
         }
 
+        /** May delay the next attempt after a lack of room. */
+        default void beforeRetry() throws InterruptedException {}
+
         void failed(Throwable cause);
     }
 
@@ -347,8 +350,11 @@ final class Flusher {
         }
     }
 
-    /** Uses what was set aside, then what packing frees; when that is gone, waits, or fails before the start. */
+    /** Uses the spare file, what was set aside, and then what packing frees; when that is gone, waits, or fails before the start. */
     private void makeRoom(Exception full) throws IOException, InterruptedException {
+        if (room.releaseSpare(full)) {
+            return;
+        }
         boolean first = isAllSetAside();
         if (tables.setAsideBytes() > 0 && tryOnce(() -> tables.giveBack(SET_ASIDE_STEP_BYTES)) == null) {
             if (first) {
@@ -378,6 +384,7 @@ final class Flusher {
         waiting = true;
         events.waiting();
         TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+        events.beforeRetry();
     }
 
     private boolean isAllSetAside() {
@@ -404,6 +411,9 @@ final class Flusher {
 
     /** Whether that made room. Then it goes on there; else the next attempt is elsewhere and later: deletions may be anywhere, or nowhere. */
     private boolean pack() throws IOException {
+        if (tables.usesRuns()) {
+            return false;
+        }
         lastPacked = null;
         if (attempt(() -> lastPacked = tables.pack(packFrom)) != null && tables.setAsideBytes() > 0) {
             // It frees more than it takes.

@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  *       (OVERLOADED)
  *   <li>free disk and reusable pages below the reserve, or LMDB's map above 90 % ({@link Headroom}): values from clients and background writes
  *       (STORAGE_FULL); deletions and merges go on, in the log's preallocated segments
- *   <li>the disk has nothing left, and LMDB goes on in what was set aside: replicated values as well (STORAGE_FULL); deletions go on
+ *   <li>the disk has nothing left, and LMDB goes on in what was set aside or in the room of the spare file: replicated values as well (STORAGE_FULL); deletions go on
  *   <li>the log cannot be written, or has no segment left and no room for another, or the flush is stuck on a full disk and memory is used up:
  *       all (STORAGE_FULL)
  * </ul>
@@ -103,11 +103,13 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
         LmdbTables tables = shared.tables;
         DiskSpace disk = shared.disk;
         metrics.gauge("storage_frozen_tables", "Memory tables waiting for their flush", memory::frozen);
-        metrics.gauge("storage_data_file_bytes", "Data in LMDB", tables::usedBytes);
+        metrics.gauge(
+                "storage_data_file_bytes", "Data in LMDB, with the records that a merge will drop", tables::usedBytes);
         metrics.gauge(
                 "storage_refuses_puts",
                 "1 while puts are refused for lack of disk space",
                 () -> room.shortage() == null ? 0 : 1);
+        shared.space.publish(metrics);
         metrics.gauge("storage_reusable_bytes", "Free space within LMDB's file", tables::reusableBytes);
         metrics.gauge("storage_free_disk_bytes", "Free space on the disk", disk::freeBytes);
         metrics.gauge("storage_disk_bytes", "Size of the disk", disk::totalBytes);
@@ -362,7 +364,17 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
 
     @Override
     public Space space() {
-        return new Space(shared.tables.usedBytes(), room.limitBytes());
+        return new Space(shared.space.usage().liveBytes(), room.limitBytes());
+    }
+
+    @Override
+    public void removed(KeyRange hashes, long bytes) {
+        shared.space.removed(hashes, bytes);
+    }
+
+    /** Begins to merge all that is committed by now. {@link #stats} shows the compaction until its end. */
+    public void compact() {
+        shared.space.compact();
     }
 
     /** On the loop. The memory tables are those of this loop. */
@@ -376,7 +388,11 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
                 shared.disk.freeBytes(),
                 room.shortage() != null,
                 room.isUsedUp(),
-                Objects.requireNonNullElse(room.shortage(), ""));
+                Objects.requireNonNullElse(room.shortage(), ""),
+                shared.space.usage(),
+                room.conversion(),
+                shared.space.compaction(),
+                shared.space.warnings());
     }
 
     /** As {@link #close(Function)}, but what several loops have stored stays divided among them. */
@@ -492,6 +508,15 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
             memory.flushedUpTo(lsn);
             if (ended == null) {
                 freezeIfFull();
+            }
+        });
+    }
+
+    /** From any thread: flushes the memory tables of all loops, unless a flush is under way. */
+    void flushSoon() {
+        loop.execute(() -> {
+            if (ended == null && memory.frozen() == 0) {
+                checkpoints.begin(this);
             }
         });
     }

@@ -26,7 +26,6 @@ import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -116,6 +115,7 @@ final class LmdbTables {
     private volatile MainEnvironment main;
 
     private final RunStore runs;
+    private final LackOfRoom roomErrors;
 
     // Guarded by this.
     private Env<ByteBuffer> env;
@@ -129,6 +129,7 @@ final class LmdbTables {
     private LmdbTables(Path directory, long mapBytes, boolean readAhead, RunDisk disk) throws IOException {
         this.file = directory.resolve(LmdbFile.NAME);
         this.mapBytes = mapBytes;
+        this.roomErrors = new LackOfRoom(directory);
         this.manifest = new Manifest(file);
         this.runs = new RunStore(new RunFolder(directory, disk), new HostOfRuns());
         this.readAhead = readAhead;
@@ -223,6 +224,11 @@ final class LmdbTables {
         }
 
         @Override
+        public void writeFailed(Exception failure) {
+            roomErrors.runFailed(failure);
+        }
+
+        @Override
         public boolean isLackOfRoom(Exception failure) {
             return lackOfRoom(failure) != null;
         }
@@ -231,14 +237,11 @@ final class LmdbTables {
     /** The error that shows that a write failed for lack of room; null if it failed for another reason. */
     @Nullable
     Exception lackOfRoom(Exception failure) {
-        Path directory = Objects.requireNonNull(file.getParent());
-        if (failure instanceof LmdbException ofLmdb) {
-            return DiskSpace.lackOfRoom(directory, ofLmdb);
-        }
-        if (failure instanceof FileSystemException) {
-            return DiskLogFiles.refusedWrite(directory);
-        }
-        return failure instanceof CannotGrowException ? failure : null;
+        return roomErrors.behind(failure);
+    }
+
+    LackOfRoom roomErrors() {
+        return roomErrors;
     }
 
     RunStore runs() {
@@ -660,8 +663,7 @@ final class LmdbTables {
 
     /** Bytes of the file that hold data, and the files of the runs, from any thread. */
     long usedBytes() {
-        return Math.max(0, treeBytes - convertedBytes - setAsideBytes)
-                + runs.root().fileBytes();
+        return liveMainBytes() + runs.root().fileBytes();
     }
 
     /** Bytes of the file that were used and are free: they take data without any free disk. From any thread. */
@@ -669,9 +671,14 @@ final class LmdbTables {
         return Math.max(0, extentBytes - treeBytes);
     }
 
-    /** From any thread. */
-    int mapUsePercent() {
-        return (int) ((treeBytes - convertedBytes + runs.root().fileBytes()) * 100 / mapBytes);
+    /** Bytes of the file that hold data, from any thread. */
+    long liveMainBytes() {
+        return Math.max(0, treeBytes - convertedBytes - setAsideBytes);
+    }
+
+    /** What the file takes on the disk, from any thread. */
+    long mainFileBytes() {
+        return Math.max(0, extentBytes - holeBytes());
     }
 
     long mapBytes() {

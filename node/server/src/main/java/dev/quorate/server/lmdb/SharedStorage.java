@@ -33,7 +33,7 @@ final class SharedStorage {
     private static final Logger LOG = LoggerFactory.getLogger(LmdbStorage.class);
 
     private static final long LEAST_MAP_BYTES = 1L << 30;
-    private static final long MOST_MAP_BYTES = 1L << 40;
+    private static final long MOST_MAP_BYTES = 16L << 40;
 
     /** With more than this many segments to replay, the start waits until they are flushed, or crashes in a loop would fill the disk. */
     private static final int MOST_SEGMENTS_AT_START = 8;
@@ -50,6 +50,7 @@ final class SharedStorage {
     final Flusher flusher;
     final Merger merger;
     final Conversion conversion;
+    final SpaceKeeper space;
     final Reads reads;
     final Checkpoints checkpoints;
     final List<LmdbStorage> loops = new CopyOnWriteArrayList<>();
@@ -97,6 +98,9 @@ final class SharedStorage {
             this.conversion = new Conversion(tables, merger, ConversionDisk.of(disk, tables.pageBytes()), this::fatal);
             merger.advise(conversion);
             room.reportConversion(conversion.report()::progress);
+            if (config.mapBytes() == 0) {
+                room.letMapFollowDisk();
+            }
             CommitLog.Recovery recovery = newLog == null
                     ? recover(logFiles, tables.checkpoint(), tables.run() != 0, tables.closedCleanly())
                     : result(newLog);
@@ -124,6 +128,8 @@ final class SharedStorage {
             log.checkpointed(tables.checkpoint());
             flusher.setFirstSpaceAside();
             room.look();
+            this.space = new SpaceKeeper(this, this::fatal);
+            space.start();
             flusher.start();
             merger.start();
             conversion.start();
@@ -208,6 +214,11 @@ final class SharedStorage {
         }
 
         @Override
+        public void beforeRetry() throws InterruptedException {
+            space.awaitRunningMerges();
+        }
+
+        @Override
         public void failed(Throwable cause) {
             fatal("flush to LMDB", cause);
         }
@@ -216,6 +227,7 @@ final class SharedStorage {
     /** Ends the threads, and releases the directory if they end in time. */
     void close(long timeoutMillis) throws IOException, InterruptedException {
         diskWatcher.close();
+        space.close();
         flusher.halt();
         conversion.stop();
         merger.stop();

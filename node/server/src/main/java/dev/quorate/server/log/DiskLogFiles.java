@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +37,7 @@ public final class DiskLogFiles implements LogFiles {
 
     private final Path directory;
     private final boolean direct;
+    private volatile LongSupplier leftFreeBytes = () -> 0;
     private volatile @Nullable IOException blockedBecause;
 
     /** The directory exists. */
@@ -100,10 +102,15 @@ public final class DiskLogFiles implements LogFiles {
         }
     }
 
+    /** New segments leave so many of the free bytes to others. */
+    public void leaveFree(LongSupplier bytes) {
+        leftFreeBytes = bytes;
+    }
+
     @Override
     public LogFile create(String name, long bytes) throws IOException {
         Path path = directory.resolve(name);
-        long room = directory.toFile().getUsableSpace();
+        long room = Math.max(0, directory.toFile().getUsableSpace() - leftFreeBytes.getAsLong());
         if (room < bytes) {
             // An attempt would use up the space that other files can still use.
             throw new IOException(

@@ -7,8 +7,10 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
+import dev.quorate.proto.admin.v1.CompactNodeRequest;
 import dev.quorate.proto.admin.v1.GetClusterRequest;
 import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
+import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.proto.admin.v1.PauseTransfersRequest;
 import dev.quorate.proto.admin.v1.ResumeTransfersRequest;
@@ -19,11 +21,13 @@ import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import dev.quorate.server.system.IdentityException;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -97,6 +101,37 @@ class CollectingNodesTest {
                 .ignoreExceptions()
                 .untilAsserted(() -> assertThat(nodes.kv(3).get(get.build()).getSiblingsList())
                         .isEmpty());
+    }
+
+    @Test
+    void expiredValuesLeaveTheDiskOnceTheyAreCollected() throws Exception {
+        nodes = LocalNodes.start(folder, 1, "", QUICK);
+        assertThatThrownBy(this::compact).hasMessageContainingAll("needs level 7", "kvctl cluster upgrade");
+        cluster().upgradeCluster(UpgradeClusterRequest.getDefaultInstance());
+        cluster().pauseTransfers(PauseTransfersRequest.getDefaultInstance());
+        byte[] value = new byte[9000];
+        new Random(1).nextBytes(value);
+        for (int key = 0; key < KEYS; key++) {
+            PutRequest.Builder put = PutRequest.newBuilder().setKey(key(key)).setValue(ByteString.copyFrom(value));
+            put.getOptionsBuilder().getExpireAfterBuilder().setSeconds(1);
+            nodes.kv(1).put(put.build());
+        }
+        compact();
+        File runs = folder.resolve("n1/data/lmdb/runs").toFile();
+        assertThat(runs).isNotEmptyDirectory();
+
+        cluster().resumeTransfers(ResumeTransfersRequest.getDefaultInstance());
+        await().atMost(PATIENCE).until(() -> metric(1, "tombstones_collected_total") >= KEYS);
+        compact();
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(runs).isEmptyDirectory());
+    }
+
+    private void compact() {
+        NodeServiceGrpc.NodeServiceBlockingStub node = NodeServiceGrpc.newBlockingStub(nodes.admin(1));
+        node.compactNode(CompactNodeRequest.getDefaultInstance());
+        await().atMost(PATIENCE)
+                .until(() -> !node.getNodeStatus(GetNodeStatusRequest.getDefaultInstance())
+                        .hasCompaction());
     }
 
     /** A backup copies one node after the other, and all its copies have to be accepted together. */

@@ -98,6 +98,14 @@ final class Dashboard {
                     NODE,
                     "1 - quorate_storage_free_disk_bytes{} / quorate_storage_disk_bytes{}"),
             new Panel(
+                    "Data",
+                    "bytes",
+                    "Of all nodes together. Next: kvctl node status",
+                    "live data",
+                    "sum(quorate_storage_live_bytes{})",
+                    "disk in use",
+                    "sum(quorate_storage_disk_in_use_bytes{})"),
+            new Panel(
                     "Repairs",
                     "ops",
                     "If they go on while all nodes are up, look for broken connections and full disks.",

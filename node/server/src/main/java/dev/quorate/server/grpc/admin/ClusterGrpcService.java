@@ -356,7 +356,7 @@ public final class ClusterGrpcService extends ClusterServiceGrpc.ClusterServiceI
         }
         int slots = ring.table().slotsOf(cluster.node());
         StorageStats stored = storage.get();
-        long bytesPerSlot = slots == 0 ? 0 : (stored.dataFileBytes() + stored.memoryTableBytes()) / slots;
+        long bytesPerSlot = slots == 0 ? 0 : (stored.usage().liveBytes() + stored.memoryTableBytes()) / slots;
         topology.plan(scope, slot -> bytesPerSlot, bytesPerSecond)
                 .match(
                         plan -> Answers.send(

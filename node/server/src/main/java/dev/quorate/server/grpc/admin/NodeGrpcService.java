@@ -5,7 +5,12 @@ import dev.quorate.core.NodeState;
 import dev.quorate.core.antientropy.RepairStatus;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.ring.Feature;
+import dev.quorate.core.ring.RingState;
 import dev.quorate.core.runtime.Clock;
+import dev.quorate.core.topology.Rejection;
+import dev.quorate.proto.admin.v1.CompactNodeRequest;
+import dev.quorate.proto.admin.v1.CompactNodeResponse;
 import dev.quorate.proto.admin.v1.GetConfigRequest;
 import dev.quorate.proto.admin.v1.GetConfigResponse;
 import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
@@ -16,13 +21,18 @@ import dev.quorate.proto.admin.v1.GetNodeStatusResponse.Recovery;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.ProtoValues;
+import dev.quorate.server.grpc.StatusMapping;
+import dev.quorate.server.lmdb.LmdbStorage;
 import dev.quorate.server.lmdb.StorageStats;
+import dev.quorate.server.lmdb.StorageStats.CompactionProgress;
+import dev.quorate.server.lmdb.StorageStats.ConversionProgress;
+import dev.quorate.server.lmdb.StorageStats.FileUsage;
 import dev.quorate.server.metrics.NodeMetrics;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Shows operators the state of this node. */
+/** Shows operators the state of this node, and compacts its data. */
 public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
 
     private final String node;
@@ -31,7 +41,7 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
     private final NodeMetrics metrics;
     private final Clock clock;
     private final long startedNanos;
-    private final Supplier<StorageStats> storage;
+    private final LmdbStorage storage;
     private final Supplier<CompletionStage<String>> metricsText;
     private final String configYaml;
     private final String monitoringAddress;
@@ -45,7 +55,7 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
             String version,
             NodeCore core,
             NodeMetrics metrics,
-            Supplier<StorageStats> storage,
+            LmdbStorage storage,
             Supplier<CompletionStage<String>> metricsText,
             String configYaml,
             String monitoringAddress) {
@@ -69,7 +79,7 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
     }
 
     private GetNodeStatusResponse status(RepairStatus repair) {
-        StorageStats stored = storage.get();
+        StorageStats stored = storage.stats();
         long upNanos = clock.nanos() - startedNanos;
         // The node serves, but leaves reads of some slots to their other owners.
         boolean recovering = core.state() == NodeState.READY && repair.recoveringSlots() > 0;
@@ -90,10 +100,47 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
                 .setMonitoringAddress(monitoringAddress)
                 .setStorageProblem(stored.shortage())
                 .setPid(ProcessHandle.current().pid());
+        addStorage(response, stored);
         if (recovering) {
             response.setRecovery(recovery(repair));
         }
         return response.build();
+    }
+
+    private static void addStorage(GetNodeStatusResponse.Builder response, StorageStats stored) {
+        FileUsage usage = stored.usage();
+        response.addAllStorageWarnings(stored.warnings());
+        response.getDiskUsageBuilder()
+                .setLiveBytes(usage.liveBytes())
+                .setInUseBytes(usage.inUseBytes())
+                .setLogBytes(usage.logBytes())
+                .setSpareBytes(usage.spareBytes())
+                .setRuns(usage.runs());
+        ConversionProgress conversion = stored.conversion();
+        if (conversion != null) {
+            response.getConversionBuilder()
+                    .setDoneBytes(conversion.convertedBytes())
+                    .setTotalBytes(conversion.totalBytes())
+                    .setWaitsFor(conversion.waitsFor());
+        }
+        CompactionProgress compaction = stored.compaction();
+        if (compaction != null) {
+            response.getCompactionBuilder()
+                    .setDoneBytes(compaction.doneBytes())
+                    .setTotalBytes(compaction.totalBytes())
+                    .setWaitsFor(compaction.waitsFor());
+        }
+    }
+
+    @Override
+    public void compactNode(CompactNodeRequest request, StreamObserver<CompactNodeResponse> observer) {
+        RingState ring = core.whole().ring().state();
+        if (!ring.allows(Feature.RUNS)) {
+            Answers.fail(observer, StatusMapping.of(Rejection.levelTooLow("A compaction", Feature.RUNS, ring)));
+            return;
+        }
+        storage.compact();
+        Answers.send(observer, CompactNodeResponse.getDefaultInstance());
     }
 
     @Override

@@ -67,7 +67,8 @@ public final class NodeReport {
                 .setGetsPerSecond(rates.gets())
                 .setWritesPerSecond(rates.writes())
                 .setErrorsPerSecond(rates.errors())
-                .setDataBytes(metrics.value("storage_data_file_bytes"))
+                .setDataBytes(metrics.value("storage_live_bytes"))
+                .setDiskInUseBytes(metrics.value("storage_disk_in_use_bytes"))
                 .setDiskUsed(diskUsed());
         if (rates.p99Nanos() > 0) {
             load.setP99(Durations.fromNanos(rates.p99Nanos()));
@@ -120,6 +121,14 @@ public final class NodeReport {
                     Overview.condition("The node refuses puts, because its disk is full.", "kvctl cluster status"));
         } else if (load.getDiskUsed() > NEARLY_FULL) {
             load.addProblems(Overview.condition("Less than 15 % of the disk is free.", "kvctl cluster status"));
+        }
+        if (metrics.value("storage_warnings") > 0) {
+            load.addProblems(Overview.condition(
+                    "The node's memory or its limit of open files is too low for its data.", "kvctl node status"));
+        }
+        if (metrics.value("storage_conversion_waits") > 0) {
+            load.addProblems(Overview.condition(
+                    "The conversion of the node's data into sorted runs is waiting.", "kvctl node status"));
         }
         if (recovering) {
             load.addProblems(Overview.condition(

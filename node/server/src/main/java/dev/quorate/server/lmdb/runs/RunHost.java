@@ -8,4 +8,7 @@ public interface RunHost extends ManifestCommit {
 
     /** Whether a write failed because the disk is full. A transaction that failed so has changed nothing. */
     boolean isLackOfRoom(Exception failure);
+
+    /** Runs could not be written. Their files still exist, so a full disk still shows. */
+    default void writeFailed(Exception failure) {}
 }

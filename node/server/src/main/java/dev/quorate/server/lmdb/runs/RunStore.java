@@ -128,6 +128,7 @@ public final class RunStore {
             }
             return opened;
         } catch (IOException | RuntimeException failure) {
+            host.writeFailed(failure);
             opened.forEach(Run::close);
             output.delete();
             throw failure;

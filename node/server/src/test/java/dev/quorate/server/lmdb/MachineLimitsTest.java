@@ -1,0 +1,24 @@
+package dev.quorate.server.lmdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class MachineLimitsTest {
+    private static final long GIB = 1L << 30;
+
+    @Test
+    void aTerabyteOutgrowsASmallMachine() {
+        assertThat(new MachineLimits(8 * GIB, 1024).warnings(11 * GIB, 1100))
+                .satisfiesExactly(
+                        memory -> assertThat(memory).contains("11264 MiB", "8192 MiB", "Next: "),
+                        files -> assertThat(files).contains("1024", "2712", "ulimit -n", "LimitNOFILE"));
+    }
+
+    @Test
+    void fittingDataGivesNoWarning() {
+        assertThat(new MachineLimits(GIB, 1024).warnings(GIB / 10, 100)).isEmpty();
+        assertThat(new MachineLimits(28 * GIB, 65536).warnings(11 * GIB, 2000)).isEmpty();
+        assertThat(MachineLimits.measure().warnings(0, 1)).isEmpty();
+    }
+}
