@@ -15,6 +15,7 @@ import dev.quorate.core.runtime.RateRange;
 import dev.quorate.core.runtime.ScanRates;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.HashRange;
+import dev.quorate.core.storage.MerkleTree;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.Ballots;
@@ -165,8 +166,13 @@ public final class ScanPages {
             covered = KeyHash.fromBytes(entry.key());
             StoredRecord record = local.records().decode(entry);
             if (record == null) {
-                // Its neighbours are often damaged too, and an operator should learn of them together.
-                page.entries().forEach(local.records()::decode);
+                // Its neighbours are often damaged too. Without them their leaves differ, and anti-entropy repairs
+                // them.
+                page.entries().stream()
+                        .filter(each -> local.records().decode(each) == null)
+                        .map(each -> MerkleTree.leafOf(KeyHash.fromBytes(each.key())))
+                        .distinct()
+                        .forEach(leaf -> local.rebuild().rebuild(leaf, rebuilt -> {}));
                 return new PeerReply.Refused(PeerReply.Refusal.CORRUPT);
             }
             if (matches(request, record.key())) {

@@ -1,5 +1,6 @@
 package dev.quorate.core.storage;
 
+import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.ring.ShardRange;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -50,29 +51,32 @@ public record HashSpans(List<HashRange> ranges) {
     }
 
     public HashSpans minus(HashSpans other) {
-        List<HashRange> left = ranges;
-        for (HashRange removed : other.ranges) {
-            List<HashRange> parts = new ArrayList<>();
-            for (HashRange own : left) {
-                if (!own.meets(removed)) {
-                    parts.add(own);
-                    continue;
-                }
-                if (own.first().compareTo(removed.first()) < 0) {
-                    parts.add(own.until(removed.first().previous()));
-                }
-                if (own.last().compareTo(removed.last()) > 0) {
-                    parts.add(own.after(removed.last()));
-                }
+        return complement().plus(other).complement();
+    }
+
+    public HashSpans complement() {
+        List<HashRange> gaps = new ArrayList<>();
+        KeyHash from = KeyHash.LOWEST;
+        for (HashRange range : ranges) {
+            if (!range.first().equals(from)) {
+                gaps.add(new HashRange(from, range.first().previous()));
             }
-            left = parts;
+            if (range.last().equals(KeyHash.HIGHEST)) {
+                return new HashSpans(gaps);
+            }
+            from = range.last().next();
         }
-        return new HashSpans(left);
+        gaps.add(new HashRange(from, KeyHash.HIGHEST));
+        return new HashSpans(gaps);
+    }
+
+    public HashSpans within(HashRange range) {
+        return minus(of(range).complement());
     }
 
     /** The part that belongs to one event loop. */
     public HashSpans within(ShardRange shard) {
-        return minus(minus(of(HashRange.ofLeaves(shard.firstSlot(LeafSums.DEPTH), shard.endSlot(LeafSums.DEPTH) - 1))));
+        return within(HashRange.ofLeaves(shard.firstSlot(LeafSums.DEPTH), shard.endSlot(LeafSums.DEPTH) - 1));
     }
 
     /** A superset with at most so many ranges, made by closing the smallest gaps. */

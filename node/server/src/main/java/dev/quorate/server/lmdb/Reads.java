@@ -6,6 +6,7 @@ import dev.quorate.core.storage.Storage.KeyRange;
 import dev.quorate.core.storage.Storage.ScanBudget;
 import dev.quorate.core.storage.StorageFailedException;
 import dev.quorate.core.storage.Table;
+import dev.quorate.server.lmdb.runs.DamagedBlockException;
 import dev.quorate.server.log.FatalErrors;
 import java.util.ArrayList;
 import java.util.List;
@@ -149,9 +150,13 @@ final class Reads {
                         LmdbReader idle = idleReaders.poll();
                         LmdbReader reader = idle == null ? tables.newReader() : idle;
                         long beganNanos = System.nanoTime();
-                        T value = read.apply(reader);
+                        T value;
+                        try {
+                            value = read.apply(reader);
+                        } finally {
+                            idleReaders.add(reader);
+                        }
                         pool.readTook(System.nanoTime() - beganNanos);
-                        idleReaders.add(reader);
                         int bytes = (int) Math.min(UNTAKEN_BYTES, size.applyAsLong(value));
                         untaken.acquireUninterruptibly(bytes);
                         loop.execute(() -> {
@@ -177,7 +182,8 @@ final class Reads {
 
     private StorageFailedException failed(Throwable cause) {
         StorageFailedException failed = new StorageFailedException("LMDB cannot be read: " + cause.getMessage(), cause);
-        if (!tables.isClosing()) {
+        // A damaged block fails only the reads that need it (rules.md R7).
+        if (!tables.isClosing() && !(cause instanceof DamagedBlockException)) {
             fatalErrors.stopProcess("read of LMDB", failed);
         }
         return failed;

@@ -3,6 +3,7 @@ package dev.quorate.server.lmdb;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.storage.StorageFailedException;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.server.lmdb.runs.DamagedRuns;
 import dev.quorate.server.lmdb.runs.MergePolicy;
 import dev.quorate.server.lmdb.runs.Merger;
 import dev.quorate.server.lmdb.runs.RunDisk;
@@ -51,6 +52,7 @@ final class SharedStorage {
     final Merger merger;
     final Conversion conversion;
     final SpaceKeeper space;
+    final DamagedRuns damagedRuns;
     final Reads reads;
     final Checkpoints checkpoints;
     final List<LmdbStorage> loops = new CopyOnWriteArrayList<>();
@@ -93,6 +95,7 @@ final class SharedStorage {
                     Math.min(disk.totalBytes(), tables.mapBytes()),
                     ThreadLocalRandom.current().nextLong());
             this.merger = new Merger(tables.runs(), policy, this::fatal);
+            this.damagedRuns = new DamagedRuns(tables.runs(), merger, this::fatal);
             this.flusher = new Flusher(tables, disk, new FlushEvents());
             this.room = flusher.room();
             this.conversion = new Conversion(tables, merger, ConversionDisk.of(disk, tables.pageBytes()), this::fatal);
@@ -231,6 +234,7 @@ final class SharedStorage {
         flusher.halt();
         conversion.stop();
         merger.stop();
+        damagedRuns.close();
         boolean logClosed = log.close(timeoutMillis);
         boolean readersGone = tables.close(timeoutMillis, reads.close());
         if (logClosed && readersGone) {

@@ -45,6 +45,16 @@ final class Block {
         return sound ? block : null;
     }
 
+    /** The same for a block whose length is unknown. */
+    static @Nullable Block verifiedAtStartOf(ByteBuffer bytes) {
+        try {
+            Block unverified = new Block(bytes);
+            return verified(bytes.slice(0, unverified.offset(unverified.count)));
+        } catch (IndexOutOfBoundsException damaged) {
+            return null;
+        }
+    }
+
     static int checksum(ByteBuffer bytes, int recordsAt) {
         CRC32C crc = new CRC32C();
         crc.update(bytes.slice(COUNT_AT, recordsAt - COUNT_AT));

@@ -6,7 +6,7 @@ import java.util.Arrays;
 
 /** Collects the entries of one {@link Block} after another. */
 final class BlockBuilder {
-    private static final int PAGE_HEADER_BYTES = 16;
+
     private static final int WASTED_PART = 8;
 
     private final int pageBytes;
@@ -23,7 +23,7 @@ final class BlockBuilder {
 
     /** A block ends at the first page border at which it wastes at most an eighth of its pages. */
     boolean endsBefore(RunCursor entry) {
-        int used = PAGE_HEADER_BYTES + length();
+        int used = RunTable.PAGE_HEADER_BYTES + RunTable.TAG_BYTES + length();
         int room = (used + pageBytes - 1) / pageBytes * pageBytes;
         return used + Block.ENTRY_BYTES + Math.max(0, entry.length()) > room && room - used <= room / WASTED_PART;
     }

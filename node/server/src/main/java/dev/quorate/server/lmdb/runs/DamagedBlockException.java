@@ -1,7 +1,6 @@
 package dev.quorate.server.lmdb.runs;
 
 import dev.quorate.core.model.KeyHash;
-import org.jspecify.annotations.Nullable;
 
 /** A run cannot say what it holds for a hash. Older runs must not answer in its place (rules.md R7). */
 public final class DamagedBlockException extends RuntimeException {
@@ -10,8 +9,8 @@ public final class DamagedBlockException extends RuntimeException {
     private final transient RunFile run;
     private final transient KeyHash hash;
 
-    DamagedBlockException(RunFile run, KeyHash hash, @Nullable Throwable cause) {
-        super("the block for hash " + hash + " in " + run.file() + " is damaged", cause);
+    DamagedBlockException(RunFile run, KeyHash hash) {
+        super("the block for hash " + hash + " in " + run.file() + " is damaged");
         this.run = run;
         this.hash = hash;
     }

@@ -10,7 +10,7 @@ final class FileCursor extends RunCursor {
 
     private final RunFile run;
     private final RunReader reader;
-    private final BlockCursor blocks;
+
     private final KeyHash first;
     private final KeyHash last;
     private @Nullable Block block;
@@ -21,7 +21,7 @@ final class FileCursor extends RunCursor {
     FileCursor(RunFile run, RunReader reader, KeyHash first, KeyHash last) {
         this.run = run;
         this.reader = reader;
-        this.blocks = run.borrow(reader);
+
         this.first = first;
         this.last = last;
     }
@@ -41,7 +41,7 @@ final class FileCursor extends RunCursor {
     }
 
     private Block load(KeyHash from) {
-        Block loaded = blocks.seek(reader, from.high(), from.low());
+        Block loaded = run.blockFor(reader, from.high(), from.low());
         block = loaded;
         entry = loaded.ceiling(from.high(), from.low());
         readBytes += loaded.bytes().limit();
@@ -51,10 +51,5 @@ final class FileCursor extends RunCursor {
             prefetchAtBytes = readBytes + ahead / 2;
         }
         return loaded;
-    }
-
-    @Override
-    public void close() {
-        run.giveBack(reader, blocks);
     }
 }

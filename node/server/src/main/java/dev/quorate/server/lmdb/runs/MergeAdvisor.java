@@ -10,6 +10,11 @@ public interface MergeAdvisor {
         return null;
     }
 
+    /** What to do in place of a merge that is wanted; null for nothing. */
+    default @Nullable Merge amend(Merge merge) {
+        return merge;
+    }
+
     /** A merge starts only if all advisors allow it. */
     default boolean allows(Merge merge, List<Merge> running) {
         return true;

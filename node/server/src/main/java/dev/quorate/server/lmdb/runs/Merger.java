@@ -131,6 +131,9 @@ public final class Merger {
         for (int next = 0; merge == null && next < advisors.size(); next++) {
             merge = advisors.get(next).propose(range, policy);
         }
+        for (int next = 0; merge != null && next < advisors.size(); next++) {
+            merge = advisors.get(next).amend(merge);
+        }
         return merge;
     }
 

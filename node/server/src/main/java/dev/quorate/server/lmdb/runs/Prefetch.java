@@ -42,6 +42,13 @@ public final class Prefetch {
         }
     }
 
+    /** Turns read-ahead off for a whole map. */
+    static void onlyOnRequest(ByteBuffer mapped) {
+        if (SYSTEM != null) {
+            SYSTEM.madvise(MemoryIO.getInstance().getDirectBufferAddress(mapped), mapped.limit(), MADV_RANDOM);
+        }
+    }
+
     /** The bytes may reach beyond the buffer, and beyond its map: this is only advice. */
     public static void from(ByteBuffer mapped, long bytes) {
         from(mapped, 0, bytes);

@@ -1,6 +1,7 @@
 package dev.quorate.server.lmdb.runs;
 
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.storage.HashRange;
 
 /** The hashes whose first {@code 2 * depth} bits are the prefix. */
 public record RangeId(int depth, long prefix) {
@@ -28,6 +29,10 @@ public record RangeId(int depth, long prefix) {
     /** The number of the quarter with a hash of this range. */
     public int quarterOf(long high) {
         return (int) prefixOf(high, depth + 1) & (QUARTERS - 1);
+    }
+
+    public HashRange hashes() {
+        return new HashRange(first(), last());
     }
 
     public KeyHash first() {

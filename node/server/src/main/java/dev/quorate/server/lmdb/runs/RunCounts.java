@@ -9,6 +9,7 @@ public final class RunCounts {
     public final LongAdder flushStalls = new LongAdder();
     public final LongAdder mergedBytes = new LongAdder();
     public final LongAdder merges = new LongAdder();
+    public final LongAdder damagedRuns = new LongAdder();
     public final LongAdder lookups = new LongAdder();
     public final LongAdder blocksRead = new LongAdder();
     public final LongAdder falsePositives = new LongAdder();
@@ -35,6 +36,7 @@ public final class RunCounts {
         metrics.total("storage_flushed_bytes_total", "Data that flushes wrote to runs", flushedBytes::sum);
         metrics.total("storage_flush_stalls_total", "Flushes that had to wait for a merge", flushStalls::sum);
         metrics.total("storage_merged_bytes_total", "Data that merges wrote to runs", mergedBytes::sum);
+        metrics.total("storage_runs_damaged_total", "Times that the file of a run was found damaged", damagedRuns::sum);
         metrics.total("storage_merges_total", "Completed merges of runs", merges::sum);
         metrics.total("storage_run_lookups_total", "Keys looked up in the runs", lookups::sum);
         metrics.total("storage_blocks_read_total", "Blocks that look-ups read", blocksRead::sum);

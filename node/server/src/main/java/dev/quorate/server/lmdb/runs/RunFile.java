@@ -2,24 +2,17 @@ package dev.quorate.server.lmdb.runs;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.storage.HashRange;
+import dev.quorate.core.storage.HashSpans;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.system.DamageAdvice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
-import org.lmdbjava.Cursor;
-import org.lmdbjava.Dbi;
-import org.lmdbjava.Env;
-import org.lmdbjava.EnvFlags;
-import org.lmdbjava.LmdbException;
-import org.lmdbjava.Txn;
 
-/** A run that {@link RunWriter} wrote: a read-only LMDB environment, which costs one file descriptor and one map. */
+/** A run that {@link RunWriter} wrote: the file of an LMDB environment, which is mapped and read without LMDB. */
 public final class RunFile implements Run {
     static final String BLOCKS = "blocks";
     static final String FILTERS = "filters";
@@ -27,64 +20,22 @@ public final class RunFile implements Run {
     static final int MOST_TABLES = 4;
     static final int FILE_MODE = 0b110_000_000;
 
-    private static final int IDLE_CURSORS = 16;
-    private static final int SMALLEST_PAGE_BYTES = 4096;
-
     private final Path file;
     private final RunInfo info;
-    private final Env<ByteBuffer> env;
-    private final Dbi<ByteBuffer> blocks;
+    private final MappedRun bytes;
+    private final RunTable blocks;
+    private final RunTable bucketIndexes;
     private final RunFilters filters;
-    private final TreeMap<KeyHash, ByteBuffer> bucketIndexes = new TreeMap<>();
-    private final AtomicReferenceArray<@Nullable BlockCursor> idle = new AtomicReferenceArray<>(IDLE_CURSORS);
+    // Replaces the table of blocks once damage was found.
+    private volatile @Nullable SoundBlocks soundBlocks;
 
-    private RunFile(Path file, RunInfo info) {
+    private RunFile(Path file, RunInfo info) throws IOException {
         this.file = file;
         this.info = info;
-        this.env = Env.create()
-                .setMapSize(info.fileBytes())
-                .setMaxDbs(MOST_TABLES)
-                .open(
-                        file.toFile(),
-                        FILE_MODE,
-                        EnvFlags.MDB_NOSUBDIR,
-                        EnvFlags.MDB_NOLOCK,
-                        EnvFlags.MDB_RDONLY_ENV,
-                        EnvFlags.MDB_NORDAHEAD);
-        try {
-            this.blocks = env.openDbi(BLOCKS);
-            Dbi<ByteBuffer> table = env.openDbi(FILTERS);
-            try (Txn<ByteBuffer> txn = env.txnRead();
-                    Cursor<ByteBuffer> cursor = table.openCursor(txn)) {
-                this.filters = new RunFilters(file, cursor, info.entries());
-            }
-            listBucketIndexes();
-        } catch (RuntimeException failure) {
-            env.close();
-            throw failure;
-        }
-    }
-
-    private void listBucketIndexes() {
-        try {
-            Dbi<ByteBuffer> table = env.openDbi(BUCKETS);
-            try (Txn<ByteBuffer> txn = env.txnRead();
-                    Cursor<ByteBuffer> cursor = table.openCursor(txn)) {
-                while (cursor.next()) {
-                    bucketIndexes.put(
-                            KeyHash.fromBytes(Bytes.copyOf(cursor.key())),
-                            cursor.val().slice());
-                }
-            }
-        } catch (LmdbException | IllegalArgumentException damaged) {
-            // Scans read the spans without an index whole.
-        }
-    }
-
-    @Override
-    public @Nullable ByteBuffer bucketIndex(KeyHash hash) {
-        Map.Entry<KeyHash, ByteBuffer> span = bucketIndexes.ceilingEntry(hash);
-        return span == null ? null : span.getValue();
+        this.bytes = new MappedRun(file, info.fileBytes());
+        this.blocks = new RunTable(bytes, BLOCKS);
+        this.bucketIndexes = new RunTable(bytes, BUCKETS);
+        this.filters = new RunFilters(file, new RunTable(bytes, FILTERS), info);
     }
 
     /** Throws {@link CorruptStorageException} if the file is missing or truncated (rules.md R1). */
@@ -105,10 +56,6 @@ public final class RunFile implements Run {
         return file;
     }
 
-    public Env<ByteBuffer> env() {
-        return env;
-    }
-
     @Override
     public RunInfo info() {
         return info;
@@ -126,26 +73,21 @@ public final class RunFile implements Run {
 
     @Override
     public @Nullable Bytes get(RunReader reader, long high, long low) {
-        BlockCursor cursor = borrow(reader);
-        try {
-            Block block = cursor.seek(reader, high, low);
-            int entry = block.ceiling(high, low);
-            if (entry == block.count() || block.high(entry) != high || block.low(entry) != low) {
-                return null;
-            }
-            int length = block.length(entry);
-            if (length == RunCursor.MARKER) {
-                return DELETED;
-            }
-            if (length > SMALLEST_PAGE_BYTES && reader.expectsDisk()) {
-                Prefetch.from(block.bytes(), block.offset(entry), length);
-            }
-            byte[] record = new byte[length];
-            block.bytes().get(block.offset(entry), record);
-            return Bytes.owning(record);
-        } finally {
-            giveBack(reader, cursor);
+        Block block = blockFor(reader, high, low);
+        int entry = block.ceiling(high, low);
+        if (entry == block.count() || block.high(entry) != high || block.low(entry) != low) {
+            return null;
         }
+        int length = block.length(entry);
+        if (length == RunCursor.MARKER) {
+            return DELETED;
+        }
+        if (length > RunTable.SMALLEST_PAGE_BYTES && reader.expectsDisk()) {
+            Prefetch.from(block.bytes(), block.offset(entry), length);
+        }
+        byte[] record = new byte[length];
+        block.bytes().get(block.offset(entry), record);
+        return Bytes.owning(record);
     }
 
     @Override
@@ -153,25 +95,48 @@ public final class RunFile implements Run {
         return new FileCursor(this, reader, first, last);
     }
 
-    BlockCursor borrow(RunReader reader) {
-        BlockCursor cursor = idle.getAndSet(reader.number() % IDLE_CURSORS, null);
-        return cursor == null ? new BlockCursor(this, blocks) : cursor;
+    @Override
+    public @Nullable ByteBuffer bucketIndex(KeyHash hash) {
+        return valueFor(bucketIndexes, hash.high(), hash.low());
     }
 
-    void giveBack(RunReader reader, BlockCursor cursor) {
-        if (!idle.compareAndSet(reader.number() % IDLE_CURSORS, null, cursor)) {
-            cursor.close();
+    private @Nullable ByteBuffer valueFor(RunTable table, long high, long low) {
+        RunTable.SpanValue value = table.ceiling(high, low);
+        return value == null ? null : RunTable.untagged(value.tagged(), info.id());
+    }
+
+    /** @throws DamagedBlockException if no sound block covers the hash; the store has then learnt of the damage */
+    Block blockFor(RunReader reader, long high, long low) {
+        SoundBlocks sound = soundBlocks;
+        Block block = sound == null ? listedBlock(high, low) : sound.ceiling(high, low);
+        if (block != null && block.covers(high, low)) {
+            return block;
         }
+        KeyHash hash = new KeyHash(high, low);
+        if (!gaps().meets(HashRange.of(hash))) {
+            reader.foundDamage(this);
+        }
+        throw new DamagedBlockException(this, hash);
+    }
+
+    private @Nullable Block listedBlock(long high, long low) {
+        ByteBuffer value = valueFor(blocks, high, low);
+        return value == null ? null : Block.verified(value);
+    }
+
+    /** Reads the whole file. Afterwards only reads within {@link #gaps} fail. */
+    void findSoundBlocks(Pace pace) {
+        soundBlocks = new SoundBlocks(bytes, info.id(), pace);
+    }
+
+    /** The hashes whose blocks are known to be damaged. */
+    HashSpans gaps() {
+        SoundBlocks sound = soundBlocks;
+        return sound == null ? HashSpans.NONE : sound.gaps();
     }
 
     @Override
     public void close() {
-        for (int place = 0; place < IDLE_CURSORS; place++) {
-            BlockCursor cursor = idle.getAndSet(place, null);
-            if (cursor != null) {
-                cursor.close();
-            }
-        }
-        env.close();
+        bytes.close();
     }
 }

@@ -3,8 +3,6 @@ package dev.quorate.server.lmdb.runs;
 import dev.quorate.core.model.KeyHash;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import org.lmdbjava.Cursor;
-import org.lmdbjava.LmdbException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +15,8 @@ final class RunFilters {
     private static final byte DAMAGED = 2;
 
     private final Path file;
+    private final long runId;
+    private final ByteBuffer[] tagged;
     private final ByteBuffer[] filters;
     // Two numbers for each filter: the last hash of its span.
     private final long[] ends;
@@ -25,22 +25,28 @@ final class RunFilters {
     private final int count;
 
     /** Reads only the keys of the table. */
-    RunFilters(Path file, Cursor<ByteBuffer> table, long entries) {
+    RunFilters(Path file, RunTable table, RunInfo info) {
+        long entries = info.entries();
+        this.runId = info.id();
         int expected = Math.toIntExact((entries - 1) / BloomFilter.MOST_KEYS + 1);
         this.file = file;
         this.filters = new ByteBuffer[expected];
+        this.tagged = new ByteBuffer[expected];
         this.ends = new long[2 * expected];
         this.states = new byte[expected];
         int found = 0;
-        try {
-            while (found < expected
-                    && table.next()
-                    && isFilter(table, entries - (long) found * BloomFilter.MOST_KEYS)) {
-                table.key().asLongBuffer().get(ends, 2 * found, 2);
-                filters[found++] = table.val().slice();
+        for (KeyHash from = KeyHash.LOWEST;
+                found < expected;
+                from = end(found++).next()) {
+            RunTable.SpanValue next = table.ceiling(from.high(), from.low());
+            int length = next == null ? 0 : next.tagged().limit() - RunTable.TAG_BYTES;
+            if (next == null || !isFilter(length, entries - (long) found * BloomFilter.MOST_KEYS)) {
+                break;
             }
-        } catch (LmdbException | IllegalArgumentException damaged) {
-            LOG.debug("cannot list the filters of {}", file, damaged);
+            ends[2 * found] = next.last().high();
+            ends[2 * found + 1] = next.last().low();
+            tagged[found] = next.tagged();
+            filters[found] = next.tagged().slice(RunTable.TAG_BYTES, length);
         }
         this.count = found;
         if (found < expected) {
@@ -48,13 +54,10 @@ final class RunFilters {
         }
     }
 
-    /** A wrong length could lead the checksum beyond the end of the map. */
-    private static boolean isFilter(Cursor<ByteBuffer> table, long remainingKeys) {
+    private static boolean isFilter(int length, long remainingKeys) {
         int keys = (int) Math.min(remainingKeys, BloomFilter.MOST_KEYS);
-        int length = table.val().limit();
-        return table.key().limit() == KeyHash.LENGTH
-                && (length == BloomFilter.length(keys, BloomFilter.BITS_PER_KEY)
-                        || length == BloomFilter.length(keys, BloomFilter.OLDEST_BITS_PER_KEY));
+        return length == BloomFilter.length(keys, BloomFilter.BITS_PER_KEY)
+                || length == BloomFilter.length(keys, BloomFilter.OLDEST_BITS_PER_KEY);
     }
 
     boolean mayHold(long high, long low) {
@@ -86,7 +89,10 @@ final class RunFilters {
         if (state == UNVERIFIED) {
             Prefetch.from(filters[number], filters[number].limit());
             KeyHash from = number == 0 ? KeyHash.LOWEST : end(number - 1).next();
-            state = BloomFilter.isSound(filters[number], from, end(number)) ? SOUND : DAMAGED;
+            state = RunTable.untagged(tagged[number], runId) != null
+                            && BloomFilter.isSound(filters[number], from, end(number))
+                    ? SOUND
+                    : DAMAGED;
             states[number] = state;
             if (state == DAMAGED) {
                 warn();

@@ -56,7 +56,7 @@ public final class RunFolder {
             disk.syncDirectory(parent);
             created = true;
         }
-        return new RunWriter(file(id), bitsPerKey, disk);
+        return new RunWriter(file(id), id, bitsPerKey, disk);
     }
 
     void sync() throws IOException {

@@ -49,7 +49,7 @@ final class RunOutput {
                 writer.add(source);
                 advance();
             } while (findsEntryToKeep(range, oldest));
-            return writer.finish(id, range, lsn);
+            return writer.finish(range, lsn);
         }
     }
 

@@ -44,6 +44,10 @@ public final class RunReader {
         expectsDisk = false;
     }
 
+    void foundDamage(RunFile run) {
+        store.foundDamage(run);
+    }
+
     boolean expectsDisk() {
         return expectsDisk;
     }

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +29,8 @@ public final class RunStore {
     // Written under this.
     private volatile RunRange root = RunRange.EMPTY;
     private volatile boolean inUse;
+
+    private volatile Consumer<RunFile> onDamage = run -> {};
 
     public RunStore(RunFolder folder, RunHost host) {
         this.folder = folder;
@@ -90,6 +93,15 @@ public final class RunStore {
     /** For runs that only the caller can replace, such as the inputs of its merge. Nothing waits for this reader. */
     public RunReader unprotectedReader() {
         return new RunReader(this, 0);
+    }
+
+    /** The listener runs within the read that meets a damaged block, so it must not wait. */
+    void onDamage(Consumer<RunFile> listener) {
+        onDamage = listener;
+    }
+
+    void foundDamage(RunFile run) {
+        onDamage.accept(run);
     }
 
     public boolean isLackOfRoom(Exception failure) {

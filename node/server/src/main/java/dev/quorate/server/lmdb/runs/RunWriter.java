@@ -24,6 +24,7 @@ final class RunWriter implements AutoCloseable {
     static final long SYNC_BYTES = 4 << 20;
 
     private final Path file;
+    private final long id;
     private final RunDisk disk;
     private final int bitsPerKey;
     private final Env<ByteBuffer> env;
@@ -49,8 +50,9 @@ final class RunWriter implements AutoCloseable {
     private long entries;
     private long markers;
 
-    RunWriter(Path file, int bitsPerKey, RunDisk disk) {
+    RunWriter(Path file, long id, int bitsPerKey, RunDisk disk) {
         this.file = file;
+        this.id = id;
         this.disk = disk;
         this.bitsPerKey = bitsPerKey;
         this.env = Env.create()
@@ -100,7 +102,7 @@ final class RunWriter implements AutoCloseable {
     }
 
     /** Call after at least one entry. The file is synced afterwards, but its directory is not. */
-    RunInfo finish(long id, RangeId range, long lsn) throws IOException {
+    RunInfo finish(RangeId range, long lsn) throws IOException {
         endBlock(KeyHash.HIGHEST);
         endFilter(KeyHash.HIGHEST);
         sync();
@@ -132,7 +134,13 @@ final class RunWriter implements AutoCloseable {
             txn = env.txnWrite();
         }
         appendedBytes += length;
-        return table.reserve(txn, key.putLong(0, at.high()).putLong(Long.BYTES, at.low()), length, PutFlags.MDB_APPEND);
+        return table.reserve(
+                        txn,
+                        key.putLong(0, at.high()).putLong(Long.BYTES, at.low()),
+                        RunTable.TAG_BYTES + length,
+                        PutFlags.MDB_APPEND)
+                .putInt((int) id)
+                .slice();
     }
 
     private void sync() {
