@@ -7,6 +7,7 @@ import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.runtime.BackgroundThrottle;
+import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.Lookup;
 import dev.quorate.core.storage.ShardEntries;
@@ -34,6 +35,7 @@ final class Sweep {
     private final NodeContext node;
     private final Vouching vouching;
     private final BackgroundThrottle throttle;
+    private final Metrics.Counter removed;
     private SweepProgress progress = SweepProgress.completed(0);
     private long removedBytes;
     // Also until the stored position is read.
@@ -44,6 +46,7 @@ final class Sweep {
         this.node = local.node();
         this.vouching = vouching;
         this.throttle = throttle;
+        this.removed = node.metrics().counter("sweep_records_removed_total", "Records of dropped buckets removed");
         node.ring().onChange((before, now) -> wake());
         node.metrics()
                 .gauge(
@@ -125,8 +128,7 @@ final class Sweep {
                 local,
                 dropped,
                 (index, lookup) -> left.set(
-                        index,
-                        lookup instanceof Lookup.Found found && !vouching.erase(dropped.get(index), found.record())),
+                        index, lookup instanceof Lookup.Found found && !erase(dropped.get(index), found.record())),
                 () -> {
                     if (!left.isEmpty() || node.storage().refusal(Storage.WriteKind.BACKGROUND_DELETE) != null) {
                         node.timers().after(RETRY, this::nextPage);
@@ -134,6 +136,14 @@ final class Sweep {
                         passed(page, batch);
                     }
                 });
+    }
+
+    private boolean erase(KeyHash hash, StoredRecord record) {
+        boolean erased = vouching.erase(hash, record);
+        if (erased) {
+            removed.increment();
+        }
+        return erased;
     }
 
     private void passed(Storage.Page page, WriteBatch batch) {
