@@ -88,6 +88,9 @@ public final class BucketChanges {
     }
 
     private static void requireLevel(AdminConnection admin, BucketSettings settings) {
+        if (settings.getChanges().getSeconds() > 0) {
+            Levels.requireRunsAndChanges(admin.topology(), "a change feed");
+        }
         if (settings.getLocal()) {
             Levels.requireCatalogs(admin.topology(), "a local bucket");
         }

@@ -96,6 +96,13 @@ final class BucketOptions {
                     "Keep the keys in this cluster: links do not carry the bucket, and do not report that as a problem.")
     private @Nullable Boolean local;
 
+    @Option(
+            names = "--changes",
+            paramLabel = "DURATION",
+            description =
+                    "Keep a change feed for 'kvctl watch' and incremental backups, with this retention, for example 3d. 0 or none turns it off, and all its cursors expire.")
+    private @Nullable String changes;
+
     /** Has only what the command line names. */
     BucketSettings settings() {
         BucketSettings.Builder settings = BucketSettings.newBuilder();
@@ -120,6 +127,9 @@ final class BucketOptions {
         if (ttl != null) {
             settings.setExpireAfter(lifetime(ttl));
         }
+        if (changes != null) {
+            settings.setChanges(retention(changes));
+        }
         if (local != null) {
             settings.setLocal(local);
         }
@@ -129,6 +139,17 @@ final class BucketOptions {
     static int positive(String option, int number) {
         CommandFailure.require(number >= 1, option + " must be at least 1, not " + number + "; nothing was changed");
         return number;
+    }
+
+    private static Duration retention(String text) {
+        try {
+            java.time.Duration retention =
+                    text.matches("(?i)0|none|off") ? java.time.Duration.ZERO : DurationConverter.parse(text);
+            return retention.isZero() ? Duration.getDefaultInstance() : Lifetimes.of("--changes", retention);
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, "--changes: " + e.getMessage(), "to turn the feed off, write --changes 0", e);
+        }
     }
 
     private static Duration lifetime(String text) {

@@ -27,6 +27,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  kvctl bucket set carts --w 3",
             "  kvctl bucket set carts --n 3",
+            "  kvctl bucket set carts --changes 3d",
             "  kvctl bucket set sessions --ttl none"
         })
 final class BucketSetCommand extends StageReplicasCommand {
@@ -44,7 +45,7 @@ final class BucketSetCommand extends StageReplicasCommand {
     private BucketOptions settings;
 
     @Override
-    protected ExitCode run() {
+    protected ExitCode run() throws InterruptedException {
         BucketSettings changes = settings.settings();
         if (replicas != null) {
             if (!changes.equals(BucketSettings.getDefaultInstance())) {
@@ -65,6 +66,14 @@ final class BucketSetCommand extends StageReplicasCommand {
             Levels.requireLifecycle(admin.topology(), "bucket set");
             before = BucketChanges.named(admin, name);
             after = BucketChanges.update(admin, name, changes);
+            if (changes.hasChanges()) {
+                // The next command of a script may ask any node for a cursor.
+                List<String> late =
+                        BucketChanges.awaitNodes(admin, after, options().timeout());
+                if (!late.isEmpty()) {
+                    say(String.join(", ", late) + " did not confirm the change in time, and may need a moment more");
+                }
+            }
         }
         if (options().json()) {
             printJson(BucketText.json(after));

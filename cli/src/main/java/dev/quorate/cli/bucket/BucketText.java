@@ -27,8 +27,10 @@ final class BucketText {
                         "TTL",
                         "LONGEST LIFE",
                         "COMPRESSED",
+                        "CHANGES",
                         "TYPE")
-                .optional("COMPRESSED");
+                .optional("COMPRESSED")
+                .optional("CHANGES");
         for (Bucket bucket : buckets) {
             BucketSettings settings = bucket.getSettings();
             table.row(
@@ -44,6 +46,7 @@ final class BucketText {
                     cell(settings.getExpireAfter()),
                     cell(bucket.getLongestLife()),
                     bucket.getCompressed() ? "yes" : "-",
+                    cell(settings.getChanges()),
                     TypeName.of(bucket.getType()) + (settings.getLocal() ? ", local" : ""));
         }
         return table;
@@ -66,6 +69,9 @@ final class BucketText {
         }
         if (bucket.getLongestLife().getSeconds() > 0) {
             json.addProperty("longestLifeSeconds", bucket.getLongestLife().getSeconds());
+        }
+        if (settings.getChanges().getSeconds() > 0) {
+            json.addProperty("changesSeconds", settings.getChanges().getSeconds());
         }
         json.addProperty("compressed", bucket.getCompressed());
         json.addProperty("type", TypeName.of(bucket.getType()).name());

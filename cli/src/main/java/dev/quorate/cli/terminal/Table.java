@@ -1,7 +1,10 @@
 package dev.quorate.cli.terminal;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /** Plain columns separated by two spaces, the way {@code kubectl} prints them: easy on the eye and on {@code awk}. */
 public final class Table {
@@ -9,7 +12,7 @@ public final class Table {
 
     private final List<List<String>> rows = new ArrayList<>();
     private final int columns;
-    private int optionalColumn = -1;
+    private final Set<String> optionalHeaders = new HashSet<>();
 
     public Table(String... headers) {
         columns = headers.length;
@@ -31,24 +34,20 @@ public final class Table {
 
     /** Leaves this column out if all its cells are "-" or empty. */
     public Table optional(String header) {
-        optionalColumn = rows.get(0).indexOf(header);
+        optionalHeaders.add(header);
         return this;
     }
 
-    /** -1 if all columns are shown. */
-    private int hiddenColumn() {
-        for (int i = 1; optionalColumn >= 0 && i < rows.size(); i++) {
-            String cell = rows.get(i).get(optionalColumn);
-            if (!cell.isEmpty() && !cell.equals("-")) {
-                return -1;
-            }
-        }
-        return optionalColumn;
+    private boolean isBlank(int column) {
+        return rows.stream().skip(1).map(row -> row.get(column)).allMatch(cell -> cell.isEmpty() || cell.equals("-"));
     }
 
     @Override
     public String toString() {
-        int hidden = hiddenColumn();
+        List<Integer> hidden = IntStream.range(0, columns)
+                .filter(i -> optionalHeaders.contains(rows.get(0).get(i)) && isBlank(i))
+                .boxed()
+                .toList();
         int[] widths = new int[columns];
         for (List<String> row : rows) {
             for (int i = 0; i < columns; i++) {
@@ -59,7 +58,7 @@ public final class Table {
         for (List<String> row : rows) {
             StringBuilder line = new StringBuilder();
             for (int i = 0; i < columns; i++) {
-                if (i == hidden) {
+                if (hidden.contains(i)) {
                     continue;
                 }
                 String cell = row.get(i);

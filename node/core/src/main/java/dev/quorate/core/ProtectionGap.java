@@ -2,16 +2,19 @@ package dev.quorate.core;
 
 import dev.quorate.core.link.LinkStatus;
 import dev.quorate.core.link.SkippedBucket;
+import dev.quorate.core.membership.MemberView;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.NodeStatus;
 import dev.quorate.core.ring.RingState;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
- * A way in which data is less protected than an operator would assume, although all nodes and links are up.
+ * A way in which data is less protected than an operator would assume.
  *
  * @param next the command to run next
  */
@@ -24,6 +27,8 @@ public record ProtectionGap(String text, String next) {
         Shard first = core.shards().get(0);
         List<ProtectionGap> gaps = new ArrayList<>(ofReplicas(
                 core.whole().ring().state(), first.replica().keyspace().buckets()));
+        gaps.addAll(
+                ofFeeds(core.whole().ring().state(), core.whole().membership().members()));
         for (LinkStatus link : first.links().status()) {
             String name = link.link().name();
             link.skippedBuckets().stream()
@@ -39,6 +44,38 @@ public record ProtectionGap(String text, String next) {
             }
         }
         return gaps;
+    }
+
+    /** No page of a feed is complete while a member is away, so all cursors expire after the retention (changes.md X9). */
+    static List<ProtectionGap> ofFeeds(RingState ring, List<MemberView> views) {
+        List<ProtectionGap> gaps = new ArrayList<>();
+        Bucket shortest = ring.buckets().buckets().stream()
+                .filter(bucket -> bucket.feed().isOn())
+                .min(Comparator.comparingInt(bucket -> bucket.feed().retentionSeconds()))
+                .orElse(null);
+        if (shortest == null) {
+            return gaps;
+        }
+        int retentionSeconds = shortest.feed().retentionSeconds();
+        for (MemberView view : views) {
+            Duration age = view.age();
+            boolean longAway = view.verdict() != MemberView.Verdict.ALIVE
+                    && (age == null ? view.isDown() : 2 * age.toSeconds() >= retentionSeconds);
+            if (longAway
+                    && ring.table().members().stream()
+                            .anyMatch(member -> member.id().equals(view.node()))) {
+                gaps.add(new ProtectionGap(
+                        view.node() + " has been away for " + (age == null ? "an unknown time" : words(age.toSeconds()))
+                                + ". All cursors of the change feed of " + shortest.name() + " expire after "
+                                + words(retentionSeconds) + " without it: start it, or replace it.",
+                        "kvctl cluster replace " + view.node()));
+            }
+        }
+        return gaps;
+    }
+
+    private static String words(long seconds) {
+        return seconds < 120 ? seconds + " s" : seconds < 7200 ? seconds / 60 + " min" : seconds / 3600 + " h";
     }
 
     static List<ProtectionGap> ofReplicas(RingState ring, List<Bucket> buckets) {

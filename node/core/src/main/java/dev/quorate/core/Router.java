@@ -10,6 +10,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.Loops;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
@@ -61,6 +62,7 @@ public final class Router {
     private final Loops loops;
     private final LinkGateway gateway;
     private final MemberPoll members;
+    private final MemberChanges changes;
     private final Metrics.Counter passed;
     private final Metrics.Counter notPassed;
     private Consumer<RuntimeException> onDefect = defect -> {
@@ -76,6 +78,7 @@ public final class Router {
         this.loops = loops;
         this.gateway = new LinkGateway(own.replica(), own.links(), this::onPeerRequest);
         this.members = new MemberPoll(own.replica(), this::onPeerRequest);
+        this.changes = new MemberChanges(this.shards, own, loops);
         this.passed = node.metrics().counter("operations_passed_total", "Requests passed to another event loop");
         this.notPassed =
                 node.metrics().counter("operations_not_passed_total", "Requests refused: too many wait for a loop");
@@ -128,6 +131,12 @@ public final class Router {
         return own.scan(scan, this::onPeerRequest, timeout);
     }
 
+    /** One page of a change feed. This loop coordinates it. */
+    public CompletionStage<Result<ClientChanges.ChangesAnswer>> changes(
+            ClientChanges request, @Nullable Duration timeout) {
+        return own.changes(request, this::onPeerRequest, timeout);
+    }
+
     /** The record of each owner of a key. */
     public CompletionStage<Result<List<Inspection>>> inspect(String bucket, Bytes key, @Nullable Duration timeout) {
         int loop = loopOf(bucket, key);
@@ -143,6 +152,8 @@ public final class Router {
     public void onPeerRequest(NodeId from, PeerRequest request, Duration timeout, Consumer<PeerReply> answer) {
         if (request instanceof PeerRequest.Keyed keyed) {
             toShard(range.isAll() ? range.loop() : loopOf(keyed.key()), from, request, timeout, answer);
+        } else if (request instanceof PeerRequest.ChangePage page) {
+            changes.read(from, page, answer);
         } else if (request instanceof PeerRequest.Ping) {
             answer.accept(PeerReply.Pong.INSTANCE);
         } else if (request instanceof PeerRequest.OfTopology || request instanceof PeerRequest.OfMembership) {

@@ -1,12 +1,14 @@
 package dev.quorate.core;
 
 import dev.quorate.core.antientropy.AntiEntropy;
+import dev.quorate.core.coordination.ChangeCoordinator;
 import dev.quorate.core.coordination.Coordinator;
 import dev.quorate.core.coordination.Coordinator.Placement;
 import dev.quorate.core.coordination.DotMint;
 import dev.quorate.core.coordination.Inspection;
 import dev.quorate.core.hints.HintDelivery;
 import dev.quorate.core.lifecycle.Collector;
+import dev.quorate.core.lifecycle.FeedUpkeep;
 import dev.quorate.core.link.LinkReceiver;
 import dev.quorate.core.link.Links;
 import dev.quorate.core.model.Bytes;
@@ -15,6 +17,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.node.NodeServices;
 import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
@@ -23,6 +26,7 @@ import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.ChangePages;
 import dev.quorate.core.replica.Keyspace;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.LostKeys;
@@ -42,6 +46,7 @@ import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.transfer.Transfers;
 import dev.quorate.core.version.Actor;
+import dev.quorate.core.version.CursorToken;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -65,6 +70,9 @@ public final class Shard {
     private final LinkReceiver linkReceiver;
     private final Collector collector;
     private final ScanPages scanPages;
+    private final ChangePages changePages;
+    private final ChangeCoordinator changes;
+    private final FeedUpkeep feeds;
     private final Coordinator coordinator;
     private final DotMint mint;
     private final HybridClockMark clockMark;
@@ -93,7 +101,7 @@ public final class Shard {
                 config.lifecycle(),
                 rules,
                 config.antiEntropy().enabled());
-        this.clockMark = new HybridClockMark(replica.hybridClock(), node.storage());
+        this.clockMark = replica.clockMark();
         this.mint = new DotMint(
                 new Actor(
                         rules.links().clusterInDots(config.clusterNumber()),
@@ -123,6 +131,9 @@ public final class Shard {
         this.collector = new Collector(
                 replica, config.clusterNumber(), links, throttle, config.scanRates(), this::onPeerRequest);
         this.scanPages = new ScanPages(replica, throttle, config.scanRates());
+        this.changePages = new ChangePages(replica, throttle);
+        this.changes = coordinator.forChanges(new CursorToken(config.clusterKey(), config.clusterNumber()));
+        this.feeds = new FeedUpkeep(replica, throttle);
         this.refusedOverloaded =
                 node.metrics().counter("operations_refused_total", "Client operations refused: too many");
     }
@@ -135,6 +146,7 @@ public final class Shard {
         LostKeys.divide(entries);
         Transfers.divide(entries);
         Collector.divide(entries);
+        FeedUpkeep.divide(entries);
     }
 
     /** Reads the stored state. Call when the stored ring is known. */
@@ -150,10 +162,12 @@ public final class Shard {
         hints.start();
         transfers.start();
         collector.start();
+        feeds.start();
     }
 
     void drain() {
         state = NodeState.DRAINING;
+        changes.stopWaiting();
     }
 
     void withdraw() {
@@ -166,6 +180,7 @@ public final class Shard {
             replica.recovering().beginAll();
             antiEntropy.recoverSoon();
         }
+        replica.changes().recoverOldCopy();
         transfers.restartMoves();
         return node.storage().barrier();
     }
@@ -255,6 +270,15 @@ public final class Shard {
 
     CompletionStage<Result<ClientScan.ScanAnswer>> scan(ClientScan scan, OwnNode own, @Nullable Duration timeout) {
         return admitted(done -> coordinator.scan(scan, own, bounded(timeout), done));
+    }
+
+    CompletionStage<Result<ClientChanges.ChangesAnswer>> changes(
+            ClientChanges request, OwnNode own, @Nullable Duration timeout) {
+        return admitted(done -> changes.read(request, own, bounded(timeout), done));
+    }
+
+    ChangePages changePages() {
+        return changePages;
     }
 
     /** The record of each owner of a key. */

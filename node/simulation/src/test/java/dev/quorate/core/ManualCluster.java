@@ -195,7 +195,7 @@ public final class ManualCluster extends Testbed<ManualCluster.Node> {
                 new TransferRules());
     }
 
-    private ManualCluster(
+    ManualCluster(
             RingState first,
             Bucket.BlindWrites blindWrites,
             AntiEntropyConfig antiEntropy,

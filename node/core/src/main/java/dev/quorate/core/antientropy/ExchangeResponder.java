@@ -172,7 +172,7 @@ final class ExchangeResponder {
                         wanted.add(hash);
                     }
                 } else if (ownership.mayHold(from, record.key(), hash)) {
-                    records.add(new KeyedObject(record.key(), record.object()));
+                    records.add(local.changes().toExchange(record));
                     bytes += entry.value().length();
                 }
             }

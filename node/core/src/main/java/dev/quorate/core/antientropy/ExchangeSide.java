@@ -1,14 +1,13 @@
 package dev.quorate.core.antientropy;
 
-import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.peer.Compared;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.ReplicaSide;
 import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.storage.MerkleTree;
-import dev.quorate.core.version.VersionedObject;
 import java.util.function.Consumer;
 
 /** This node's side of all its exchanges: the leaves that it shows, and how records enter and leave. Confined to the event loop. */
@@ -28,10 +27,9 @@ record ExchangeSide(
     }
 
     /** Merges an object into this node's record, and answers as it would answer a peer. */
-    void merge(Key key, KeyHash hash, VersionedObject object, long asOf, Consumer<PeerReply> answer) {
+    void merge(Compared.KeyedObject record, KeyHash hash, long asOf, Consumer<PeerReply> answer) {
         if (local.range().contains(hash)) {
-            replicaSide.replicate(
-                    PeerRequest.Replicate.of(key, object, PeerRequest.Cause.ANTI_ENTROPY, asOf), hash, answer);
+            replicaSide.replicate(PeerRequest.Replicate.exchanged(record, asOf), hash, answer);
         } else {
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.NOT_OWNER));
         }

@@ -2,7 +2,6 @@ package dev.quorate.core.antientropy;
 
 import dev.quorate.core.antientropy.Exchange.Completeness;
 import dev.quorate.core.model.Check;
-import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.peer.Compared.KeyedObject;
@@ -68,7 +67,7 @@ final class PageSync {
             StoredRecord record = held.get(hash);
             if (record != null) {
                 slot.explained(hash);
-                push(record.key(), record.object());
+                push(record);
             }
         }
         settle();
@@ -78,7 +77,7 @@ final class PageSync {
         KeyHash hash = local.keyspace().hash(theirs.key());
         slot.explained(hash);
         outstanding++;
-        exchange.side.merge(theirs.key(), hash, theirs.object(), asOf, reply -> merged(theirs, hash, reply));
+        exchange.side.merge(theirs, hash, asOf, reply -> merged(theirs, hash, reply));
     }
 
     private void merged(KeyedObject theirs, KeyHash hash, PeerReply reply) {
@@ -96,7 +95,7 @@ final class PageSync {
         local.records().read(theirs.key(), hash, lookup -> {
             if (lookup instanceof Lookup.Found found
                     && local.tree().digest(hash, found.record().object()) != digest) {
-                push(theirs.key(), found.record().object());
+                push(found.record());
             }
             settle();
         });
@@ -115,8 +114,9 @@ final class PageSync {
         }
     }
 
-    private void push(Key key, VersionedObject object) {
-        boolean deletion = local.lifetimes().isDeletion(key, object);
+    private void push(StoredRecord record) {
+        VersionedObject object = record.object();
+        boolean deletion = local.lifetimes().isDeletion(record.key(), object);
         if (exchange.problems.peerWouldRefuse(deletion)) {
             exchange.progress().refused();
             return;
@@ -125,7 +125,8 @@ final class PageSync {
         exchange.progress().onePushed(length);
         bytes += length;
         outstanding++;
-        PeerRequest.Replicate push = PeerRequest.Replicate.of(key, object, PeerRequest.Cause.ANTI_ENTROPY, asOf);
+        PeerRequest.Replicate push =
+                PeerRequest.Replicate.exchanged(local.changes().toExchange(record), asOf);
         MoveAttempt attempt = copy == null ? null : copy.moveAttempt();
         PeerRequest request = attempt == null ? push : push.within(attempt);
         node.peers().call(exchange.peer(), request, exchange.side.config().callTimeout(), new PeerCalls.Waiter() {

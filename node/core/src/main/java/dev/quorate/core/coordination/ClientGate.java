@@ -272,6 +272,15 @@ final class ClientGate {
         }
     }
 
+    static void checkFilters(Bytes prefix, KeyHash first, KeyHash last) throws RefusedException {
+        if (first.compareTo(last) > 0) {
+            throw invalid("first_hash", "it is above last_hash");
+        }
+        if (prefix.length() > Key.MAX_LENGTH) {
+            throw invalid("prefix", "it has " + prefix.length() + " bytes, and keys at most " + Key.MAX_LENGTH);
+        }
+    }
+
     static RefusedException invalid(String field, String cause) {
         return new RefusedException(
                 Failure.of(Failure.Kind.REQUEST_INVALID).with("field", field).with("cause", cause));

@@ -28,6 +28,7 @@ import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.version.ContextToken;
+import dev.quorate.core.version.CursorToken;
 import dev.quorate.core.version.ScanToken;
 import java.time.Duration;
 import java.util.List;
@@ -136,6 +137,11 @@ public final class Coordinator {
     /** @param own a scan crosses the ranges of all shards */
     public void scan(ClientScan scan, OwnNode own, Duration timeout, Consumer<Result<ClientScan.ScanAnswer>> done) {
         scans.scan(scan, own, timeout, done);
+    }
+
+    /** Creates the coordinator of change feeds, which reads keys as this one does. */
+    public ChangeCoordinator forChanges(CursorToken tokens) {
+        return new ChangeCoordinator(gate, reads, registers, tokens);
     }
 
     /** The loop that passed the request on may still know a former bucket of that name, whose keys have other hashes (rules.md C1). */

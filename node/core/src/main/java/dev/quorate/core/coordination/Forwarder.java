@@ -312,6 +312,8 @@ final class Forwarder {
                         CONTEXT_INVALID,
                         CONTEXT_REQUIRED,
                         WRONG_BUCKET_TYPE,
+                        CURSOR_EXPIRED,
+                        CHANGES_OFF,
                         OUTCOME_UNKNOWN,
                         PRECONDITION_FAILED,
                         QUORUM_INVALID,

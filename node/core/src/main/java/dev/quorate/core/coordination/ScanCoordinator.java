@@ -3,7 +3,6 @@ package dev.quorate.core.coordination;
 import dev.quorate.core.coordination.SlotScan.ScanQuorum;
 import dev.quorate.core.coordination.SlotScan.SlotPage;
 import dev.quorate.core.model.Bytes;
-import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.ClientAnswer;
@@ -175,13 +174,7 @@ final class ScanCoordinator {
             List<Bucket> buckets = name == null ? local.keyspace().buckets() : List.of(gate.bucket(name));
             this.bucketId = name == null ? 0 : buckets.get(0).id();
             this.quorums = quorums(scan, buckets);
-            if (scan.first().compareTo(scan.last()) > 0) {
-                throw ClientGate.invalid("first_hash", "it is above last_hash");
-            }
-            if (scan.prefix().length() > Key.MAX_LENGTH) {
-                throw ClientGate.invalid(
-                        "prefix", "it has " + scan.prefix().length() + " bytes, and keys at most " + Key.MAX_LENGTH);
-            }
+            ClientGate.checkFilters(scan.prefix(), scan.first(), scan.last());
             this.identity = Bytes.utf8(bucketId + " " + scan.detail() + " " + scan.first() + scan.last())
                     .concat(scan.prefix());
             KeyHash resumed = scan.pageToken().isEmpty() ? scan.first() : tokens.open(identity, scan.pageToken());

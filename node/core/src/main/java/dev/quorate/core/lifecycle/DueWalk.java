@@ -123,7 +123,10 @@ final class DueWalk {
             if (vouching.erase(reminder.hash(), record)) {
                 replace(reminder, null);
             }
-        } else if (record != null && lifetimes.endSeconds(record.object()) < ripeSeconds && !isForgottenLater(record)) {
+        } else if (record != null
+                && lifetimes.endSeconds(record.object()) < ripeSeconds
+                && !isForgottenLater(record)
+                && !lifetimes.isKeptForFeed(record)) {
             if (takes(reminder)) {
                 candidates.add(
                         reminder,

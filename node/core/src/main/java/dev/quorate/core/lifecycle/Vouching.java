@@ -80,7 +80,10 @@ final class Vouching {
         Tally.Cut cut = key.cut();
         return cut != null
                 ? folding.vouch(key, cut, held, secondQuestion)
-                : is(held, key) && local.lifetimes().hasEnded(held.object()) && (!secondQuestion || isBelowBase(held));
+                : is(held, key)
+                        && local.lifetimes().hasEnded(held.object())
+                        && !local.lifetimes().isKeptForFeed(held)
+                        && (!secondQuestion || isBelowBase(held));
     }
 
     /** Whether the versions of a linearizable key go on growing without its record (consensus.md P11). True for other keys. */

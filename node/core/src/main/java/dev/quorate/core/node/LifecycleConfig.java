@@ -4,7 +4,7 @@ import dev.quorate.core.model.Check;
 import java.time.Duration;
 
 /**
- * The times of collection. They are no settings; only tests shorten them.
+ * When stored data is removed. The times are no settings; only tests shorten them.
  *
  * @param ripening from the end of a record to its collection, so that hints and repairs have usually reached all owners
  * @param takeOver after so much longer, any node that holds the record leads: the first owner may not reach a member that this one reaches
@@ -13,6 +13,7 @@ import java.time.Duration;
  * @param floorInterval the floor rises this often even if nothing is deleted, so that old copies of disks are noticed
  * @param grace after a bucket's longest life, before nodes forget alone; twice the difference between clocks that is tolerated (rules.md E6)
  * @param unfoldedShares a cluster folds a counter that has more of its shares than this (rules.md N4)
+ * @param maxChangeLogBytes of a node's change log; 0 for a twentieth of its storage
  */
 public record LifecycleConfig(
         Duration ripening,
@@ -21,7 +22,8 @@ public record LifecycleConfig(
         Duration floorDelay,
         Duration floorInterval,
         Duration grace,
-        int unfoldedShares) {
+        int unfoldedShares,
+        long maxChangeLogBytes) {
     public static final LifecycleConfig DEFAULTS = new LifecycleConfig(
             Duration.ofMinutes(10),
             Duration.ofMinutes(30),
@@ -46,11 +48,17 @@ public record LifecycleConfig(
             Duration floorDelay,
             Duration floorInterval,
             Duration grace) {
-        this(ripening, takeOver, interval, floorDelay, floorInterval, grace, 16);
+        this(ripening, takeOver, interval, floorDelay, floorInterval, grace, 16, 0);
     }
 
     public LifecycleConfig withUnfoldedShares(int most) {
-        return new LifecycleConfig(ripening, takeOver, interval, floorDelay, floorInterval, grace, most);
+        return new LifecycleConfig(
+                ripening, takeOver, interval, floorDelay, floorInterval, grace, most, maxChangeLogBytes);
+    }
+
+    public LifecycleConfig withMaxChangeLogBytes(long most) {
+        return new LifecycleConfig(
+                ripening, takeOver, interval, floorDelay, floorInterval, grace, unfoldedShares, most);
     }
 
     /** Between two looks at the floor, by those who wait for it and by the voter that raises it. */

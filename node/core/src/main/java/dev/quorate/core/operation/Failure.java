@@ -43,6 +43,9 @@ public record Failure(Kind kind, SortedMap<String, String> details) {
         /** The request needs a higher level than the cluster has. */
         NOT_BUILT(true),
         WRONG_BUCKET_TYPE(true),
+        /** The change feed no longer has all changes since the cursor. */
+        CURSOR_EXPIRED(true),
+        CHANGES_OFF(true),
         /** The write may have been applied, and applying it again could count it twice. */
         OUTCOME_UNKNOWN(false),
         STORAGE_FULL(true),

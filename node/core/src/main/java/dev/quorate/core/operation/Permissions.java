@@ -24,6 +24,10 @@ public final class Permissions {
         return user.mayRead(bucket == null ? Right.ALL_BUCKETS : bucket, scan.prefix());
     }
 
+    public static boolean allow(User user, ClientChanges changes) {
+        return user.mayRead(changes.bucket(), changes.prefix());
+    }
+
     /** The failure without the names of buckets in which the user has no right; null stands for one that was removed meanwhile. */
     public static Failure shownTo(@Nullable User user, Failure failure) {
         String buckets = failure.details().get("buckets");

@@ -26,6 +26,14 @@ public final class Compared {
         }
     }
 
-    /** A record as replicas exchange it. */
-    public record KeyedObject(Key key, VersionedObject object) {}
+    /**
+     * A record as replicas exchange it.
+     *
+     * @param changedSeconds since 2020, when it last changed on its sender; 0 if its bucket has no change feed (changes.md X5)
+     */
+    public record KeyedObject(Key key, VersionedObject object, int changedSeconds) {
+        public KeyedObject(Key key, VersionedObject object) {
+            this(key, object, 0);
+        }
+    }
 }

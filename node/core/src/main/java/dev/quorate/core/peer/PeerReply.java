@@ -13,6 +13,7 @@ import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingUpdate;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.version.Ballots;
+import dev.quorate.core.version.ChangeCursor;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
 import java.util.List;
@@ -48,6 +49,18 @@ public sealed interface PeerReply {
      * @param links the numbers of the clusters with which theirs is linked
      */
     record Vouched(List<Testimony> testimonies, long floor, int admitted, List<Integer> links) implements PeerReply {}
+
+    /**
+     * To {@link PeerRequest.ChangePage}. A position in the trimmed part of the log is refused as EXPIRED.
+     *
+     * @param changes ascending by stamp
+     * @param coveredTo no matching entry up to this position is left out, or will ever be added
+     * @param ring the packed version of the ring under which the whole page was read; 0 if that changed meanwhile
+     * @param wallSeconds the member's clock, since 2020
+     */
+    record ChangesListed(
+            List<ListedChange> changes, ChangeCursor.LogPosition coveredTo, boolean atEnd, long ring, int wallSeconds)
+            implements PeerReply {}
 
     /** To {@link PeerRequest.RaiseFloor}: the version that the floor has to pass, and the floor. */
     record FloorWatched(long above, long floor) implements PeerReply {}

@@ -12,6 +12,7 @@ import dev.quorate.core.peer.Compared.SlotRoot;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingUpdate;
 import dev.quorate.core.ring.RingVersion;
+import dev.quorate.core.version.ChangeCursor;
 import dev.quorate.core.version.VersionedObject;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,7 @@ public sealed interface PeerRequest {
      * @param moveAttempt the move for which the old owner of the slot sends this; null for all other requests
      * @param asOf packed version of the receiver's cluster's ring that the sender knew before it read the object (rules.md G6); 0 from earlier releases
      * @param conditional whether the receiver shall say if it holds another value
+     * @param changedSeconds as in {@link Compared.KeyedObject}
      */
     record Replicate(
             Key key,
@@ -58,19 +60,35 @@ public sealed interface PeerRequest {
             long rowEpoch,
             @Nullable MoveAttempt moveAttempt,
             long asOf,
-            boolean conditional)
+            boolean conditional,
+            int changedSeconds)
             implements Keyed {
         public static final long NEVER = 0;
 
         /** For any row, and any node that may hold the key. */
         public static Replicate of(Key key, VersionedObject object, Cause cause, long asOf) {
-            return new Replicate(key, object, cause, null, NEVER, ANY_ROW, null, asOf, false);
+            return new Replicate(key, object, cause, null, NEVER, ANY_ROW, null, asOf, false, 0);
+        }
+
+        /** For a record that an exchange has found. */
+        public static Replicate exchanged(Compared.KeyedObject record, long asOf) {
+            return new Replicate(
+                    record.key(),
+                    record.object(),
+                    Cause.ANTI_ENTROPY,
+                    null,
+                    NEVER,
+                    ANY_ROW,
+                    null,
+                    asOf,
+                    false,
+                    record.changedSeconds());
         }
 
         /** The request of a coordinator to another owner. */
         public static Replicate toOwner(
                 Key key, VersionedObject object, long rowEpoch, long asOf, boolean conditional) {
-            return new Replicate(key, object, Cause.CLIENT, null, NEVER, rowEpoch, null, asOf, conditional);
+            return new Replicate(key, object, Cause.CLIENT, null, NEVER, rowEpoch, null, asOf, conditional, 0);
         }
 
         @Override
@@ -80,22 +98,42 @@ public sealed interface PeerRequest {
 
         public Replicate underRow(long epoch) {
             return new Replicate(
-                    key, object, cause, hintFor, expiresAtHybridTime, epoch, moveAttempt, asOf, conditional);
+                    key,
+                    object,
+                    cause,
+                    hintFor,
+                    expiresAtHybridTime,
+                    epoch,
+                    moveAttempt,
+                    asOf,
+                    conditional,
+                    changedSeconds);
         }
 
         /** The same request to a fallback of that owner. */
         public Replicate keptFor(NodeId owner) {
-            return new Replicate(key, object, cause, owner, expiresAtHybridTime, rowEpoch, moveAttempt, asOf, false);
+            return new Replicate(
+                    key, object, cause, owner, expiresAtHybridTime, rowEpoch, moveAttempt, asOf, false, changedSeconds);
         }
 
         public Replicate expiringAt(long hybridTime) {
-            return new Replicate(key, object, cause, hintFor, hybridTime, rowEpoch, moveAttempt, asOf, conditional);
+            return new Replicate(
+                    key, object, cause, hintFor, hybridTime, rowEpoch, moveAttempt, asOf, conditional, changedSeconds);
         }
 
         /** The same request as part of a move. */
         public Replicate within(MoveAttempt receiving) {
             return new Replicate(
-                    key, object, cause, hintFor, expiresAtHybridTime, rowEpoch, receiving, asOf, conditional);
+                    key,
+                    object,
+                    cause,
+                    hintFor,
+                    expiresAtHybridTime,
+                    rowEpoch,
+                    receiving,
+                    asOf,
+                    conditional,
+                    changedSeconds);
         }
     }
 
@@ -220,6 +258,29 @@ public sealed interface PeerRequest {
     record ScanPage(
             KeyHash first, KeyHash last, long rowEpoch, int bucketId, Bytes prefix, boolean keysOnly, int maxKeys)
             implements PeerRequest {}
+
+    /**
+     * Send the matching entries of the change log after a position, with the present records of their keys.
+     *
+     * @param sinceRing of the bucket's feed
+     * @param position {@link #AT_END} asks only where the log ends
+     * @param horizonSeconds of the cursor
+     */
+    record ChangePage(
+            int bucketId,
+            long sinceRing,
+            Bytes prefix,
+            KeyHash first,
+            KeyHash last,
+            ChangeCursor.LogPosition position,
+            int horizonSeconds,
+            int maxKeys)
+            implements PeerRequest {
+        public static final ChangeCursor.LogPosition AT_END = new ChangeCursor.LogPosition(0, Long.MAX_VALUE);
+
+        /** A page also ends after so many bytes for each of {@code maxKeys}. */
+        public static final int BYTES_PER_KEY = 1024;
+    }
 
     /** Steps of a collection. A node that gets one from a linked cluster takes it for its whole cluster. */
     sealed interface OfCollection extends PeerRequest {}

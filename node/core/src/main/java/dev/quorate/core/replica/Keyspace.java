@@ -7,6 +7,7 @@ import dev.quorate.core.model.SipHash;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.ChangeFeed;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.KeyHasher;
@@ -75,6 +76,12 @@ public final class Keyspace {
             lastFound = byId.get(key.bucketId());
         }
         return lastFound;
+    }
+
+    /** An unknown or dropped bucket has no feed. */
+    public ChangeFeed feedOf(int bucketId) {
+        Bucket bucket = lastFound != null && lastFound.id() == bucketId ? lastFound : byId.get(bucketId);
+        return bucket == null ? ChangeFeed.OFF : bucket.feed();
     }
 
     public boolean isDropped(Key key) {

@@ -8,6 +8,7 @@ import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.WriteCommand;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.ChangeFeed;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.storage.DueTable;
@@ -32,6 +33,7 @@ public final class Lifetimes {
     private final LifecycleConfig config;
     private final LifecycleRules rules;
     private final VersionRules versions;
+    private final ChangeRules changes;
     // No share has this number.
     private int foldingCluster = -1;
 
@@ -41,6 +43,7 @@ public final class Lifetimes {
         this.config = config;
         this.rules = rules.lifecycle();
         this.versions = rules.versions();
+        this.changes = rules.changes();
     }
 
     /** From now on, counters with many shares of that cluster are due. Call it before the first write. */
@@ -193,7 +196,32 @@ public final class Lifetimes {
         long pastEnds = rules.pastEndsSeconds(bucket, object);
         return pastEnds != Sibling.NO_EXPIRY
                 && hasEnded(object)
-                && nowSeconds() > pastEnds + config.grace().toSeconds();
+                && nowSeconds() > pastEnds + config.grace().toSeconds() + endedKeptSeconds(bucket.feed());
+    }
+
+    /** Twice the tolerated difference between clocks. */
+    public int marginSeconds() {
+        return (int) config.grace().toSeconds();
+    }
+
+    /** For how long the entries of a feed stay (changes.md X9). */
+    public long keptSeconds(ChangeFeed feed) {
+        return feed.retentionSeconds() + 2L * marginSeconds();
+    }
+
+    private long endedKeptSeconds(ChangeFeed feed) {
+        return feed.isOn() && changes.keepsEndedRecords() ? keptSeconds(feed) : 0;
+    }
+
+    /** Whether an ended record has to stay, so that a transfer can pass its end on to the readers of a feed (changes.md X8). */
+    public boolean isKeptForFeed(StoredRecord record) {
+        long kept = endedKeptSeconds(keyspace.feedOf(record.key().bucketId()));
+        return kept != 0 && nowSeconds() < Math.max(record.changedSeconds(), endSeconds(record.object())) + kept;
+    }
+
+    /** The first hybrid time of a second since 2020. */
+    public static long hybridTimeOf(long seconds) {
+        return HybridClock.ofMillis(1000 * (Sibling.EPOCH_SECONDS + seconds));
     }
 
     /** Whether the object is neither sent, asked for, stored nor read any more. */
@@ -218,6 +246,8 @@ public final class Lifetimes {
         Bucket bucket = keyspace.bucketOf(record.key());
         long pastEnds =
                 bucket == null || bucket.longestLifeSeconds() == 0 ? 0 : rules.pastEndsSeconds(bucket, record.object());
-        return (int) Math.min(Math.max(Math.max(end, pastEnds), nowSeconds()), DueTable.NEVER - 1);
+        long kept = bucket == null ? 0 : endedKeptSeconds(bucket.feed());
+        long due = Math.max(Math.max(end, pastEnds), record.changedSeconds()) + kept;
+        return (int) Math.min(Math.max(due, nowSeconds()), DueTable.NEVER - 1);
     }
 }

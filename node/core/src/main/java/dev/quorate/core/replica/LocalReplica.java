@@ -11,7 +11,9 @@ import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.HybridClock;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.scaling.WorkMeter;
+import dev.quorate.core.storage.ChangeTable;
 import dev.quorate.core.storage.ErasureFence;
+import dev.quorate.core.storage.HybridClockMark;
 import dev.quorate.core.storage.LeafRebuild;
 import dev.quorate.core.storage.LeafSums;
 import dev.quorate.core.storage.MerkleTree;
@@ -35,7 +37,7 @@ import java.util.function.IntSupplier;
 public final class LocalReplica {
     /**
      * Room in a batch for everything besides the key and its object: hints for a whole row and their index, marks, the leaf of
-     * the hash tree, and framing.
+     * the hash tree, and framing. A key in the change log counts separately.
      */
     static final int BESIDE_RECORD = 4 << 10;
 
@@ -57,6 +59,8 @@ public final class LocalReplica {
     private final Ownership ownership;
     private final LostKeys lost;
     private final WorkMeter work;
+    private final HybridClockMark clockMark;
+    private final ChangeLog changes;
     private long slowNanos = Long.MAX_VALUE;
 
     /** @param recovers false if no anti-entropy runs: then an empty disk is trusted */
@@ -98,6 +102,8 @@ public final class LocalReplica {
         this.moving = new MovingSlots(node, rules.transfers());
         this.ownership = new Ownership(node, range, keyspace, moving);
         this.work = new WorkMeter(node.ring(), node.metrics());
+        this.clockMark = new HybridClockMark(hybridClock, node.storage());
+        this.changes = new ChangeLog(this);
         this.lost = new LostKeys(this);
         records.consult(lost);
     }
@@ -106,6 +112,7 @@ public final class LocalReplica {
     public CompletionStage<Void> load() {
         return records.hints()
                 .load()
+                .thenCompose(done -> changes.table().load())
                 .thenCompose(done -> tree.load())
                 .thenCompose(done -> rebuild.load())
                 .thenCompose(done -> lost.load())
@@ -177,7 +184,9 @@ public final class LocalReplica {
      * Whether the log can take the record. A larger one is refused before it is merged, and both sides keep their own.
      */
     public boolean fits(StoredRecord record) {
-        return record.size() <= largestRecordBytes();
+        long room = largestRecordBytes() - record.size();
+        return room >= ChangeTable.MAX_BYTES_OF_A_CHANGE
+                || room >= 0 && !changes.feedOf(record).isOn();
     }
 
     public long largestRecordBytes() {
@@ -228,6 +237,14 @@ public final class LocalReplica {
 
     public HybridClock hybridClock() {
         return hybridClock;
+    }
+
+    public HybridClockMark clockMark() {
+        return clockMark;
+    }
+
+    public ChangeLog changes() {
+        return changes;
     }
 
     public MerkleTree tree() {

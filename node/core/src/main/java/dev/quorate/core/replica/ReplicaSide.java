@@ -173,6 +173,14 @@ public final class ReplicaSide {
             StoredRecord held = lookup instanceof Lookup.Found found ? found.record() : null;
             StoredRecord merged =
                     local.lifetimes().toStore(held, local.rules().versions().merge(held, key, incoming));
+            if (held == null && local.changes().isCopy(request, hash)) {
+                if (!local.changes().feedOf(merged).isOn()) {
+                    // One of the two nodes has an old ring. The copy may be the only trace of an unread change.
+                    answer.accept(PeerReply.Refused.NOT_READY);
+                    return;
+                }
+                merged = merged.changedAt(request.changedSeconds());
+            }
             local.marks().merged(request, hash, held);
             if (fallbackFor != null) {
                 if (!keeper.takes(merged, fallbackFor)) {

@@ -31,6 +31,7 @@ public class SafetyRules {
     private final HintRules hints;
     private final TransferRules transfers;
     private final ConsensusRules consensus = new ConsensusRules();
+    private final ChangeRules changes = new ChangeRules();
     private final LoopRules loops = new LoopRules();
     private final LinkRules links = new LinkRules();
     private final GrowthRules growth = new GrowthRules();
@@ -81,6 +82,10 @@ public class SafetyRules {
 
     public ConsensusRules consensus() {
         return consensus;
+    }
+
+    public ChangeRules changes() {
+        return changes;
     }
 
     public LoopRules loops() {

@@ -37,7 +37,8 @@ public record Bucket(
         int longestLifeSeconds,
         BucketType type,
         long firstVersion,
-        boolean local) {
+        boolean local,
+        ChangeFeed feed) {
     /** The effect of a write without a context on the values that the key has. */
     public enum BlindWrites {
         /** Replaces them, so that {@code put a; put b; get} gives b. */
@@ -93,7 +94,8 @@ public record Bucket(
                 longestLifeSeconds,
                 BucketType.SIBLINGS,
                 0,
-                false);
+                false,
+                ChangeFeed.OFF);
     }
 
     /** Without expiry, as in the configuration. */
@@ -190,7 +192,8 @@ public record Bucket(
                 longestLifeSeconds,
                 type,
                 firstVersion,
-                local);
+                local,
+                feed);
     }
 
     /** With at most so many replicas; if that lowers n, with majorities for r and w. */
@@ -221,7 +224,8 @@ public record Bucket(
                 longestLifeSeconds,
                 type,
                 firstVersion,
-                local);
+                local,
+                feed);
     }
 
     public Bucket withType(BucketType other, long first) {
@@ -240,7 +244,8 @@ public record Bucket(
                 longestLifeSeconds,
                 other,
                 first,
-                local);
+                local,
+                feed);
     }
 
     public Bucket withLocal(boolean staysHere) {
@@ -259,7 +264,28 @@ public record Bucket(
                 longestLifeSeconds,
                 type,
                 firstVersion,
-                staysHere);
+                staysHere,
+                feed);
+    }
+
+    public Bucket withFeed(ChangeFeed other) {
+        return new Bucket(
+                name,
+                id,
+                n,
+                r,
+                w,
+                blindWrites,
+                readMode,
+                writeMode,
+                readRepair,
+                dictionary,
+                expireAfterSeconds,
+                longestLifeSeconds,
+                type,
+                firstVersion,
+                local,
+                other);
     }
 
     public Bucket withId(int other) {
@@ -278,7 +304,8 @@ public record Bucket(
                 longestLifeSeconds,
                 type,
                 firstVersion,
-                local);
+                local,
+                feed);
     }
 
     /** Other owners that must know the new row before a dead one's successor may count (rules.md A18). */

@@ -27,6 +27,7 @@ final class RingSections {
     private static final int BUCKET_TYPES = 8;
     private static final int BUCKET_EXTRAS = 9;
     private static final int USER_SOURCE = 10;
+    private static final int CHANGE_FEEDS = 11;
     private static final int MAX_TEXT = 1024;
 
     private RingSections() {}
@@ -81,6 +82,11 @@ final class RingSections {
             out.varint(USER_SOURCE);
             out.sized(state.users().source().encode());
         }
+        Bytes feeds = otherBuckets ? ChangeFeedCodec.encode(state.buckets()) : Bytes.EMPTY;
+        if (!feeds.isEmpty()) {
+            out.varint(CHANGE_FEEDS);
+            out.sized(feeds);
+        }
     }
 
     /** Reads to the end of the input. */
@@ -88,7 +94,7 @@ final class RingSections {
         BucketCatalog formerBuckets = edit.buckets;
         boolean hasBuckets = false;
         for (int tag = 0; in.left() > 0; ) {
-            tag = in.intBetween(tag + 1, USER_SOURCE, "section");
+            tag = in.intBetween(tag + 1, CHANGE_FEEDS, "section");
             ByteReader section = new ByteReader(in.sized("bytes of a section"));
             List<Object> before = contents(edit);
             switch (tag) {
@@ -102,6 +108,7 @@ final class RingSections {
                 case BUCKET_TYPES -> edit.buckets(withTypes(edit.buckets, section));
                 case BUCKET_EXTRAS -> edit.buckets(BucketExtrasCodec.decode(section, edit.buckets));
                 case USER_SOURCE -> edit.users(edit.users.withSource(UserSource.decode(section)));
+                case CHANGE_FEEDS -> edit.buckets(ChangeFeedCodec.decode(section, edit.buckets));
                 default -> throw in.malformed("section " + tag);
             }
             section.end();

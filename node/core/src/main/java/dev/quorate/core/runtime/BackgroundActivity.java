@@ -2,6 +2,7 @@ package dev.quorate.core.runtime;
 
 /** The kinds of work that {@link BackgroundThrottle} delays. Each has rates and a metric of its own, which is named after the constant. */
 public enum BackgroundActivity {
+    CHANGES("reading the change log, and logging expiries"),
     COLLECTION("collection of tombstones"),
     HINT_DELIVERY("sending hints"),
     LINK_COMPARISON("comparisons with linked clusters"),

@@ -187,7 +187,7 @@ public final class BackgroundThrottle {
         return switch (activity) {
             case TRANSFER_START -> clientPressure();
             case SCAN, SCAN_READ -> hasClients() || areQueuesBusy() ? Math.max(clientPressure(), pressure()) : 0;
-            case COLLECTION, HINT_DELIVERY, LINK_COMPARISON, RECOVERY, REPAIR, SWEEP, TRANSFER -> pressure();
+            case CHANGES, COLLECTION, HINT_DELIVERY, LINK_COMPARISON, RECOVERY, REPAIR, SWEEP, TRANSFER -> pressure();
         };
     }
 

@@ -20,6 +20,8 @@ public final class HybridClockMark {
     private final HybridClock clock;
     private final Storage storage;
     private long mark;
+    // The latest mark in the commit log, synced or not.
+    private long committed;
     private boolean renewing;
 
     public HybridClockMark(HybridClock clock, Storage storage) {
@@ -58,14 +60,30 @@ public final class HybridClockMark {
             return;
         }
         renewing = true;
-        long next = aheadBy(1);
-        Bytes value = Bytes.owning(ByteBuffer.allocate(Long.BYTES).putLong(next).array());
-        storage.commit(WriteBatch.put(Table.META, KEY, value)).whenComplete((durable, failure) -> {
+        WriteBatch batch = new WriteBatch();
+        long next = renewIn(batch);
+        storage.commit(batch).whenComplete((durable, failure) -> {
             renewing = false;
             if (failure == null) {
 
                 mark = next;
             }
         });
+    }
+
+    /** Once this batch and those before it are durable, no later process issues a time up to the present one (changes.md X2). */
+    public void coverIn(WriteBatch batch) {
+        if (committed < clock.last()) {
+            renewIn(batch);
+        }
+    }
+
+    private long renewIn(WriteBatch batch) {
+        committed = Math.max(committed, aheadBy(1));
+        batch.andPut(
+                Table.META,
+                KEY,
+                Bytes.owning(ByteBuffer.allocate(Long.BYTES).putLong(committed).array()));
+        return committed;
     }
 }

@@ -31,6 +31,17 @@ public final class ReplicaTable {
 
     private static final Lookup ERASED = new Lookup.Damaged("it may have been in a damaged block");
 
+    /** Logs changes for the change feeds. */
+    public interface Journal {
+        /** Adds the entries for a new record to its batch, and returns the record with the time of its last change. */
+        StoredRecord note(
+                WriteBatch batch,
+                KeyHash hash,
+                @Nullable StoredRecord held,
+                StoredRecord record,
+                boolean digestChanged);
+    }
+
     private final Storage storage;
     private final EventLoop loop;
     private final HintTable hints;
@@ -49,6 +60,8 @@ public final class ReplicaTable {
     private final Metrics.Counter damaged;
     // Usually null: set only while slots are transferred.
     private @Nullable ChangeForwarder forwarder;
+    // Null while no bucket has a change feed.
+    private @Nullable Journal journal;
     private SoleCopies soleCopies = SoleCopies.NONE;
 
     /** {@code queues} is false only where the simulation shows that it must be true. */
@@ -85,6 +98,11 @@ public final class ReplicaTable {
 
     public RemovalLog removals() {
         return removals;
+    }
+
+    /** From now on that journal sees every record before it is stored; null for none. */
+    public void logTo(@Nullable Journal next) {
+        journal = next;
     }
 
     /** From now on changes complete only when that forwarder allows it as well; null for none. */
@@ -167,12 +185,14 @@ public final class ReplicaTable {
 
     /** The same together with the changes that the batch has already. */
     public CompletionStage<Storage.Durable> commit(
-            KeyHash hash, @Nullable StoredRecord held, StoredRecord record, WriteBatch batch) {
+            KeyHash hash, @Nullable StoredRecord held, StoredRecord next, WriteBatch batch) {
+        LeafDelta delta = delta(hash, held, next);
+        StoredRecord record = journal == null ? next : journal.note(batch, hash, held, next, delta != null);
         batch.andPut(Table.DATA, hash.toBytes(), codec.encode(record));
         Check.state(held == null || held.key().equals(record.key()), "a record replaces that of another key");
         hints.index(batch, hash, held, record);
         due.index(batch, hash, held, record);
-        addToLeaf(batch, hash, held, record);
+        addToLeaf(batch, hash, held, record, delta);
         CompletionStage<Storage.Durable> durable = storage.commit(batch);
         unsynced.committed(hash, record, durable);
         boolean sameObject = held != null && held.object() == record.object();
@@ -189,7 +209,7 @@ public final class ReplicaTable {
     public CompletionStage<Storage.Durable> erase(KeyHash hash, StoredRecord held) {
         WriteBatch batch = new WriteBatch().andDelete(Table.DATA, hash.toBytes());
         hints.index(batch, hash, held, null);
-        addToLeaf(batch, hash, held, null);
+        addToLeaf(batch, hash, held, null, delta(hash, held, null));
         return storage.commit(batch);
     }
 
@@ -197,26 +217,36 @@ public final class ReplicaTable {
      * Replaces, or with null removes, a record that cannot be read. Its share in its leaf is unknown, so the leaf has
      * to be computed again.
      */
-    public CompletionStage<Storage.Durable> replaceDamaged(KeyHash hash, @Nullable StoredRecord record) {
-        WriteBatch batch = record == null
-                ? new WriteBatch().andDelete(Table.DATA, hash.toBytes())
-                : WriteBatch.put(Table.DATA, hash.toBytes(), codec.encode(record));
+    public CompletionStage<Storage.Durable> replaceDamaged(KeyHash hash, @Nullable StoredRecord next) {
+        WriteBatch batch = new WriteBatch();
+        StoredRecord record = journal == null || next == null ? next : journal.note(batch, hash, null, next, true);
+        if (record == null) {
+            batch.andDelete(Table.DATA, hash.toBytes());
+        } else {
+            batch.andPut(Table.DATA, hash.toBytes(), codec.encode(record));
+        }
         hints.index(batch, hash, null, record);
         if (record != null) {
             due.index(batch, hash, null, record);
         }
         removals.add(hash);
-        addToLeaf(batch, hash, null, record);
+        addToLeaf(batch, hash, null, record, delta(hash, null, record));
         rebuild.mark(batch, MerkleTree.leafOf(hash));
         CompletionStage<Storage.Durable> durable = storage.commit(batch);
         unsynced.committed(hash, record, durable);
         return forwarder == null || record == null ? durable : forwarder.changed(hash, record, durable);
     }
 
+    private @Nullable LeafDelta delta(KeyHash hash, @Nullable StoredRecord before, @Nullable StoredRecord after) {
+        return tree.delta(hash, before == null ? null : before.object(), after == null ? null : after.object());
+    }
+
     private void addToLeaf(
-            WriteBatch batch, KeyHash hash, @Nullable StoredRecord before, @Nullable StoredRecord after) {
-        LeafDelta delta =
-                tree.delta(hash, before == null ? null : before.object(), after == null ? null : after.object());
+            WriteBatch batch,
+            KeyHash hash,
+            @Nullable StoredRecord before,
+            @Nullable StoredRecord after,
+            @Nullable LeafDelta delta) {
         StoredRecord either = after == null ? before : after;
         if (delta != null && either != null) {
             tree.add(delta);

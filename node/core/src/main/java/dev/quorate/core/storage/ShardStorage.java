@@ -2,6 +2,7 @@ package dev.quorate.core.storage;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
+import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.ring.ShardRange;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.storage.Storage.WriteKind;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +69,7 @@ public final class ShardStorage implements Storage {
                 shared().scan(table, common(keys, HintTable.narrowed(keys, hashes)), budget)
                         .thenApply(this::ownEntries);
             case DUE -> shared().scan(table, keys, budget).thenApply(this::ownEntries);
+            case CHANGES -> shared().scan(table, keys, budget).thenApply(page -> ownEntries(page, ChangeTable::hashIn));
             case META -> {
                 Bytes end = Objects.requireNonNull(keys.endExclusive(), "a shard scans its entries by name");
                 yield shared().scan(table, new KeyRange(stored(table, keys.from()), stored(table, end)), budget)
@@ -89,8 +92,12 @@ public final class ShardStorage implements Storage {
     }
 
     private Page ownEntries(Page page) {
+        return ownEntries(page, HintTable::hashIn);
+    }
+
+    private Page ownEntries(Page page, Function<Bytes, KeyHash> hashIn) {
         List<Entry> own = new ArrayList<>(page.entries());
-        own.removeIf(entry -> !range.contains(HintTable.hashIn(entry.key())));
+        own.removeIf(entry -> !range.contains(hashIn.apply(entry.key())));
         return new Page(own, page.resumeAfter());
     }
 
@@ -119,6 +126,11 @@ public final class ShardStorage implements Storage {
     @Override
     public void removed(KeyRange keys, long bytes) {
         shared().removed(common(keys, hashes), bytes);
+    }
+
+    @Override
+    public Space space() {
+        return shared.space();
     }
 
     @Override

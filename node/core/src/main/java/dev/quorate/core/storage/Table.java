@@ -16,7 +16,9 @@ public enum Table {
     /** Second (4 bytes) and key hash to nothing, for records that end: {@link DueTable}. */
     DUE(5),
     /** Cluster number (4 bytes) and key hash to the age and size of a write that has not reached that cluster: {@link MarkTable}. */
-    MARKS(6);
+    MARKS(6),
+    /** Bucket (4 bytes), stamp (8 bytes) and key hash to the key that has changed: {@link ChangeTable}. */
+    CHANGES(7);
 
     private final int id;
 

@@ -4,16 +4,18 @@ import dev.quorate.core.model.Check;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.ChangeFeed;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.topology.Change.Step;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.IntSupplier;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 
-/** Creates, changes and drops buckets. Pure functions. */
+/** Creates, changes and drops buckets. */
 final class BucketChanges {
     /** Each takes up to 100 bytes of every ring. */
     static final int MAX_BUCKETS = 1000;
@@ -25,8 +27,11 @@ final class BucketChanges {
     static final int MAX_DICTIONARY_BYTES = 256 << 10;
 
     private final List<Bucket> configured;
+    private final IntSupplier nowSeconds;
 
-    BucketChanges(List<Bucket> configured) {
+    /** @param nowSeconds since 2020 */
+    BucketChanges(List<Bucket> configured, IntSupplier nowSeconds) {
+        this.nowSeconds = nowSeconds;
         this.configured = configured;
     }
 
@@ -46,7 +51,8 @@ final class BucketChanges {
             }
             Bucket present = catalog.named(asked.name());
             if (present != null) {
-                return present.equals(keepsId ? asked : asked.withId(present.id()))
+                Bucket settings = present.withFeed(ChangeFeed.of(present.feed().retentionSeconds()));
+                return settings.equals(keepsId ? asked : asked.withId(present.id()))
                         ? Step.Done.INSTANCE
                         : refused("bucket " + asked.name()
                                 + " exists with other settings; see 'kvctl bucket ls' and 'kvctl bucket set'");
@@ -74,7 +80,9 @@ final class BucketChanges {
                         + " are in use, and this one has " + asked.dictionary().length()
                         + ". Use a smaller one, or none");
             }
-            return to(ring, catalog, catalog.with(keepsId ? asked : asked.withId(freeId.applyAsInt(catalog))));
+            Bucket created =
+                    asked.withFeed(ChangeFeed.OFF.withRetention(asked.feed().retentionSeconds(), ring.version(), 0));
+            return to(ring, catalog, catalog.with(keepsId ? created : created.withId(freeId.applyAsInt(catalog))));
         });
     }
 
@@ -97,7 +105,9 @@ final class BucketChanges {
                             && changed.type() == present.type()
                             && changed.longestLifeSeconds() == present.longestLifeSeconds(),
                     "id, n, type and longest life of a bucket never change");
-            return to(ring, catalog, catalog.with(changed));
+            ChangeFeed feed = present.feed()
+                    .withRetention(changed.feed().retentionSeconds(), ring.version(), nowSeconds.getAsInt());
+            return to(ring, catalog, catalog.with(changed.withFeed(feed)));
         });
     }
 
@@ -126,6 +136,10 @@ final class BucketChanges {
     private static Step to(RingState ring, BucketCatalog before, BucketCatalog after) {
         if (!ring.allows(Feature.LINK_CATALOGS) && after.buckets().stream().anyMatch(Bucket::local)) {
             return tooLow(ring, Feature.LINK_CATALOGS, "A local bucket");
+        }
+        if (!ring.allows(Feature.CHANGES)
+                && after.buckets().stream().anyMatch(bucket -> bucket.feed().isOn())) {
+            return tooLow(ring, Feature.CHANGES, "A change feed");
         }
         if (after.equals(before)) {
             return Step.Done.INSTANCE;

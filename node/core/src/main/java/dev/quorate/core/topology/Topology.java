@@ -19,6 +19,7 @@ import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.ring.ScalingSettings;
 import dev.quorate.core.ring.StagedChange;
+import dev.quorate.core.version.Sibling;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -57,7 +58,8 @@ public final class Topology {
         this.proposer = new Proposer(context, rules, keeper, acceptor);
         this.planner = new Planner(buckets);
         this.configured = List.copyOf(buckets);
-        this.bucketChanges = new BucketChanges(configured);
+        this.bucketChanges = new BucketChanges(configured, () ->
+                (int) Math.max(1, context.clock().wallMillis() / 1000 - Sibling.EPOCH_SECONDS));
         this.housekeeper = new RingHousekeeper(context, rules, keeper, proposer, planner);
     }
 

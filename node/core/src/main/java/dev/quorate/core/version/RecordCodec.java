@@ -19,6 +19,7 @@ import java.util.zip.CRC32C;
  * u8 format = 1 | u8 flags | u32 crc32c of flags and rest | varint bucket | varint key length, key
  * | with flag 1: varint own boot, varint own from
  * | with flag 2: varint hints { varint node, u64 hybrid time }
+ * | with flag 4: varint second of the last change
  * | object: varint intervals { varint cluster, node, boot, first, last - first, seconds }
  *           varint siblings  { varint interval, varint sequence, u64 hybrid time, u8 kind, varint length, value }
  * </pre>
@@ -32,6 +33,7 @@ public class RecordCodec {
     private static final byte FORMAT = 1;
     private static final int FLAG_OWN = 1;
     private static final int FLAG_HINTS = 2;
+    private static final int FLAG_CHANGED = 4;
     private static final int FLAGS_AT = 1;
     private static final int CHECKSUM_AT = 2;
     private static final int HEADER = CHECKSUM_AT + Integer.BYTES;
@@ -57,6 +59,9 @@ public class RecordCodec {
         if (!hints.isEmpty()) {
             size += hintsSize(hints);
         }
+        if (record.changedSeconds() != 0) {
+            size += Wire.varintSize(record.changedSeconds());
+        }
         byte[] array = new byte[size];
         array[0] = FORMAT;
         int position = Wire.varint(array, HEADER, key.bucketId());
@@ -75,6 +80,10 @@ public class RecordCodec {
                 position = Wire.varint(array, position, hint.owner().number());
                 position = Wire.fixed64(array, position, hint.sinceHybridTime());
             }
+        }
+        if (record.changedSeconds() != 0) {
+            array[FLAGS_AT] |= FLAG_CHANGED;
+            position = Wire.varint(array, position, record.changedSeconds());
         }
         record.object().copyEncodedTo(array, position);
         Wire.fixed32(array, CHECKSUM_AT, checksum(array));
@@ -100,7 +109,7 @@ public class RecordCodec {
                     "checksum " + Integer.toHexString(actual) + " instead of " + Integer.toHexString(stored), null);
         }
         int flags = array[FLAGS_AT];
-        if ((flags & ~(FLAG_OWN | FLAG_HINTS)) != 0) {
+        if ((flags & ~(FLAG_OWN | FLAG_HINTS | FLAG_CHANGED)) != 0) {
             throw new CorruptRecordException("unknown flags " + (flags & 0xff), null);
         }
         try {
@@ -113,7 +122,10 @@ public class RecordCodec {
                     ? new OwnInterval(reader.varint(), reader.varintBetween(1, Long.MAX_VALUE, "own from"))
                     : null;
             List<Hint> hints = (flags & FLAG_HINTS) != 0 ? readHints(reader) : List.of();
-            return new StoredRecord(key, VersionedObject.readRest(array, reader), own, hints);
+            int changedSeconds = (flags & FLAG_CHANGED) != 0
+                    ? (int) reader.varintBetween(1, Integer.MAX_VALUE, "second of the last change")
+                    : 0;
+            return new StoredRecord(key, VersionedObject.readRest(array, reader), own, hints, changedSeconds);
         } catch (MalformedException malformed) {
             throw new CorruptRecordException("the checksum fits, but " + malformed.getMessage(), malformed);
         }

@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param own null if this node has written nothing to the record since it received it
  * @param hints owners to which this node has to deliver the object, ascending; like {@code own}, never sent
+ * @param changedSeconds since 2020, when the object last changed; 0 if its bucket had no change feed then. Storing the record sets it
  */
 public record StoredRecord(
-        Key key, VersionedObject object, @Nullable OwnInterval own, List<Hint> hints) {
+        Key key, VersionedObject object, @Nullable OwnInterval own, List<Hint> hints, int changedSeconds) {
     /** The maximum length of a row. */
     static final int MAX_HINTS = 16;
 
@@ -27,9 +28,17 @@ public record StoredRecord(
         }
     }
 
+    public StoredRecord(Key key, VersionedObject object, @Nullable OwnInterval own, List<Hint> hints) {
+        this(key, object, own, hints, 0);
+    }
+
     /** A record without hints. */
     public StoredRecord(Key key, VersionedObject object, @Nullable OwnInterval own) {
         this(key, object, own, List.of());
+    }
+
+    public StoredRecord changedAt(int seconds) {
+        return seconds == changedSeconds ? this : new StoredRecord(key, object, own, hints, seconds);
     }
 
     /** The hint for an owner; null if there is none. */

@@ -124,7 +124,15 @@ final class AnyRingState {
                         Mode.STRICT,
                         Bucket.Repair.ASYNC,
                         Bytes.EMPTY)
-                .withType(type, type == BucketType.LINEARIZABLE ? random.nextLong(Bucket.MAX_FIRST_VERSION) : 0);
+                .withType(type, type == BucketType.LINEARIZABLE ? random.nextLong(Bucket.MAX_FIRST_VERSION) : 0)
+                .withFeed(
+                        random.nextBoolean()
+                                ? ChangeFeed.OFF
+                                : new ChangeFeed(
+                                        1 + random.nextInt(1000),
+                                        random.nextLong(),
+                                        random.nextInt(1000),
+                                        random.nextInt(1000)));
     }
 
     /** Adds, replaces or removes a user; perhaps requires TLS, or changes the settings of autoscaling. */

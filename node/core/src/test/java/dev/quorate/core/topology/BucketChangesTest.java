@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class BucketChangesTest {
     private static final Bucket CARTS = new Bucket("carts", 7, 3, 2, 2, Bucket.BlindWrites.SIBLING);
 
-    private final BucketChanges changes = new BucketChanges(PlanWorld.BUCKETS);
+    private final BucketChanges changes = new BucketChanges(PlanWorld.BUCKETS, () -> 1000);
     private final RingState first = RingState.of(SlotAllocator.initial(
             IntStream.rangeClosed(1, 4)
                     .mapToObj(number -> new Member(new NodeId(number), 1, "dc", "r", "h" + number))

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /** Plans and phases of raising the replicas. Every ring on the way also passes the codec. */
 class GrowthChangesTest {
     private final Planner planner = new Planner(List.of());
-    private final BucketChanges buckets = new BucketChanges(List.of());
+    private final BucketChanges buckets = new BucketChanges(List.of(), () -> 1000);
     private RingState ring;
 
     private static Member member(int number, String datacenter) {

@@ -1,5 +1,6 @@
 package dev.quorate.server.access;
 
+import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
@@ -105,6 +106,11 @@ public final class Credential {
         return known != null && Permissions.allow(known, scan)
                 ? null
                 : denial("scan", false, bucket == null ? Right.ALL_BUCKETS : bucket);
+    }
+
+    public @Nullable Denial objectionTo(ClientChanges changes) {
+        User known = user();
+        return known != null && Permissions.allow(known, changes) ? null : denial("watch", false, changes.bucket());
     }
 
     private Denial denial(String verb, boolean write, String bucket) {

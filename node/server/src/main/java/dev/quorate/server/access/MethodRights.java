@@ -45,7 +45,8 @@ public final class MethodRights {
                 "MultiGet",
                 "MultiWrite",
                 "Pipeline",
-                "Scan");
+                "Scan",
+                "Changes");
         put("quorate.kv.v1.TopologyService", Need.ANY_RIGHT, "GetTopology");
 
         admin("AutoscaleService", Need.ADMIN, "GetAutoscale");

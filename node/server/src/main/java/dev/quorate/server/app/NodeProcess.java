@@ -327,7 +327,7 @@ public final class NodeProcess implements AutoCloseable {
                 settings.transfer(),
                 settings.links(),
                 RING_PATIENCE,
-                lifecycle,
+                lifecycle.withMaxChangeLogBytes(settings.maxChangeLogBytes()),
                 settings.scanRates());
         List<NodeEnvironment> loops =
                 adapters.stream().map(LoopAdapters::environment).toList();

@@ -163,6 +163,7 @@ public final class ConfigFile {
         AntiEntropyConfig antiEntropy = Tuning.antiEntropy(root.section("repair"), root.section("recovery"));
         ScanRates scanRates = Tuning.scanRates(root.section("scan"), root.section("sweep"));
         LinkConfig links = Tuning.links(root.section("links"));
+        long maxChangeLogBytes = Tuning.maxChangeLogBytes(root.section("changes"));
         Tuning.roomProblem(storage, replication).ifPresent(problem -> storageSection.problem("logSegment", problem));
         NodeSettings.RequestLimits limits = Tuning.limits(root.section("limits"));
         YamlSection metrics = root.section("metrics");
@@ -190,6 +191,7 @@ public final class ConfigFile {
                 antiEntropy,
                 scanRates,
                 links,
+                maxChangeLogBytes,
                 limits,
                 loops,
                 metricsListen,

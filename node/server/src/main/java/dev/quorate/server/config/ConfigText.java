@@ -130,6 +130,10 @@ public final class ConfigText {
             links:
               bytesPerSecond: 16MiB
 
+            # The disk space of all change feeds on this node. auto: a twentieth of the storage.
+            changes:
+              maxSize: auto
+
             # Event loops, which divide the keys among them. auto: one for each core but one.
             loops: auto
 
@@ -176,6 +180,9 @@ public final class ConfigText {
         rates(settings.antiEntropy(), settings.scanRates());
         line("links:");
         line("  bytesPerSecond: " + Quantities.writeSize(settings.links().bytesPerSecond()));
+        line("changes:");
+        line("  maxSize: "
+                + (settings.maxChangeLogBytes() == 0 ? "auto" : Quantities.writeSize(settings.maxChangeLogBytes())));
         NodeSettings.RequestLimits limits = settings.limits();
         line("limits:");
         line("  operations: " + limits.operations());

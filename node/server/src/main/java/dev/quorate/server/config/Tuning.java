@@ -173,6 +173,13 @@ public final class Tuning {
         return rates;
     }
 
+    /** 0 for auto. */
+    static long maxChangeLogBytes(YamlSection section) {
+        long bytes = section.sizeOrAuto("maxSize", 64 * KIB, 16 * 1024 * GIB);
+        section.end();
+        return bytes;
+    }
+
     static LinkConfig links(YamlSection section) {
         long bytesPerSecond = section.size("bytesPerSecond", LinkConfig.DEFAULTS.bytesPerSecond(), 64 * KIB, 16 * GIB);
         section.end();

@@ -483,6 +483,14 @@ public final class StatusMapping {
                 refused("Bucket" + d.in(" ", "bucket", "") + d.in(" of the type ", "type", "") + " does not allow "
                         + d.or("call", "this call") + ". Nothing was done: use a bucket of the type "
                         + d.or("fitting_type", "that fits") + "; see 'kvctl bucket create --help'.");
+            case CURSOR_EXPIRED ->
+                refused(
+                        "The cursor has expired" + d.in(": ", "cause", "")
+                                + ". No changes were returned: begin without a cursor, and rebuild the copy from a scan, as 'kvctl watch --existing' does.");
+            case CHANGES_OFF ->
+                refused("Bucket" + d.in(" ", "bucket", "")
+                        + " has no change feed. Nothing was done: turn it on with 'kvctl bucket set "
+                        + d.or("bucket", "NAME") + " --changes 3d'.");
             case OUTCOME_UNKNOWN ->
                 new Form(
                         Code.UNKNOWN,

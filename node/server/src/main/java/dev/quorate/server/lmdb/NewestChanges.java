@@ -85,8 +85,8 @@ final class NewestChanges {
     private static int prefixBytes(Table table) {
         return switch (table) {
             case DATA, META, MERKLE -> 0;
-            // The owner, the second, or the cluster.
-            case HINTS, DUE, MARKS -> Integer.BYTES;
+            // The owner, the second, the cluster, or the bucket.
+            case HINTS, DUE, MARKS, CHANGES -> Integer.BYTES;
         };
     }
 

@@ -212,13 +212,13 @@ public final class NodeSettings {
     /** Collection takes seconds instead of minutes, and folds counters with few shares. */
     private LifecycleConfig quickCollection(SimRandom random) {
         return new LifecycleConfig(
-                Duration.ofSeconds(2),
-                Duration.ofSeconds(3),
-                Duration.ofMillis(random.between(100, 500)),
-                Duration.ofMillis(random.between(300, 1000)),
-                spec.tuning().floorInterval(),
-                Duration.ofSeconds(2),
-                random.nextInt(4));
+                        Duration.ofSeconds(2),
+                        Duration.ofSeconds(3),
+                        Duration.ofMillis(random.between(100, 500)),
+                        Duration.ofMillis(random.between(300, 1000)),
+                        spec.tuning().floorInterval(),
+                        Duration.ofSeconds(2))
+                .withUnfoldedShares(random.nextInt(4));
     }
 
     /** Sometimes so slow that clients write during the whole transfer. Old data stays only for a moment. */

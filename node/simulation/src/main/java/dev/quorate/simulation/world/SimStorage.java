@@ -3,6 +3,7 @@ package dev.quorate.simulation.world;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.node.LoopRules;
 import dev.quorate.core.storage.HashRange;
+import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.StorageDamage;
 import dev.quorate.core.storage.StorageFailedException;
@@ -143,7 +144,11 @@ public final class SimStorage implements Storage {
             value = flipped(value);
             readDamaged.add(key);
         }
-        if (!random.chance(character.coldReads)) {
+        // Every start looks for a change log. Where there is none, that takes no random number from the run.
+        boolean noChangeLog = value == null
+                && table == Table.META
+                && ShardEntries.plainKey(key).utf8().startsWith("changes-");
+        if (noChangeLog || !random.chance(character.coldReads)) {
             return SimFuture.<@Nullable Bytes>completed(world, value);
         }
         coldReads++;

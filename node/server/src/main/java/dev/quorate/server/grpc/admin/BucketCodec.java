@@ -6,6 +6,7 @@ import dev.quorate.core.model.Check;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
+import dev.quorate.core.ring.ChangeFeed;
 import dev.quorate.proto.admin.v1.BlindWrites;
 import dev.quorate.proto.admin.v1.BucketSettings;
 import dev.quorate.proto.admin.v1.ReadRepair;
@@ -40,7 +41,8 @@ final class BucketCodec {
                 seconds("longest_life", message.getLongestLife()),
                 type,
                 message.getFirstVersion(),
-                false);
+                false,
+                ChangeFeed.OFF);
         return changed(defaults, message.getSettings());
     }
 
@@ -73,7 +75,8 @@ final class BucketCodec {
                 bucket.longestLifeSeconds(),
                 bucket.type(),
                 bucket.firstVersion(),
-                settings.hasLocal() ? settings.getLocal() : bucket.local());
+                settings.hasLocal() ? settings.getLocal() : bucket.local(),
+                settings.hasChanges() ? ChangeFeed.of(seconds("changes", settings.getChanges())) : bucket.feed());
     }
 
     static dev.quorate.proto.admin.v1.Bucket message(Bucket bucket) {
@@ -86,6 +89,9 @@ final class BucketCodec {
                 .setReadRepair(ReadRepair.valueOf("READ_REPAIR_" + bucket.readRepair()));
         if (bucket.expireAfterSeconds() != 0) {
             settings.setExpireAfter(Duration.newBuilder().setSeconds(bucket.expireAfterSeconds()));
+        }
+        if (bucket.feed().isOn()) {
+            settings.setChanges(Duration.newBuilder().setSeconds(bucket.feed().retentionSeconds()));
         }
         if (bucket.local()) {
             settings.setLocal(true);

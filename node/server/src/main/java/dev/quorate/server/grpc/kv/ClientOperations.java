@@ -6,6 +6,7 @@ import dev.quorate.core.Router;
 import dev.quorate.core.Shard;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
@@ -42,7 +43,8 @@ public final class ClientOperations {
         DELETE("delete"),
         INCREMENT("increment"),
         UPDATE_SET("update_set"),
-        SCAN("scan");
+        SCAN("scan"),
+        CHANGES("changes");
 
         private final String logName;
 
@@ -51,7 +53,11 @@ public final class ClientOperations {
         }
 
         boolean writes() {
-            return this != GET && this != SCAN;
+            return this != GET && !isPage();
+        }
+
+        boolean isPage() {
+            return this == SCAN || this == CHANGES;
         }
 
         static OperationKind of(ClientWrite write) {
@@ -71,6 +77,7 @@ public final class ClientOperations {
     private final Metrics.Histogram getNanos;
     private final Metrics.Histogram writeNanos;
     private final Metrics.Histogram scanNanos;
+    private final Metrics.Histogram changesNanos;
     private final Metrics.Counter failures;
     private final Metrics.Counter unavailable;
     private final Metrics.Counter overloaded;
@@ -87,6 +94,8 @@ public final class ClientOperations {
         this.getNanos = metrics.histogram("client_get_nanos", "Duration of clients' reads");
         this.writeNanos = metrics.histogram("client_write_nanos", "Duration of clients' writes");
         this.scanNanos = metrics.histogram("client_scan_nanos", "Duration of pages of scans");
+        this.changesNanos =
+                metrics.histogram("client_changes_nanos", "Duration of pages of change feeds, with their wait");
         this.failures = metrics.counter("client_failures_total", "Failed client operations");
         this.unavailable =
                 metrics.counter("client_unavailable_total", "Operations failed: too few replicas answered in time");
@@ -157,6 +166,27 @@ public final class ClientOperations {
                 failure -> refuse(failure, recipient));
     }
 
+    /** @param timeout null for the default */
+    void changes(
+            CallContext call,
+            Result<ClientChanges> request,
+            @Nullable Duration timeout,
+            long requestBytes,
+            Recipient<ClientChanges.ChangesAnswer> recipient) {
+        request.match(
+                changes -> passes(call.credential().objectionTo(changes), recipient)
+                        && run(
+                                call,
+                                OperationKind.CHANGES,
+                                "",
+                                null,
+                                () -> router.changes(changes, timeout),
+                                timeout,
+                                requestBytes,
+                                recipient),
+                failure -> refuse(failure, recipient));
+    }
+
     /** Admits a call of many operations; returns null, or why it is refused. */
     @Nullable
     Failure hold(long requestBytes) {
@@ -201,7 +231,7 @@ public final class ClientOperations {
         return false;
     }
 
-    /** @param key null for a scan */
+    /** @param key null for a page */
     private <A> boolean run(
             CallContext call,
             OperationKind kind,
@@ -296,7 +326,7 @@ public final class ClientOperations {
         latencyOf(kind).record(nanos);
         if (result instanceof Result.Failed<?> failed && failed.failure().kind() == Failure.Kind.OVERLOADED) {
             context.capacity().punctuality().refused();
-        } else if (kind != OperationKind.SCAN) {
+        } else if (!kind.isPage()) {
             context.capacity().punctuality().answeredAfter(nanos);
         }
         context.capacity().hold(-requestBytes);
@@ -308,11 +338,15 @@ public final class ClientOperations {
             case GET -> getNanos;
             case PUT, DELETE, INCREMENT, UPDATE_SET -> writeNanos;
             case SCAN -> scanNanos;
+            case CHANGES -> changesNanos;
         };
     }
 
     private static long bytesOf(Object answer) {
         if (answer instanceof ClientScan.ScanAnswer page) {
+            return page.keys().stream().mapToLong(ClientScan.ScannedKey::bytes).sum();
+        }
+        if (answer instanceof ClientChanges.ChangesAnswer page) {
             return page.keys().stream().mapToLong(ClientScan.ScannedKey::bytes).sum();
         }
         return ((ClientAnswer) answer).valueBytes();

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
@@ -13,6 +14,8 @@ import dev.quorate.core.operation.Result;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.runtime.HybridClock;
+import dev.quorate.proto.kv.v1.ChangesRequest;
+import dev.quorate.proto.kv.v1.ChangesResponse;
 import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.DeleteResponse;
@@ -85,8 +88,7 @@ public final class KvCodec {
         KeyHash first = hash(request.getFirstHash(), KeyHash.LOWEST);
         KeyHash last = hash(request.getLastHash(), KeyHash.HIGHEST);
         if (first == null || last == null) {
-            return Result.failed(StatusMapping.invalidField(
-                    first == null ? "first_hash" : "last_hash", "it must be empty or have 16 bytes"));
+            return invalidHash(first == null ? "first_hash" : "last_hash");
         }
         ClientScan.Detail values =
                 request.getLatestOnly() ? ClientScan.Detail.LATEST_VALUE : ClientScan.Detail.ALL_VALUES;
@@ -102,6 +104,29 @@ public final class KvCodec {
                 count(options.hasR(), options.getR())));
     }
 
+    static Result<ClientChanges> changes(ChangesRequest request) {
+        KeyHash first = hash(request.getFirstHash(), KeyHash.LOWEST);
+        KeyHash last = hash(request.getLastHash(), KeyHash.HIGHEST);
+        if (first == null || last == null) {
+            return invalidHash(first == null ? "first_hash" : "last_hash");
+        }
+        var wait = request.getWait();
+        if (wait.getSeconds() < 0 || wait.getNanos() < 0) {
+            return Result.failed(StatusMapping.invalidField("wait", "it must not be negative"));
+        }
+        return Result.of(new ClientChanges(
+                bucketName(request.getBucket()),
+                ProtoValues.copyOf(request.getPrefix()),
+                first,
+                last,
+                ProtoValues.copyOf(request.getCursor()),
+                Duration.ofSeconds(Math.min(wait.getSeconds(), Integer.MAX_VALUE), wait.getNanos())));
+    }
+
+    private static <A> Result<A> invalidHash(String field) {
+        return Result.failed(StatusMapping.invalidField(field, "it must be empty or have 16 bytes"));
+    }
+
     private static @Nullable KeyHash hash(ByteString bytes, KeyHash ifEmpty) {
         if (bytes.isEmpty()) {
             return ifEmpty;
@@ -112,16 +137,28 @@ public final class KvCodec {
     static ScanResponse scanResponse(ClientScan.ScanAnswer answer) {
         ScanResponse.Builder response =
                 ScanResponse.newBuilder().setNextPageToken(ProtoValues.wrap(answer.nextPageToken()));
-        for (ClientScan.ScannedKey key : answer.keys()) {
-            ScanResponse.Entry.Builder entry = ScanResponse.Entry.newBuilder()
-                    .setBucket(key.bucket())
-                    .setKey(ProtoValues.wrap(key.key()))
-                    .setContext(ProtoValues.wrap(key.contextToken()))
-                    .setPartial(key.partial());
-            key.siblings().forEach(sibling -> entry.addSiblings(sibling(sibling, key.version())));
-            response.addEntries(entry);
-        }
+        answer.keys().forEach(key -> response.addEntries(entry(key)));
         return response.build();
+    }
+
+    static ChangesResponse changesResponse(ClientChanges.ChangesAnswer answer) {
+        ChangesResponse.Builder response = ChangesResponse.newBuilder()
+                .setCursor(ProtoValues.wrap(answer.cursor()))
+                .setComplete(answer.complete())
+                .setCaughtUp(answer.caughtUp());
+        answer.keys().forEach(key -> response.addEntries(entry(key)));
+        answer.missing().forEach(node -> response.addMissingNodes(node.toString()));
+        return response.build();
+    }
+
+    private static ScanResponse.Entry entry(ClientScan.ScannedKey key) {
+        ScanResponse.Entry.Builder entry = ScanResponse.Entry.newBuilder()
+                .setBucket(key.bucket())
+                .setKey(ProtoValues.wrap(key.key()))
+                .setContext(ProtoValues.wrap(key.contextToken()))
+                .setPartial(key.partial());
+        key.siblings().forEach(sibling -> entry.addSiblings(sibling(sibling, key.version())));
+        return entry.build();
     }
 
     static Result<ClientWrite> put(PutRequest request) {

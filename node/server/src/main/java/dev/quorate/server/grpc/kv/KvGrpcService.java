@@ -7,6 +7,8 @@ import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
+import dev.quorate.proto.kv.v1.ChangesRequest;
+import dev.quorate.proto.kv.v1.ChangesResponse;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetRequest;
@@ -120,6 +122,13 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
         var recipient = new UnaryCall<>(observer, KvCodec::scanResponse);
         operations.scan(
                 CallContext.current(), KvCodec.scan(request), timeLeft(), request.getSerializedSize(), recipient);
+    }
+
+    @Override
+    public void changes(ChangesRequest request, StreamObserver<ChangesResponse> observer) {
+        var recipient = new UnaryCall<>(observer, KvCodec::changesResponse);
+        operations.changes(
+                CallContext.current(), KvCodec.changes(request), timeLeft(), request.getSerializedSize(), recipient);
     }
 
     @Override

@@ -142,12 +142,16 @@ final class AntiEntropyCodec {
         return ReplicaRecord.newBuilder()
                 .setKey(PeerCodec.key(record.key()))
                 .setObject(ProtoValues.wrap(record.object().encoded()))
+                .setChangedSeconds(record.changedSeconds())
                 .build();
     }
 
     static List<KeyedObject> records(List<ReplicaRecord> messages) {
         return messages.stream()
-                .map(record -> new KeyedObject(PeerCodec.key(record.getKey()), PeerCodec.object(record.getObject())))
+                .map(record -> new KeyedObject(
+                        PeerCodec.key(record.getKey()),
+                        PeerCodec.object(record.getObject()),
+                        PeerCodec.notNegative(record.getChangedSeconds())))
                 .toList();
     }
 

@@ -123,6 +123,8 @@ final class PeerCodec {
                     .setHeld(begin.held()));
         } else if (request instanceof PeerRequest.ScanPage page) {
             operation.setScanPage(LifecycleCodec.message(page));
+        } else if (request instanceof PeerRequest.ChangePage page) {
+            operation.setChangePage(ChangePageCodec.message(page));
         } else if (request instanceof PeerRequest.OfCollection step) {
             LifecycleCodec.put(step, operation);
         } else if (request instanceof PeerRequest.OfTopology ofTopology) {
@@ -197,6 +199,7 @@ final class PeerCodec {
             case RAISE_FLOOR ->
                 new PeerRequest.RaiseFloor(operation.getRaiseFloor().getAbove());
             case SCAN_PAGE -> LifecycleCodec.request(operation.getScanPage());
+            case CHANGE_PAGE -> ChangePageCodec.request(operation.getChangePage());
             case PREPARE_RING -> RingMessageCodec.request(operation.getPrepareRing());
             case ACCEPT_RING -> RingMessageCodec.request(operation.getAcceptRing());
             case READ_ACCEPTED -> PeerRequest.ReadAccepted.INSTANCE;
@@ -264,6 +267,8 @@ final class PeerCodec {
             answer.setLeavesCompared(AntiEntropyCodec.message(leaves));
         } else if (reply instanceof PeerReply.RangeSynced range) {
             answer.setRangeSynced(AntiEntropyCodec.message(range));
+        } else if (reply instanceof PeerReply.ChangesListed page) {
+            answer.setChangesListed(ChangePageCodec.message(page));
         } else if (reply instanceof PeerReply.MoveBegun) {
             answer.setMoveBegun(MoveBegun.getDefaultInstance());
         } else if (!LifecycleCodec.put(reply, answer) && !RingMessageCodec.put(reply, answer)) {
@@ -287,6 +292,7 @@ final class PeerCodec {
             case READ ->
                 new PeerReply.ReadReply(
                         answer.getRead().hasObject() ? object(answer.getRead().getObject()) : null);
+            case CHANGES_LISTED -> ChangePageCodec.reply(answer.getChangesListed());
             case VOTED -> VoteCodec.reply(answer.getVoted());
             case INSPECTED ->
                 new PeerReply.Inspected(
@@ -362,6 +368,7 @@ final class PeerCodec {
                 .setExpiresAt(request.expiresAtHybridTime())
                 .setAsOf(request.asOf())
                 .setConditional(request.conditional())
+                .setChangedSeconds(request.changedSeconds())
                 .setRowEpoch(request.rowEpoch());
         MoveAttempt handover = request.moveAttempt();
         if (handover != null) {
@@ -400,7 +407,8 @@ final class PeerCodec {
                 message.getRowEpoch(),
                 message.hasHandover() ? handover(message.getHandover()) : null,
                 message.getAsOf(),
-                message.getConditional());
+                message.getConditional(),
+                notNegative(message.getChangedSeconds()));
     }
 
     private static Contest contest(boolean alone, boolean contested) {
@@ -649,7 +657,7 @@ final class PeerCodec {
         return count;
     }
 
-    private static int notNegative(int count) {
+    static int notNegative(int count) {
         Check.argument(count >= 0, "a count of %s", count);
         return count;
     }

@@ -32,6 +32,7 @@ import dev.quorate.core.peer.Compared.SlotRoot;
 import dev.quorate.core.peer.GossipDigest;
 import dev.quorate.core.peer.GossipNews;
 import dev.quorate.core.peer.Heartbeat;
+import dev.quorate.core.peer.ListedChange;
 import dev.quorate.core.peer.MoveAttempt;
 import dev.quorate.core.peer.MoveReport;
 import dev.quorate.core.peer.PeerReply;
@@ -49,6 +50,7 @@ import dev.quorate.core.ring.StagedChange;
 import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.CausalContext;
+import dev.quorate.core.version.ChangeCursor;
 import dev.quorate.core.version.Dot;
 import dev.quorate.core.version.MalformedException;
 import dev.quorate.core.version.RegisterState;
@@ -191,7 +193,17 @@ class PeerCodecLawTest {
     }
 
     static PeerRequest anyRequest(Random random) {
-        return switch (random.nextInt(21)) {
+        return switch (random.nextInt(22)) {
+            case 21 ->
+                new PeerRequest.ChangePage(
+                        random.nextInt(9),
+                        random.nextLong(),
+                        anyBytes(random, 0, 9),
+                        new KeyHash(random.nextLong(), 1),
+                        KeyHash.HIGHEST,
+                        anyPosition(random),
+                        random.nextInt(1 << 30),
+                        1 + random.nextInt(1000));
             case 20 ->
                 new PeerRequest.Vote(
                         anyKey(random),
@@ -235,7 +247,8 @@ class PeerCodecLawTest {
                         random.nextInt(100),
                         random.nextBoolean() ? null : anyHandover(random),
                         random.nextLong(),
-                        random.nextBoolean());
+                        random.nextBoolean(),
+                        random.nextInt(3));
             case 1 ->
                 new PeerRequest.Read(
                         anyKey(random),
@@ -325,10 +338,14 @@ class PeerCodecLawTest {
             case 1 -> new PeerReply.FloorWatched(random.nextLong(), random.nextLong());
             case 2 ->
                 new PeerReply.PageScanned(
-                        List.of(new KeyedObject(anyKey(random), anyObject(random))),
+                        List.of(new KeyedObject(anyKey(random), anyObject(random), random.nextInt(3))),
                         new KeyHash(random.nextLong(), random.nextLong()));
             default -> PeerReply.Pong.INSTANCE;
         };
+    }
+
+    private static ChangeCursor.LogPosition anyPosition(Random random) {
+        return new ChangeCursor.LogPosition(random.nextLong(), random.nextLong(Long.MAX_VALUE));
     }
 
     private static Testimony.Moment anyMoment(Random random) {
@@ -344,7 +361,18 @@ class PeerCodecLawTest {
     }
 
     static PeerReply anyReply(Random random) {
-        return switch (random.nextInt(22)) {
+        return switch (random.nextInt(23)) {
+            case 22 ->
+                new PeerReply.ChangesListed(
+                        List.of(new ListedChange(
+                                random.nextLong(),
+                                anyKey(random),
+                                random.nextBoolean() ? anyObject(random) : null,
+                                random.nextBoolean())),
+                        anyPosition(random),
+                        random.nextBoolean(),
+                        random.nextLong(),
+                        random.nextInt(1 << 30));
             case 21 ->
                 new PeerReply.VoteCast(
                         Ballots.of(anyRegister(random)), random.nextBoolean() ? anyRegister(random) : null);

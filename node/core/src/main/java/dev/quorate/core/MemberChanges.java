@@ -1,0 +1,105 @@
+package dev.quorate.core;
+
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.Loops;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.peer.ListedChange;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.peer.PeerReply.ChangesListed;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.ChangePages;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.version.ChangeCursor.LogPosition;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Joins the change logs of a node's shards into one page, which ends at the latest time of its loops (changes.md X2). Confined to one event loop. */
+final class MemberChanges {
+    private static final int MAX_UNDER_WAY = 128;
+
+    private final List<Shard> shards;
+    private final Shard own;
+    private final NodeContext node;
+    private final Loops loops;
+    private final Metrics.Counter refused;
+    private int underWay;
+
+    MemberChanges(List<Shard> shards, Shard own, Loops loops) {
+        this.shards = shards;
+        this.own = own;
+        this.node = own.replica().node();
+        this.loops = loops;
+        this.refused =
+                node.metrics().counter("changes_pages_refused_total", "Pages of the change log refused: too busy");
+    }
+
+    void read(NodeId from, PeerRequest.ChangePage request, Consumer<PeerReply> answer) {
+        if (!own.state().servesPeer(node, from)) {
+            answer.accept(PeerReply.Refused.NOT_READY);
+            return;
+        }
+        if (underWay >= MAX_UNDER_WAY || own.capacity().isExhaustedForPeers()) {
+            refused.increment();
+            answer.accept(PeerReply.Refused.OVERLOADED);
+            return;
+        }
+        underWay++;
+        Runnable begin =
+                () -> loops.ask(loop -> shards.get(loop).changePages().end(), ends -> readUpTo(ends, request, answer));
+        if (request.sinceRing() > node.asOf()) {
+            own.replica().whole().fetchRing(from, begin);
+        } else {
+            begin.run();
+        }
+    }
+
+    private void readUpTo(List<LogPosition> ends, PeerRequest.ChangePage request, Consumer<PeerReply> answer) {
+        LogPosition end = new LogPosition(
+                ends.get(Loops.FIRST).logId(),
+                ends.stream().mapToLong(LogPosition::stamp).max().orElseThrow());
+        List<PeerReply> parts = new ArrayList<>();
+        for (int loop = 0; loop < shards.size(); loop++) {
+            ChangePages pages = shards.get(loop).changePages();
+            Consumer<PeerReply> here = loops.answerFrom(loop, part -> {
+                parts.add(part);
+                if (parts.size() == shards.size()) {
+                    underWay--;
+                    answer.accept(own.unlessExhausted(joined(parts, request, end)));
+                }
+            });
+            loops.send(loop, () -> pages.read(request, end, here));
+        }
+    }
+
+    private PeerReply joined(List<PeerReply> parts, PeerRequest.ChangePage request, LogPosition end) {
+        List<ListedChange> all = new ArrayList<>();
+        long coveredTo = end.stamp();
+        long ring = node.asOf();
+        int wallSeconds = 0;
+        for (PeerReply part : parts) {
+            if (!(part instanceof ChangesListed listed)) {
+                return part;
+            }
+            all.addAll(listed.changes());
+            coveredTo = Math.min(coveredTo, listed.coveredTo().stamp());
+            ring = listed.ring() == ring ? ring : 0;
+            wallSeconds = Math.max(wallSeconds, listed.wallSeconds());
+        }
+        all.sort(Comparator.comparingLong(ListedChange::stamp));
+        List<ListedChange> changes = new ArrayList<>();
+        long room = (long) request.maxKeys() * PeerRequest.ChangePage.BYTES_PER_KEY;
+        for (ListedChange change : all) {
+            room -= change.bytes();
+            // A record of any size fits if it goes alone.
+            if (change.stamp() > coveredTo || room < 0 && !changes.isEmpty()) {
+                coveredTo = Math.min(coveredTo, change.stamp() - 1);
+                break;
+            }
+            changes.add(change);
+        }
+        return new ChangesListed(
+                changes, new LogPosition(end.logId(), coveredTo), coveredTo == end.stamp(), ring, wallSeconds);
+    }
+}

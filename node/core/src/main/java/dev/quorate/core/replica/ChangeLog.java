@@ -1,0 +1,203 @@
+package dev.quorate.core.replica;
+
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.peer.Compared;
+import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.ring.ChangeFeed;
+import dev.quorate.core.runtime.HybridClock;
+import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.storage.ChangeTable;
+import dev.quorate.core.storage.DueTable;
+import dev.quorate.core.storage.ExpiryTable;
+import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.core.version.CounterState;
+import dev.quorate.core.version.Sibling;
+import dev.quorate.core.version.StoredRecord;
+import dev.quorate.core.version.Tally;
+import org.jspecify.annotations.Nullable;
+
+/** Decides what one shard writes to its change log: changes, copies and expiries (changes.md X1, X5 and X7). Confined to the event loop. */
+public final class ChangeLog {
+    /** The age of a record that has not changed since its feed was turned on. */
+    private static final int LONG_AGO = 1;
+
+    private final LocalReplica local;
+    private final NodeContext node;
+    private final Lifetimes lifetimes;
+    private final HybridClock clock;
+    private final ChangeRules rules;
+    private final ChangeTable table;
+    private final ExpiryTable expiries;
+    private final LoggedKeys loggedKeys = new LoggedKeys();
+    private final Metrics.Counter logged;
+    private int loggedKeysSinceSeconds;
+    private Runnable onGrowth = () -> {};
+
+    ChangeLog(LocalReplica local) {
+        this.local = local;
+        this.node = local.node();
+        this.lifetimes = local.lifetimes();
+        this.clock = local.hybridClock();
+        this.rules = local.rules().changes();
+        this.table = new ChangeTable(node.storage());
+        this.expiries = new ExpiryTable(node.storage());
+        this.logged = node.metrics().counter("changes_logged_total", "Entries added to the change log");
+        node.metrics().gauge("changes_log_bytes", "Size of the change log", table::bytes);
+        followRing();
+        node.ring().onChange((before, now) -> followRing());
+    }
+
+    private void followRing() {
+        local.records().logTo(hasFeeds() ? this::note : null);
+    }
+
+    public boolean hasFeeds() {
+        return local.keyspace().buckets().stream()
+                .anyMatch(bucket -> bucket.feed().isOn());
+    }
+
+    public ChangeTable table() {
+        return table;
+    }
+
+    public ExpiryTable expiries() {
+        return expiries;
+    }
+
+    /** The listener runs after each new entry, before its batch is committed. */
+    public void onGrowth(Runnable listener) {
+        onGrowth = listener;
+    }
+
+    /** A record as an exchange sends it. */
+    public Compared.KeyedObject toExchange(StoredRecord record) {
+        return new Compared.KeyedObject(
+                record.key(), record.object(), feedOf(record).isOn() ? changedSeconds(record) : 0);
+    }
+
+    /**
+     * Whether a record that this node lacks keeps its age. An ordinary repair counts as a change, since the scan with which a consumer began may have
+     * missed a write that few owners had.
+     */
+    boolean isCopy(PeerRequest.Replicate request, KeyHash hash) {
+        return request.changedSeconds() != 0
+                && rules.copiesKeepAge()
+                && (request.moveAttempt() != null
+                        || local.recovering().mayLack(hash)
+                        || local.ownership().isAddedOwner(request.key(), hash));
+    }
+
+    /** Only a copy and an expiry arrive here with a time. */
+    private StoredRecord note(
+            WriteBatch batch, KeyHash hash, @Nullable StoredRecord held, StoredRecord record, boolean digestChanged) {
+        ChangeFeed feed = feedOf(record);
+        if (!feed.isOn()) {
+            return record;
+        }
+        if (!digestChanged || !rules.isChange(held, record)) {
+            return held == null || record.changedSeconds() != 0 ? record : record.changedAt(held.changedSeconds());
+        }
+        int nowSeconds = lifetimes.nowSeconds();
+        int copiedSeconds = held == null ? record.changedSeconds() : 0;
+        if (copiedSeconds == 0) {
+            logChange(batch, hash, record, nowSeconds);
+        } else if (rules.logsCopy(copiedSeconds, nowSeconds - lifetimes.keptSeconds(feed))) {
+            append(batch, hash, record, copiedSeconds);
+        }
+        StoredRecord dated =
+                record.changedAt(copiedSeconds == 0 ? nowSeconds : rules.changedOfCopy(copiedSeconds, nowSeconds));
+        int expiry = nextExpiry(dated);
+        if (expiry != DueTable.NEVER && (held == null || held.changedSeconds() == 0 || nextExpiry(held) > expiry)) {
+            expiries.add(batch, expiry, hash);
+        }
+        return dated;
+    }
+
+    /** Logs a record that stays as it is, and commits the batch. Call it inside an update of the key. */
+    public void logAgain(WriteBatch batch, KeyHash hash, StoredRecord held) {
+        StoredRecord dated = held.changedAt(lifetimes.nowSeconds());
+        logChange(batch, hash, dated, dated.changedSeconds());
+        expiries.add(batch, nextExpiry(dated), hash);
+        var unused = local.records().commit(hash, held, dated, batch);
+    }
+
+    private void logChange(WriteBatch batch, KeyHash hash, StoredRecord record, int nowSeconds) {
+        // A reader that does not know this log begins at a time, so an entry must not stand for much later changes.
+        if (Math.abs(nowSeconds - loggedKeysSinceSeconds) > lifetimes.marginSeconds() / 10) {
+            loggedKeysSinceSeconds = nowSeconds;
+            loggedKeys.clear();
+        }
+        if (loggedKeys.add(hash)) {
+            append(batch, hash, record, 0);
+        }
+    }
+
+    private void append(WriteBatch batch, KeyHash hash, StoredRecord record, int copiedSeconds) {
+        // Each loop has stamps of its own, so a page can end after any entry.
+        long time = clock.next();
+        long stamp =
+                time + Math.floorMod(local.range().loop() - time, local.range().loops());
+        clock.startAt(stamp);
+        local.clockMark().coverIn(batch);
+        table.add(
+                batch,
+                new ChangeTable.LogEntry(record.key(), hash, rules.stamp(stamp, record.object()), copiedSeconds));
+        logged.increment();
+        onGrowth.run();
+    }
+
+    /** After the next barrier of storage, no change is ever logged at or before this stamp (X2). */
+    void closeAt(long stamp) {
+        if (rules.movesClocks()) {
+            clock.startAt(stamp);
+        }
+        if (rules.forgetsLoggedKeys()) {
+            loggedKeys.clear();
+        }
+        WriteBatch batch = new WriteBatch();
+        local.clockMark().coverIn(batch);
+        if (!batch.changes().isEmpty()) {
+            node.commitWithoutWaiting(batch);
+        }
+    }
+
+    /** Draws another id, so that readers take the log for an unknown one (X3). */
+    void drawId() {
+        WriteBatch batch = new WriteBatch();
+        table.setLogId(batch, node.random().nextLong() | 1);
+        node.commitWithoutWaiting(batch);
+    }
+
+    /** The disk is an older copy, so the positions in its log mean nothing any more. */
+    public void recoverOldCopy() {
+        if (table.logId() != 0) {
+            drawId();
+        }
+    }
+
+    public ChangeFeed feedOf(StoredRecord record) {
+        return local.keyspace().feedOf(record.key().bucketId());
+    }
+
+    /** The first expiry of a value, an item or a share after the record's last change; or {@link DueTable#NEVER}. */
+    public static int nextExpiry(StoredRecord record) {
+        int after = changedSeconds(record);
+        int next = DueTable.NEVER;
+        CounterState counter = record.object().counter();
+        if (counter != null) {
+            for (Tally.Share share : counter.added().shares()) {
+                next = share.expirySeconds() > after ? Math.min(next, share.expirySeconds()) : next;
+            }
+            return next;
+        }
+        for (Sibling sibling : record.object().siblings()) {
+            next = sibling.expirySeconds() > after ? Math.min(next, sibling.expirySeconds()) : next;
+        }
+        return next;
+    }
+
+    private static int changedSeconds(StoredRecord record) {
+        return Math.max(LONG_AGO, record.changedSeconds());
+    }
+}

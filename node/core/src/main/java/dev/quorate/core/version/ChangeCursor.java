@@ -1,0 +1,25 @@
+package dev.quorate.core.version;
+
+import dev.quorate.core.model.NodeId;
+import java.util.SortedMap;
+
+/**
+ * A consumer's place in a change feed (changes.md X3). Only the consumer stores it.
+ *
+ * @param sinceRing tells this feed from earlier ones of a bucket with the same name
+ * @param ring the packed version of the ring whose members it lists
+ * @param horizonSeconds since 2020; everything that was stored before has been delivered (X6)
+ * @param caughtUpMillis the wall time at which it reached the end of the logs; 0 if it has not
+ */
+public record ChangeCursor(
+        long sinceRing, long ring, int horizonSeconds, long caughtUpMillis, SortedMap<NodeId, LogPosition> positions) {
+    /** The entries of that log up to this stamp have been delivered. */
+    public record LogPosition(long logId, long stamp) {
+        /** No log has the id 0. */
+        public static final LogPosition UNKNOWN = new LogPosition(0, 0);
+    }
+
+    public LogPosition positionAt(NodeId member) {
+        return positions.getOrDefault(member, LogPosition.UNKNOWN);
+    }
+}
