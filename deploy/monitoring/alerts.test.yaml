@@ -141,7 +141,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: quorate, instance: a, severity: warning}
             exp_annotations:
-              summary: a has too little memory, or too low a limit of open files, for its data.
+              summary: a has too little memory, or too low a limit of open files or memory maps, for its data.
               next: kvctl node status
   - interval: 1m
     input_series:

@@ -64,7 +64,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has too little memory, or too low a limit of open files, for its data."
+          summary: "{{ $labels.instance }} has too little memory, or too low a limit of open files or memory maps, for its data."
           next: kvctl node status
       - alert: QuorateConversionWaits
         expr: quorate_storage_conversion_waits > 0

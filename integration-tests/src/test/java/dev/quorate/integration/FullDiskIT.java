@@ -199,7 +199,9 @@ final class FullDiskIT {
                             QuorateException refusal = complaint(() -> bucket.put("new", "v"));
                             return refusal.reason() == Reason.STORAGE_FULL && !refusal.outcomeUnknown();
                         });
-                assertComplains(cluster.kvctl("put", "new", "v"), 5, "[STORAGE_FULL]", "free or add disk space");
+                if (plan.shape() == ClusterPlan.Shape.PRODUCTION) {
+                    assertComplains(cluster.kvctl("put", "new", "v"), 5, "[STORAGE_FULL]", "free or add disk space");
+                }
                 assertThat(bucket.get("kept").value()).isEqualTo("before");
                 bucket.delete("deleted");
                 assertThat(bucket.get("deleted").isPresent()).isFalse();

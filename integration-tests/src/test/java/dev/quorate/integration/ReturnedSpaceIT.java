@@ -9,6 +9,7 @@ import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.WriteOptions;
 import java.io.File;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +41,7 @@ final class ReturnedSpaceIT {
     @Test
     void spaceReturnsAfterADropDeletesAndAMove() throws Exception {
         ClusterPlan plan = ClusterPlan.of(1, 61).withSlots(16).withSettings("transfer: {purgeDelay: 0ms}\n");
-        try (Cluster cluster = Cluster.start(folder, plan);
+        try (Cluster cluster = startWithFewFiles(plan);
                 QuorateClient client = cluster.client()) {
             ClusterNode node = cluster.node(1);
             cluster.administer("bucket", "create", "old");
@@ -48,11 +49,16 @@ final class ReturnedSpaceIT {
             fill(kept, WriteOptions.DEFAULT);
             fill(client.bucket("old", Codec.utf8()), WriteOptions.DEFAULT);
             long full = compacted(cluster);
+            File spare = node.folder().resolve("data/spare").toFile();
+            long fullSpare = spare.length();
             long valueBytes = 2L
                     * IntStream.range(0, KEYS).map(key -> value(key).length()).sum();
             DiskUsage usage = node.status().getDiskUsage();
             assertThat(usage.getLiveBytes()).isBetween(valueBytes, 2 * valueBytes);
             assertThat(usage.getInUseBytes()).isGreaterThan(usage.getLiveBytes() + usage.getLogBytes());
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(node.status().getStorageWarningsList())
+                            .anyMatch(warning -> warning.contains("open files is low: it is 500")));
 
             cluster.administer("bucket", "drop", "old", "--yes");
             awaitAtMost(node, 0.6 * full, PATIENCE);
@@ -64,8 +70,7 @@ final class ReturnedSpaceIT {
             new Changes("ReturnedSpaceIT", cluster).make("one joined", PATIENCE, List.of());
             awaitAtMost(node, 0.15 * full, PATIENCE);
             await("the spare file and the figures follow").atMost(PATIENCE).untilAsserted(() -> {
-                assertThat(node.folder().resolve("data/spare").toFile().length())
-                        .isLessThan(usage.getSpareBytes() / 2);
+                assertThat(spare.length()).isLessThan(fullSpare / 2);
                 assertThat(node.metric("storage_live_bytes")).isLessThan(usage.getLiveBytes() / 2.0);
             });
             forEach(
@@ -86,6 +91,18 @@ final class ReturnedSpaceIT {
             long full = compacted(cluster);
             assertThat(full).isGreaterThan(1 << 20);
             awaitAtMost(cluster.node(1), 0.01 * full, Duration.ofMinutes(40));
+        }
+    }
+
+    private Cluster startWithFewFiles(ClusterPlan plan) throws IOException {
+        Cluster cluster = Cluster.prepare(folder, plan);
+        try {
+            cluster.node(1).launchedBy("sh", "-c", "ulimit -n 500 && exec \"$@\"", "sh");
+            cluster.start();
+            return cluster;
+        } catch (IOException | RuntimeException failure) {
+            cluster.close();
+            throw failure;
         }
     }
 

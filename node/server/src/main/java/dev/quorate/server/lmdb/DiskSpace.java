@@ -73,7 +73,7 @@ final class DiskSpace {
         return failure instanceof LmdbNativeException error && error.getResultCode() == EIO;
     }
 
-    /** Each run needs a file descriptor, and connections may have taken the last one. */
+    /** Writing a run needs a file descriptor, and connections may have taken the last one. */
     static boolean isLackOfDescriptors(Exception failure) {
         return failure instanceof LmdbNativeException error && TOO_MANY_FILES.contains(error.getResultCode());
     }

@@ -159,21 +159,21 @@ final class SpaceKeeper implements MergeAdvisor {
                 tables.liveMainBytes() + Math.min(liveRunBytes, root.fileBytes()),
                 tables.mainFileBytes() + root.fileBytes() + logBytes + spareBytes,
                 logBytes,
-                spareBytes,
+                spareBytes + tables.setAsideBytes(),
                 root.runCount());
     }
 
     void publish(Metrics metrics) {
         metrics.gauge("storage_live_bytes", "Estimate of the live data", () -> usage().liveBytes());
         metrics.gauge("storage_disk_in_use_bytes", "All files of the node", () -> usage().inUseBytes());
-        metrics.gauge("storage_spare_bytes", "Room held for merges on a full disk", room.spare()::bytes);
+        metrics.gauge("storage_spare_bytes", "Room held for deletes on a full disk", () -> usage().spareBytes());
         metrics.gauge(
                 "storage_index_bytes",
                 "Page cache that filters and block indexes need",
                 () -> MachineLimits.indexBytes(runs.root()));
         metrics.gauge(
                 "storage_warnings",
-                "Limits of memory and open files that are too low for the data",
+                "Limits of memory, maps and open files that are too low for the data",
                 () -> warnings.size());
         metrics.gauge("storage_compaction_left_bytes", "Data that a compaction has yet to merge", () -> {
             CompactionProgress progress = compactions.progress();

@@ -60,7 +60,7 @@ class StorageFullDiskIT {
             write(filled, WriteKind.CLIENT_PUT, 1000, 4000);
             filled.compact();
             await().atMost(PATIENCE).until(() -> stats(filled).compaction() == null);
-            assertThat(stats(filled).usage().spareBytes()).isPositive();
+            assertThat(filled.shared().room.spare().bytes()).isPositive();
             filled.halt();
             disk.leave(0);
 
@@ -70,7 +70,7 @@ class StorageFullDiskIT {
             await().atMost(PATIENCE)
                     .until(() -> refusal(storage, WriteKind.CLIENT_PUT) == null
                             && stats(storage).dataFileBytes() < MIB
-                            && stats(storage).usage().spareBytes() > 0);
+                            && storage.shared().room.spare().bytes() > 0);
             storage.halt();
 
             LmdbStorage again = open(config);

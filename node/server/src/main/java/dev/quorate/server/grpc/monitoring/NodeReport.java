@@ -124,7 +124,8 @@ public final class NodeReport {
         }
         if (metrics.value("storage_warnings") > 0) {
             load.addProblems(Overview.condition(
-                    "The node's memory or its limit of open files is too low for its data.", "kvctl node status"));
+                    "The node's memory, or its limit of open files or memory maps, is too low for its data.",
+                    "kvctl node status"));
         }
         if (metrics.value("storage_conversion_waits") > 0) {
             load.addProblems(Overview.condition(
