@@ -117,7 +117,7 @@ class ArchitectureTest {
                 .containsExactlyInAnyOrderElementsOf(Stream.of(
                                 "CommitLog DiskLogFiles Segments DirectoryLock",
                                 "Checkpoints DiskSpace DiskWatcher Flusher Headroom LmdbStorage LmdbTables NativeCalls Reads SharedStorage",
-                                "DamagedRuns Merger RunCounts RunFile RunReader RunStore",
+                                "DamagedRuns Merger RunCounts RunFile RunReader RunStore ValueGarbage",
                                 "ReadPool",
                                 "Conversion ConversionReport MainEnvironment OldTree",
                                 "Compactions LackOfRoom SpaceKeeper SpareFile",

@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
         description = "Runs a Quorate node, and creates and checks its configuration.",
         versionProvider = Kvnode.Version.class,
         mixinStandardHelpOptions = true,
-        subcommands = {Kvnode.Run.class, Kvnode.Config.class},
+        subcommands = {Kvnode.RunCommand.class, Kvnode.Config.class},
         footer = {
             "",
             "Exit codes: 0 stopped by a signal, 1 failure, 2 wrong options or configuration.",
@@ -180,7 +180,7 @@ public final class Kvnode extends CommandBase {
             name = "run",
             description = "Runs the node until it gets SIGTERM or SIGINT.",
             mixinStandardHelpOptions = true)
-    static final class Run extends CommandBase {
+    static final class RunCommand extends CommandBase {
         @Mixin
         RunOptions options;
 

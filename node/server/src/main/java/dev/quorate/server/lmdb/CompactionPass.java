@@ -22,6 +22,8 @@ final class CompactionPass {
     // The newest run of the first range when its turn came; negative before. A merge that began earlier may lack it.
     private long turnLsn = -1;
     private long doneBytes;
+    // Negative before the turn of the value files.
+    private long valueBytesLeft = -1;
     private String skippedBecause = "";
 
     CompactionPass(Predicate<RangeId> affected) {
@@ -97,6 +99,8 @@ final class CompactionPass {
         if (isTurnOf(range)) {
             skippedBecause = because;
             descend(range);
+        } else if (valueBytesLeft >= 0 && range.id().equals(RangeId.VALUES)) {
+            skippedBecause = because;
         }
     }
 
@@ -109,8 +113,22 @@ final class CompactionPass {
         return doneBytes;
     }
 
+    /** Returns false if their turn has begun already. */
+    boolean turnToValues(RunRange root) {
+        boolean first = valueBytesLeft < 0;
+        if (first) {
+            valueBytesLeft = root.values().fileBytes();
+        }
+        return first;
+    }
+
+    void valuesLeft(long bytes) {
+        doneBytes += Math.max(0, valueBytesLeft - bytes);
+        valueBytesLeft = bytes;
+    }
+
     long leftBytes(RunRange root) {
-        long bytes = 0;
+        long bytes = valueBytesLeft < 0 ? root.values().fileBytes() : valueBytesLeft;
         for (RangeId id : left) {
             RunRange range = root.find(id);
             for (RunRange each : range == null ? List.<RunRange>of() : range.ranges()) {

@@ -114,6 +114,17 @@ final class Compactions {
         return pass != null && current() == null;
     }
 
+    /** The value files come after the ranges. Returns true once for each pass. */
+    synchronized boolean turnToValues() {
+        return pass != null && pass.turnToValues(root.get());
+    }
+
+    /** Notes the progress, and returns whether the value files are done. */
+    synchronized boolean valuesLeft(long bytes) {
+        Objects.requireNonNull(pass).valuesLeft(bytes);
+        return bytes == 0;
+    }
+
     /** An operator's pass that left a range out is repeated. */
     synchronized void end(long nanos) {
         skippedBecause = passIsRequested ? Objects.requireNonNull(pass).skippedBecause() : "";

@@ -149,6 +149,20 @@ final class LmdbReader {
         return reused;
     }
 
+    /** See {@link RunReader#isKnownAbsent}. */
+    boolean isKnownAbsent(Table table, Bytes wanted) {
+        enter();
+        try {
+            return isInRuns(table) && runs.isKnownAbsent(wanted);
+        } finally {
+            exit();
+        }
+    }
+
+    void expectMemory() {
+        runs.expectMemory();
+    }
+
     private boolean isInRuns(Table table) {
         return table == Table.DATA && tables.usesRuns();
     }

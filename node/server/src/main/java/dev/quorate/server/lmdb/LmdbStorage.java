@@ -243,6 +243,9 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
         if (shared.reads.onLoop()) {
             return reads.getNow(table, key);
         }
+        if (reads.isKnownAbsent(table, key)) {
+            return CompletableFuture.completedFuture(null);
+        }
         // What is not in memory now, LMDB has: tables are dropped after their commit, and the reader begins later.
         return reads.getFromPool(table, key).thenApply(value -> {
             @Nullable TableMutation newer = memory.get(table, key);

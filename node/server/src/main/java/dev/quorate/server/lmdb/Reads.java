@@ -42,15 +42,19 @@ final class Reads {
     private final Queue<LmdbReader> loopReaders = new ConcurrentLinkedQueue<>();
     private final Queue<LmdbReader> idleReaders = new ConcurrentLinkedQueue<>();
     private final ReadPool pool;
+    private final CacheWarmer warmer;
     private final ReadAhead readAhead;
     // Fair, or small reads would keep a large one waiting.
     private final Semaphore untaken = new Semaphore(UNTAKEN_BYTES, true);
     private volatile boolean onLoop;
+    private volatile boolean filtersFit;
+    private volatile boolean warmingUp;
 
     Reads(StorageConfig config, LmdbTables tables, FatalErrors fatalErrors) {
         this.mode = config.reads();
         this.tables = tables;
         this.fatalErrors = fatalErrors;
+        this.warmer = new CacheWarmer(tables.runs());
         this.pool = new ReadPool(config.readThreads());
         this.readAhead = new ReadAhead(LmdbFile.in(config.directory()));
         this.onLoop = mode != StorageConfig.ReadMode.POOL;
@@ -71,14 +75,19 @@ final class Reads {
 
     /** From any thread. */
     boolean onLoop() {
-        return onLoop;
+        return onLoop && !warmingUp;
     }
 
     /** Not on the loop, now and then: compares the data with the memory that could cache it. */
     void reconsider() {
         pool.shrinkIfAmple();
+        boolean fits = mode != StorageConfig.ReadMode.POOL && PageCache.holds(tables.usedBytes());
+        boolean warm = warmer.isWarm(fits);
+        filtersFit =
+                fits || PageCache.holds(MachineLimits.indexBytes(tables.runs().root()));
         if (mode == StorageConfig.ReadMode.AUTO) {
-            follow(PageCache.holds(tables.usedBytes()));
+            warmingUp = fits && !warm;
+            follow(fits);
         }
     }
 
@@ -102,6 +111,7 @@ final class Reads {
     OfLoop ofLoop(EventLoop loop) {
         LmdbReader reader = tables.newReader();
         loopReaders.add(reader);
+        reader.expectMemory();
         return new OfLoop(loop, reader);
     }
 
@@ -113,6 +123,11 @@ final class Reads {
         private OfLoop(EventLoop loop, LmdbReader loopReader) {
             this.loop = loop;
             this.loopReader = loopReader;
+        }
+
+        /** Each put of a new key looks for its record first. The filters answer that without the way through the pool, while they stay in memory. */
+        boolean isKnownAbsent(Table table, Bytes key) {
+            return filtersFit && loopReader.isKnownAbsent(table, key);
         }
 
         CompletionStage<@Nullable Bytes> getNow(Table table, Bytes key) {
@@ -191,6 +206,7 @@ final class Reads {
 
     /** Ends the pool and returns all readers, so that the caller can close their transactions. */
     List<LmdbReader> close() throws InterruptedException {
+        warmer.stop();
         if (!pool.close()) {
             LOG.warn("the storage is closed while reads of LMDB are still under way");
         }

@@ -31,10 +31,11 @@ final class Removals {
     @Nullable
     Predicate<RangeId> take(RunRange root) {
         BitSet taken = new BitSet();
+        double withValues = 1 + (double) root.values().bytes() / Math.max(1, root.bytes());
         for (RunRange range : root.ranges()) {
             int from = place(range.id().first());
             int end = place(range.id().last()) + 1;
-            if (Arrays.stream(bytes, from, end).sum() * WORTHWHILE_PART >= range.bytes()) {
+            if (Arrays.stream(bytes, from, end).sum() * WORTHWHILE_PART >= range.bytes() * withValues) {
                 IntStream.range(from, end).filter(place -> bytes[place] > 0).forEach(taken::set);
             }
         }

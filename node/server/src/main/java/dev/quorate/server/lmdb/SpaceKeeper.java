@@ -15,6 +15,7 @@ import dev.quorate.server.lmdb.runs.RangeId;
 import dev.quorate.server.lmdb.runs.RunRange;
 import dev.quorate.server.lmdb.runs.RunReader;
 import dev.quorate.server.lmdb.runs.RunStore;
+import dev.quorate.server.lmdb.runs.ValueGarbage;
 import dev.quorate.server.log.FatalErrors;
 import dev.quorate.server.system.Daemons;
 import java.util.Collections;
@@ -156,7 +157,9 @@ final class SpaceKeeper implements MergeAdvisor {
         long logBytes = storage.log.segments() * storage.config.segmentBytes();
         long spareBytes = room.spare().bytes();
         return new FileUsage(
-                tables.liveMainBytes() + Math.min(liveRunBytes, root.fileBytes()),
+                tables.liveMainBytes()
+                        + Math.min(liveRunBytes, runFileBytes(root))
+                        + runs.valueGarbage().liveFileBytes(),
                 tables.mainFileBytes() + root.fileBytes() + logBytes + spareBytes,
                 logBytes,
                 spareBytes + tables.setAsideBytes(),
@@ -216,6 +219,7 @@ final class SpaceKeeper implements MergeAdvisor {
             long mib = (CompactionPass.fileBytes(merge.inputs()) >> 20) + 1;
             // Each attempt fills the disk, so large ones are rare: one more pause for each 64 MiB.
             retryAtNanos.put(merge.range().id(), System.nanoTime() + MERGE_RETRY_NANOS * Math.min(1 + mib / 64, 15));
+            runs.valueGarbage().skip(merge);
             compactions.skip(
                     merge.range(),
                     "a merge needs up to %d MiB in %s. Next: free or add disk space there"
@@ -240,7 +244,13 @@ final class SpaceKeeper implements MergeAdvisor {
     /** Returns whether to look again soon. */
     private boolean look(long nanos) {
         boolean idle = isIdle(nanos);
-        boolean passEnds = compactions.isAtEnd() && (runs.isInUse() || room.conversion() == null);
+        boolean rangesDone = compactions.isAtEnd() && (runs.isInUse() || room.conversion() == null);
+        ValueGarbage values = runs.valueGarbage();
+        if (rangesDone && compactions.turnToValues()) {
+            values.compact();
+        }
+        values.estimate(room.shortage() != null);
+        boolean passEnds = rangesDone && compactions.valuesLeft(values.uncompactedBytes());
         // Before the end shows in the status, so that the figures beside it are those of the result.
         if (passEnds || nanos - nextEstimateNanos >= 0) {
             estimate(nanos);
@@ -253,7 +263,8 @@ final class SpaceKeeper implements MergeAdvisor {
             storage.loops.stream().findFirst().ifPresent(LmdbStorage::flushSoon);
         }
         boolean isShort = room.shortage() != null;
-        compactions.beginIfDue(new Compactions.StoreCondition(nanos, storage.flushedLsn(), isShort, idle, garbage));
+        compactions.beginIfDue(
+                new Compactions.StoreCondition(nanos, storage.flushedLsn(), isShort, idle, garbageOfRuns()));
         setStalePart(idle || isShort ? IDLE_STALE_PART : stalePart(usage().liveBytes(), room.limitBytes()));
         merger.wake();
         checkLimits(nanos);
@@ -300,13 +311,27 @@ final class SpaceKeeper implements MergeAdvisor {
         } finally {
             reader.exit();
         }
-        liveRunBytes = Math.round((1 - garbage) * root.fileBytes());
+        liveRunBytes = Math.round((1 - garbage) * runFileBytes(root));
+    }
+
+    private static long runFileBytes(RunRange root) {
+        return root.fileBytes() - root.values().fileBytes();
+    }
+
+    /** Of all files. That of the value files is not counted, since it returns without a pass. */
+    private double garbageOfRuns() {
+        RunRange root = runs.root();
+        return garbage * runFileBytes(root) / Math.max(1, root.fileBytes());
     }
 
     /** Room to flush two memory tables, and then for the largest merge. A node with few runs has little to free, and keeps little. */
     static long spareBytes(RunRange root, long tableBytes, long diskBytes) {
         long flushes = Math.min(2 * tableBytes, root.fileBytes() / 2);
-        return Math.min(flushes + CompactionPass.largestMergeBytes(root, flushes), diskBytes / 4);
+        long ofValues = root.values().runs().stream()
+                .mapToLong(file -> file.info().fileBytes())
+                .max()
+                .orElse(0);
+        return Math.min(flushes + Math.max(ofValues, CompactionPass.largestMergeBytes(root, flushes)), diskBytes / 4);
     }
 
     /** @param mayShrink false under load, where the largest range changes with each merge */
@@ -327,7 +352,7 @@ final class SpaceKeeper implements MergeAdvisor {
     /** Between two merges: under a quota, even a failed attempt takes all room for a moment. */
     private void restoreSpare(long wanted, long nanos) {
         room.spareNeeds(wanted);
-        boolean merges = compactions.current() != null || merger.policy().awaitingBytes(runs.root()) > 0;
+        boolean merges = compactions.current() != null || merger.awaitingBytes() > 0;
         boolean fits = storage.disk.measure() + room.spare().bytes() >= (merges ? 2 : 1) * wanted;
         spareWaitsForMerges = fits && nanos - nextSpareNanos >= 0;
         if (spareWaitsForMerges && merger.running().isEmpty()) {

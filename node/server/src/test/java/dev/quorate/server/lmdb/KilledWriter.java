@@ -1,6 +1,8 @@
 package dev.quorate.server.lmdb;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Storage.WriteKind;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
@@ -12,7 +14,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,13 +41,13 @@ public final class KilledWriter {
         this.next = next;
     }
 
-    /** Small enough that a second of writing freezes, flushes and recycles many times. */
+    /** Small enough that a second of writing freezes, flushes, merges and recycles many times. */
     static StorageConfig config(Path directory) {
         return new StorageConfig(
                 directory,
                 1 << 20,
                 256 << 10,
-                100 << 10,
+                8 << 10,
                 Duration.ofSeconds(1),
                 256 << 20,
                 0,
@@ -56,10 +60,14 @@ public final class KilledWriter {
     /** Batch {@code number}: one key written or deleted, and the number itself, atomically. */
     static WriteBatch batch(long number) {
         WriteBatch batch = WriteBatch.put(Table.META, LAST, Bytes.utf8(Long.toString(number)));
-        Bytes key = Bytes.utf8("key" + (number * 0x9e3779b97f4a7c15L >>> 33) % KEYS);
+        SplittableRandom hash = new SplittableRandom((number * 0x9e3779b97f4a7c15L >>> 33) % KEYS);
+        Bytes key = new KeyHash(hash.nextLong(), hash.nextLong()).toBytes();
         return number % 7 == 0
                 ? batch.andDelete(Table.DATA, key)
-                : batch.andPut(Table.DATA, key, Bytes.utf8(number + "-" + "x".repeat((int) (number % 200))));
+                : batch.andPut(
+                        Table.DATA,
+                        key,
+                        Bytes.utf8(number + "-" + "x".repeat(number % 31 == 0 ? 3000 : (int) (number % 200))));
     }
 
     /** The table {@link Table#DATA} after the batches up to that number. */
@@ -92,6 +100,9 @@ public final class KilledWriter {
             loop.close();
             return;
         }
+        Bytes format = Bytes.owning(new byte[] {Byte.parseByte(args[1])});
+        loop.await(loop.<CompletionStage<Storage.Durable>>call(
+                () -> storage.commit(WriteBatch.put(Table.META, Storage.FORMAT_ENTRY, format))));
         @Nullable Bytes last = loop.await(loop.call(() -> storage.get(Table.META, LAST)));
         KilledWriter writer = new KilledWriter(storage, loop, out, last == null ? 1 : Long.parseLong(last.utf8()) + 1);
         loop.execute(() -> {

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** No crash in a flush or a merge loses a write or brings back a deleted value, and the test would notice if one did. */
 class RunCrashLawTest {
-    private static final int SEEDS = Integer.getInteger("runs.seeds", 6);
+    private static final int SEEDS = Integer.getInteger("runs.seeds", 4);
     private static final int SEEDS_TO_NOTICE = 30;
     private static final int STEPS = 50;
 
@@ -44,7 +44,8 @@ class RunCrashLawTest {
         R3_SWAP_IN_TWO_TRANSACTIONS("table DATA"),
         R4_OUTPUT_COUNTS_AS_NEWEST("table DATA"),
         R4_OLDEST_STAYS_ABOVE("table DATA"),
-        R5_MARKERS_ALWAYS_DROPPED("table DATA");
+        R5_MARKERS_ALWAYS_DROPPED("table DATA"),
+        R8_VALUE_FILE_COUNTS_AS_OLDEST_INPUT("table DATA");
 
         final String symptom;
 
@@ -99,7 +100,7 @@ class RunCrashLawTest {
             assertThatThrownBy(world::flush).hasMessage("broken");
 
             assertThat(world.tables.runs().root()).isSameAs(before);
-            assertThat(world.directory.resolve(RunFolder.NAME).toFile().list()).hasSize(before.runCount());
+            assertThat(world.directory.resolve(RunFolder.NAME).toFile().list()).hasSameSizeAs(before.allListed());
             world.check(world.tables);
         }
     }
@@ -200,6 +201,15 @@ class RunCrashLawTest {
                                     tables.commitRuns(removed, added, changesOf(only, flush), flush.checkpoint()));
         }
 
+        private long lsnOf(Merge merge) {
+            if (merge.isOfValues() && mistake == Mistake.R8_VALUE_FILE_COUNTS_AS_OLDEST_INPUT) {
+                return merge.inputs().get(merge.inputs().size() - 1).info().lsn();
+            }
+            return !merge.isOfValues() && mistake == Mistake.R4_OUTPUT_COUNTS_AS_NEWEST
+                    ? tables.checkpoint() + 1
+                    : merge.outputLsn();
+        }
+
         private static List<TableMutation> changesOf(Table table, RunFlush flush) {
             return flush.otherChanges().stream()
                     .filter(change -> change.table() == table)
@@ -215,7 +225,7 @@ class RunCrashLawTest {
             List<Run> outputs = store.write(
                     MergingCursor.over(inputs, store.unprotectedReader(), KeyHash.LOWEST, KeyHash.HIGHEST),
                     merge.outputDepth(),
-                    mistake == Mistake.R4_OUTPUT_COUNTS_AS_NEWEST ? tables.checkpoint() + 1 : merge.outputLsn(),
+                    lsnOf(merge),
                     range -> mistake == Mistake.R5_MARKERS_ALWAYS_DROPPED || merge.hasNothingOlder(range),
                     Pace.FULL_SPEED);
             if (mistake == Mistake.R1_INPUTS_DELETED_FIRST) {

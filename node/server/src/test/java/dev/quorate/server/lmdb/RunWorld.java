@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 class RunWorld implements AutoCloseable {
     private static final long MAP_BYTES = 64 << 20;
     private static final int KEYS = 120;
-    private static final int TABLE_BYTES = 256;
+    private static final int TABLE_BYTES = 64;
     private static final List<Table> TABLES = List.of(Table.DATA, Table.HINTS, Table.MERKLE);
 
     final Path directory;
@@ -95,6 +95,13 @@ class RunWorld implements AutoCloseable {
     }
 
     private void chooseMerges() {
+        RunRange values = tables.runs().root().values();
+        if (values.runCount() > 1 && random.nextInt(3) == 0) {
+            int from = random.nextInt(values.runCount() - 1);
+            chosenByDepth.putIfAbsent(
+                    values.id().depth(),
+                    new Merge(values, values.runs().subList(from, from + 1 + random.nextInt(2)), false));
+        }
         for (RunRange range : tables.runs().root().ranges()) {
             boolean inPlace = range.runs().size() > 2 && random.nextInt(3) == 0;
             Merge merge = inPlace ? new Merge(range, range.runs().subList(0, 2), false) : policy.due(range);
@@ -181,7 +188,7 @@ class RunWorld implements AutoCloseable {
             check(started);
             assertThat(files.filter(file -> file.toString().endsWith(".run")).count())
                     .as("files of runs")
-                    .isEqualTo(started.runs().root().allRuns().stream()
+                    .isEqualTo(started.runs().root().allListed().stream()
                             .filter(run -> run.info().kind() == RunKind.FILE)
                             .count());
         } finally {

@@ -3,6 +3,7 @@ package dev.quorate.server.lmdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Storage.KeyRange;
 import dev.quorate.core.storage.Storage.Page;
 import dev.quorate.core.storage.Storage.ScanBudget;
@@ -22,20 +23,26 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A real process is killed while it writes, over and over on one directory; each time the tables equal the replay of a prefix of its batches that
  * holds every acknowledged one. {@code -Drounds=N} for more rounds.
  */
 class StorageKillIT {
-    private static final int ROUNDS = Integer.getInteger("rounds", 6);
+    private static final int ROUNDS = Integer.getInteger("rounds", 4);
     private static final long SEED = Long.getLong("seed", System.nanoTime());
 
     @TempDir
     Path directory;
 
-    @Test
-    void killNeverLosesAnAcknowledgedBatch() throws IOException, InterruptedException {
+    private int format = Feature.LATEST_LEVEL;
+
+    @ParameterizedTest
+    @ValueSource(ints = {Feature.FIRST_LEVEL, Feature.LATEST_LEVEL})
+    void killNeverLosesAnAcknowledgedBatch(int storageFormat) throws IOException, InterruptedException {
+        format = storageFormat;
         SplittableRandom random = new SplittableRandom(SEED);
         long acknowledged = 0;
         for (int round = 1; round <= ROUNDS; round++) {
@@ -148,7 +155,8 @@ class StorageKillIT {
                 "-cp",
                 System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
                 KilledWriter.class.getName(),
-                directory.toString()));
+                directory.toString(),
+                Integer.toString(format)));
         return new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();

@@ -81,7 +81,10 @@ final class BucketIndex {
 
     /** Not of a deletion marker. */
     static int bucketOf(RunCursor entry) {
-        return RecordCodec.bucketOf(entry.buffer().slice(entry.offset(), entry.length()));
+        ValueReference reference = ValueReference.in(entry.buffer(), entry.offset(), entry.length());
+        return reference != null
+                ? reference.bucket()
+                : RecordCodec.bucketOf(entry.buffer().slice(entry.offset(), entry.length()));
     }
 
     /** The offset of the list's first hash that is not below {@code wanted}, or of its end. */

@@ -21,6 +21,10 @@ public record Merge(RunRange range, List<Run> inputs, boolean intoQuarters) {
         inputs = List.copyOf(inputs);
     }
 
+    public boolean isOfValues() {
+        return range.id().equals(RangeId.VALUES);
+    }
+
     public long inputBytes() {
         return RunRange.sum(inputs, run -> run.info().bytes());
     }

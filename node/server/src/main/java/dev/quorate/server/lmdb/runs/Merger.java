@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts and paces merges. Each depth has at most one under way, so a long merge of a deep range never holds up the root. Each merge has a thread that
- * ends with it, because lmdbjava keeps the buffers of closed cursors with the closing thread. Any thread may call.
+ * ends with it. Any thread may call.
  */
 public final class Merger {
     private static final Logger LOG = LoggerFactory.getLogger(Merger.class);
@@ -65,6 +65,12 @@ public final class Merger {
         advisors.add(advisor);
     }
 
+    /** The inputs of the merges that are due or under way. Takes no lock. */
+    public long awaitingBytes() {
+        Merge ofValues = store.valueGarbage().due(policy);
+        return policy.awaitingBytes(store.root()) + (ofValues == null ? 0 : ofValues.inputBytes());
+    }
+
     /** Takes no lock. */
     public List<Merge> running() {
         return List.copyOf(running);
@@ -96,7 +102,7 @@ public final class Merger {
         }
     }
 
-    /** Starts what is due: from the root downwards, and in each depth the range with the most runs. */
+    /** Starts what is due: from the root downwards, and in each depth the range with the most runs. The value files count as one more depth. */
     public synchronized void wake() {
         if (holds.get() > 0) {
             return;
@@ -106,12 +112,18 @@ public final class Merger {
         List<RunRange> ranges = store.root().ranges();
         ranges.sort(Comparator.<RunRange>comparingInt(range -> range.id().depth())
                 .thenComparingInt(range -> -range.runs().size()));
+        ranges.add(store.root().values());
         for (RunRange range : ranges) {
             Merge merge = isFree(range) ? wanted(range) : null;
             if (merge != null
                     && !merge.isBlocked()
                     && advisors.stream().allMatch(each -> each.allows(merge, running()))) {
-                Daemons.thread("quorate-merge-" + range.id().depth(), () -> run(merge))
+                Daemons.thread(
+                                "quorate-merge-"
+                                        + (merge.isOfValues()
+                                                ? "values"
+                                                : range.id().depth()),
+                                () -> run(merge))
                         .start();
                 running.add(merge);
             }
@@ -127,6 +139,9 @@ public final class Merger {
     }
 
     private @Nullable Merge wanted(RunRange range) {
+        if (range.id().equals(RangeId.VALUES)) {
+            return store.valueGarbage().due(policy);
+        }
         Merge merge = policy.due(range);
         for (int next = 0; merge == null && next < advisors.size(); next++) {
             merge = advisors.get(next).propose(range, policy);
@@ -196,7 +211,8 @@ public final class Merger {
             if (holds.get() > 0) {
                 throw new CancellationException();
             }
-            if (store.root().mostRuns() <= MergePolicy.HURRIED_RUNS) {
+            if (store.root().mostRuns() <= MergePolicy.HURRIED_RUNS
+                    && !store.valueGarbage().pilesUp(policy)) {
                 LockSupport.parkNanos(Math.min(System.nanoTime() - sinceNanos, LONGEST_PAUSE_NANOS));
             }
             sinceNanos = System.nanoTime();

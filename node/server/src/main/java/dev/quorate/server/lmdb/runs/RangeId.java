@@ -8,6 +8,8 @@ public record RangeId(int depth, long prefix) {
     public static final int QUARTERS = 4;
     public static final int DEEPEST = 24;
     public static final RangeId ROOT = new RangeId(0, 0);
+    /** The place of the value files. It spans all hashes, and lies outside the tree. */
+    public static final RangeId VALUES = new RangeId(-1, 0);
 
     /** The range of that depth with the hashes that begin with these 64 bits. */
     public static RangeId of(long high, int depth) {
@@ -15,7 +17,7 @@ public record RangeId(int depth, long prefix) {
     }
 
     private static long prefixOf(long high, int depth) {
-        return depth == 0 ? 0 : high >>> (Long.SIZE - 2 * depth);
+        return depth <= 0 ? 0 : high >>> (Long.SIZE - 2 * depth);
     }
 
     public boolean contains(long high) {
@@ -36,11 +38,11 @@ public record RangeId(int depth, long prefix) {
     }
 
     public KeyHash first() {
-        return new KeyHash(depth == 0 ? 0 : prefix << (Long.SIZE - 2 * depth), 0);
+        return new KeyHash(depth <= 0 ? 0 : prefix << (Long.SIZE - 2 * depth), 0);
     }
 
     /** Inclusive. */
     public KeyHash last() {
-        return first().lastOfSlot(2 * depth);
+        return first().lastOfSlot(2 * Math.max(0, depth));
     }
 }

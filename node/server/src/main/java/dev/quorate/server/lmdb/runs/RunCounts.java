@@ -5,6 +5,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** What the runs of a node have done since its start. Any thread may add. */
 public final class RunCounts {
+    public final LongAdder flushes = new LongAdder();
     public final LongAdder flushedBytes = new LongAdder();
     public final LongAdder flushStalls = new LongAdder();
     public final LongAdder mergedBytes = new LongAdder();
@@ -12,6 +13,7 @@ public final class RunCounts {
     public final LongAdder damagedRuns = new LongAdder();
     public final LongAdder lookups = new LongAdder();
     public final LongAdder blocksRead = new LongAdder();
+    public final LongAdder valuesRead = new LongAdder();
     public final LongAdder falsePositives = new LongAdder();
 
     /** Call for one loop only. */
@@ -19,7 +21,7 @@ public final class RunCounts {
         metrics.gauge("storage_runs", "Sorted runs", () -> store.root().runCount());
         metrics.gauge(
                 "storage_run_file_bytes",
-                "Size of the files of all runs",
+                "Size of all runs and value files",
                 () -> store.root().fileBytes());
         metrics.gauge(
                 "storage_most_runs_in_range",
@@ -29,10 +31,16 @@ public final class RunCounts {
                 "storage_merges_running",
                 "Merges of runs under way",
                 () -> merger.running().size());
+        metrics.gauge("storage_awaiting_merge_bytes", "Data in runs whose merge is due", merger::awaitingBytes);
         metrics.gauge(
-                "storage_awaiting_merge_bytes",
-                "Data in runs whose merge is due",
-                () -> merger.policy().awaitingBytes(store.root()));
+                "storage_value_files",
+                "Files of large records",
+                () -> store.root().values().runCount());
+        metrics.gauge(
+                "storage_value_file_bytes",
+                "Size of the files of large records",
+                () -> store.root().values().fileBytes());
+        metrics.total("storage_values_read_total", "Records read from value files", valuesRead::sum);
         metrics.total("storage_flushed_bytes_total", "Data that flushes wrote to runs", flushedBytes::sum);
         metrics.total("storage_flush_stalls_total", "Flushes that had to wait for a merge", flushStalls::sum);
         metrics.total("storage_merged_bytes_total", "Data that merges wrote to runs", mergedBytes::sum);

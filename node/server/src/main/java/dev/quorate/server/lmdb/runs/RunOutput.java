@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The files that one flush or merge writes: a run for each range of one depth in which it has entries. */
 final class RunOutput {
@@ -15,6 +16,8 @@ final class RunOutput {
     private final List<Long> begun = new ArrayList<>();
     private boolean hasEntry;
     private long unpacedBytes;
+    private boolean separatesValues;
+    private @Nullable RunWriter values;
 
     RunOutput(RunFolder folder, LongSupplier nextId, RunCursor source, Pace pace) {
         this.folder = folder;
@@ -23,15 +26,30 @@ final class RunOutput {
         this.pace = pace;
     }
 
+    /** Large records then go to a value file, and the runs get references to them. */
+    RunOutput separatingValues() {
+        separatesValues = true;
+        return this;
+    }
+
     /** Returns when the files and their directory are synced (rules.md R1). */
     List<RunInfo> write(int depth, long lsn, Predicate<RangeId> nothingOlder) throws IOException {
         List<RunInfo> written = new ArrayList<>();
-        hasEntry = source.next();
-        while (hasEntry) {
-            RangeId range = RangeId.of(source.high(), depth);
-            boolean oldest = nothingOlder.test(range);
-            if (findsEntryToKeep(range, oldest)) {
-                written.add(writeRun(range, lsn, oldest));
+        try {
+            hasEntry = source.next();
+            while (hasEntry) {
+                RangeId range = RangeId.of(source.high(), depth);
+                boolean oldest = nothingOlder.test(range);
+                if (findsEntryToKeep(range, oldest)) {
+                    written.add(writeRun(range, lsn, oldest));
+                }
+            }
+            if (values != null) {
+                written.add(values.finish(RangeId.VALUES, lsn));
+            }
+        } finally {
+            if (values != null) {
+                values.close();
             }
         }
         if (!written.isEmpty()) {
@@ -41,16 +59,28 @@ final class RunOutput {
     }
 
     private RunInfo writeRun(RangeId range, long lsn, boolean oldest) throws IOException {
-        long id = nextId.getAsLong();
-        begun.add(id);
-        try (RunWriter writer =
-                folder.newWriter(id, oldest ? BloomFilter.OLDEST_BITS_PER_KEY : BloomFilter.BITS_PER_KEY)) {
+
+        try (RunWriter writer = newWriter(oldest)) {
             do {
-                writer.add(source);
+                writer.add(separatesValues && ValueReference.isNeededFor(source) ? separate(lsn) : source);
                 advance();
             } while (findsEntryToKeep(range, oldest));
             return writer.finish(range, lsn);
         }
+    }
+
+    private RunWriter newWriter(boolean oldest) throws IOException {
+        long id = nextId.getAsLong();
+        begun.add(id);
+        return folder.newWriter(id, oldest ? BloomFilter.OLDEST_BITS_PER_KEY : BloomFilter.BITS_PER_KEY);
+    }
+
+    private RunCursor separate(long lsn) throws IOException {
+        if (values == null) {
+            values = newWriter(true);
+        }
+        values.add(source);
+        return ValueReference.inPlaceOf(source, lsn);
     }
 
     /** Skips the deletion markers that hide nothing (rules.md R5). */

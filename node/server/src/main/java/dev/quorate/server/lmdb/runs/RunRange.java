@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 public final class RunRange {
     public static final RunRange EMPTY = empty(RangeId.ROOT);
 
+    private static final RunRange NO_VALUES = empty(RangeId.VALUES);
+
     /** A merge can give older entries a higher file number than newer ones have (rules.md R4). */
     private static final Comparator<Run> NEWEST_FIRST =
             Comparator.comparingLong(run -> -run.info().lsn());
@@ -22,6 +25,7 @@ public final class RunRange {
     private final RangeId id;
     private final List<Run> runs;
     private final @Nullable RunRange[] quarters;
+    private final @Nullable RunRange values;
     private final long ownBytes;
     private final long bytes;
     private final long entries;
@@ -29,15 +33,16 @@ public final class RunRange {
     private final int runCount;
     private final int mostRuns;
 
-    private RunRange(RangeId id, List<Run> runs, @Nullable RunRange[] quarters) {
+    private RunRange(RangeId id, List<Run> runs, @Nullable RunRange[] quarters, @Nullable RunRange values) {
         this.id = id;
         this.runs = List.copyOf(runs);
         this.quarters = quarters;
+        this.values = values;
         List<RunRange> below = present(quarters);
         this.ownBytes = sum(runs, run -> run.info().bytes());
         this.bytes = ownBytes + sum(below, RunRange::bytes);
         this.entries = sum(runs, run -> run.info().entries()) + sum(below, RunRange::entries);
-        this.fileBytes = sum(runs, run -> run.info().fileBytes()) + sum(below, RunRange::fileBytes);
+        this.fileBytes = sum(runs, run -> run.info().fileBytes()) + sum(below, quarter -> quarter.fileBytes);
         this.runCount = runs.size() + (int) sum(below, RunRange::runCount);
         int most = runs.size();
         for (RunRange quarter : below) {
@@ -47,7 +52,7 @@ public final class RunRange {
     }
 
     private static RunRange empty(RangeId id) {
-        return new RunRange(id, List.of(), new RunRange[RangeId.QUARTERS]);
+        return new RunRange(id, List.of(), new RunRange[RangeId.QUARTERS], null);
     }
 
     private static List<RunRange> present(@Nullable RunRange[] quarters) {
@@ -86,14 +91,17 @@ public final class RunRange {
             List<Run> own = new ArrayList<>(runs);
             change.accept(own);
             own.sort(NEWEST_FIRST);
-            return new RunRange(id, own, quarters);
+            return new RunRange(id, own, quarters, values);
+        }
+        if (target.equals(RangeId.VALUES)) {
+            return new RunRange(id, runs, quarters, values().changed(target, change));
         }
         int number = id.quarterOf(target.first().high());
         RunRange before = quarters[number];
         RunRange after = (before == null ? empty(id.quarter(number)) : before).changed(target, change);
         @Nullable RunRange[] copy = quarters.clone();
         copy[number] = after.runCount == 0 ? null : after;
-        return new RunRange(id, runs, copy);
+        return new RunRange(id, runs, copy, values);
     }
 
     public RangeId id() {
@@ -142,6 +150,16 @@ public final class RunRange {
         return ranges().stream().flatMap(range -> range.runs.stream()).toList();
     }
 
+    /** The value files, as the runs of {@link RangeId#VALUES}. Only the root has any. */
+    public RunRange values() {
+        return values == null ? NO_VALUES : values;
+    }
+
+    /** All lines of the manifest: the runs, then the value files. */
+    public List<Run> allListed() {
+        return Stream.concat(allRuns().stream(), values().runs.stream()).toList();
+    }
+
     public long ownBytes() {
         return ownBytes;
     }
@@ -154,8 +172,9 @@ public final class RunRange {
         return entries;
     }
 
+    /** That of the root includes the value files. */
     public long fileBytes() {
-        return fileBytes;
+        return fileBytes + values().fileBytes;
     }
 
     public int runCount() {

@@ -19,24 +19,21 @@ import org.jspecify.annotations.Nullable;
 /** Reads the runs, for one thread at a time. No run that it can see is closed between its {@link #enter} and its {@link #exit} (rules.md R6). */
 public final class RunReader {
     private static final long WAIT_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+    /** For the look-ups of the storage itself, which would distort the metrics. */
+    private static final RunCounts UNPUBLISHED = new RunCounts();
 
     private final RunStore store;
     private final RunCounts counts;
-    private final int number;
+
     private final ByteBuffer key = ByteBuffer.allocateDirect(KeyHash.LENGTH);
     // Odd during a read.
     private final AtomicLong phase = new AtomicLong();
     private int nesting;
     private boolean expectsDisk = true;
 
-    RunReader(RunStore store, int number) {
+    RunReader(RunStore store) {
         this.store = store;
         this.counts = store.counts();
-        this.number = number;
-    }
-
-    public int number() {
-        return number;
     }
 
     /** For a reader whose pages are in memory, where prefetching a record would only cost a system call. */
@@ -97,23 +94,56 @@ public final class RunReader {
         counts.lookups.increment();
         RunRange root = enter();
         try {
-            return newest(root, hash.high(), hash.low());
+            Bytes stored = newest(root, hash.high(), hash.low(), counts);
+            return stored == null ? null : resolved(root, hash.high(), hash.low(), stored);
+        } finally {
+            exit();
+        }
+    }
+
+    /** The record behind a reference. If it is lost, the reference stands for a damaged record (rules.md R8). */
+    private Bytes resolved(RunRange root, long high, long low, Bytes stored) {
+        ValueReference reference = ValueReference.in(stored);
+        if (reference == null) {
+            return stored;
+        }
+        counts.valuesRead.increment();
+        Run file = reference.fileAmong(root.values().runs());
+        try {
+            Bytes record = file == null ? null : file.get(this, high, low);
+            return record != null && reference.refersTo(record) ? record : stored;
+        } catch (DamagedBlockException reported) {
+            return stored;
+        }
+    }
+
+    /** False if the key's record in that value file was replaced or deleted for good. Damage proves neither (rules.md R8). */
+    boolean mayNeed(Run valueFile, long high, long low) {
+        try {
+            Bytes stored = newest(enter(), high, low, UNPUBLISHED);
+            if (stored == null || !ValueReference.hasShape(stored)) {
+                return false;
+            }
+            ValueReference reference = ValueReference.in(stored);
+            return reference == null || reference.lsn() <= valueFile.info().lsn();
+        } catch (DamagedBlockException reported) {
+            return true;
         } finally {
             exit();
         }
     }
 
     @SuppressWarnings("ReferenceEquality")
-    private @Nullable Bytes newest(RunRange root, long high, long low) {
+    private @Nullable Bytes newest(RunRange root, long high, long low, RunCounts counted) {
         for (RunRange range = root; range != null; range = range.towards(high)) {
             for (Run run : range.runs()) {
                 if (run.mayHold(high, low)) {
-                    counts.blocksRead.increment();
+                    counted.blocksRead.increment();
                     Bytes record = run.get(this, high, low);
                     if (record != null) {
                         return record == Run.DELETED ? null : record;
                     }
-                    counts.falsePositives.increment();
+                    counted.falsePositives.increment();
                 }
             }
         }
@@ -150,13 +180,13 @@ public final class RunReader {
         }
         RunRange root = enter();
         try (RunCursor cursor = new RangesCursor(root, this, first, last)) {
-            return page(cursor, budget);
+            return page(root, cursor, budget);
         } finally {
             exit();
         }
     }
 
-    private static Page page(RunCursor cursor, ScanBudget budget) {
+    private Page page(RunRange root, RunCursor cursor, ScanBudget budget) {
         List<Entry> entries = new ArrayList<>();
         @Nullable Bytes at = null;
         long bytes = 0;
@@ -167,8 +197,9 @@ public final class RunReader {
             at = cursor.hash().toBytes();
             bytes += KeyHash.LENGTH;
             if (!cursor.isMarker()) {
-                entries.add(new Entry(at, cursor.record()));
-                bytes += cursor.length();
+                Bytes record = resolved(root, cursor.high(), cursor.low(), cursor.record());
+                entries.add(new Entry(at, record));
+                bytes += record.length();
             }
         }
         return new Page(entries, null);

@@ -25,6 +25,8 @@ public final class RunStore {
     private final RunCounts counts = new RunCounts();
     private final AtomicLong lastId = new AtomicLong();
     private final List<RunReader> readers = new CopyOnWriteArrayList<>();
+    private final RunReader readerOfValueMerges = newReader();
+    private final ValueGarbage valueGarbage = new ValueGarbage(this);
 
     // Written under this.
     private volatile RunRange root = RunRange.EMPTY;
@@ -50,7 +52,7 @@ public final class RunStore {
     /** Deletes what a crash left of a flush or a merge (rules.md R1). Call before the first write. */
     public void deleteUnlisted() throws IOException {
         Set<Long> unlisted = new TreeSet<>(folder.ids());
-        root.allRuns().forEach(run -> unlisted.remove(run.info().id()));
+        root.allListed().forEach(run -> unlisted.remove(run.info().id()));
         for (long id : unlisted) {
             LOG.debug("deleting {}, which the manifest does not list", folder.file(id));
             folder.delete(id);
@@ -71,6 +73,10 @@ public final class RunStore {
         return counts;
     }
 
+    public ValueGarbage valueGarbage() {
+        return valueGarbage;
+    }
+
     public RunDisk disk() {
         return folder.disk();
     }
@@ -85,14 +91,14 @@ public final class RunStore {
 
     /** The store keeps it for good, so use it again. */
     public RunReader newReader() {
-        RunReader reader = new RunReader(this, readers.size() + 1);
+        RunReader reader = new RunReader(this);
         readers.add(reader);
         return reader;
     }
 
     /** For runs that only the caller can replace, such as the inputs of its merge. Nothing waits for this reader. */
     public RunReader unprotectedReader() {
-        return new RunReader(this, 0);
+        return new RunReader(this);
     }
 
     /** The listener runs within the read that meets a damaged block, so it must not wait. */
@@ -101,25 +107,35 @@ public final class RunStore {
     }
 
     void foundDamage(RunFile run) {
-        onDamage.accept(run);
+        if (run.info().range().equals(RangeId.VALUES)) {
+            valueGarbage.foundDamage(run);
+        } else {
+            onDamage.accept(run);
+        }
     }
 
     public boolean isLackOfRoom(Exception failure) {
         return host.isLackOfRoom(failure);
     }
 
-    /** Adds the entries to the root as its newest run. One thread at a time may flush. After a lack of room, nothing has changed. */
+    /** Adds the entries to the root as its newest run, with a value file for large records. One thread at a time may flush. After a lack of room, nothing has changed. */
     public void flush(RunCursor entries, long lsn, Pace pace, ManifestCommit transaction) throws IOException {
         boolean first = root.runCount() == 0;
-        List<Run> written = write(entries, 0, lsn, range -> first, pace);
+        RunOutput output = new RunOutput(folder, this::nextId, entries, pace).separatingValues();
+        List<Run> written = write(output, entries, 0, lsn, range -> first);
         commit(List.of(), written, transaction);
+        counts.flushes.increment();
         written.forEach(run -> counts.flushedBytes.add(run.info().bytes()));
     }
 
     /** The caller ensures that the range has no other merge. After a lack of room, nothing has changed. */
     public void merge(Merge merge, Pace pace) throws IOException {
         RangeId range = merge.range().id();
-        RunCursor entries = MergingCursor.over(merge.inputs(), unprotectedReader(), range.first(), range.last());
+        RunCursor entries = merge.isOfValues()
+                ? new MergingCursor(merge.inputs().stream()
+                        .<RunCursor>map(file -> new LiveValues(file, readerOfValueMerges, pace))
+                        .toList())
+                : MergingCursor.over(merge.inputs(), unprotectedReader(), range.first(), range.last());
         List<Run> outputs = write(entries, merge.outputDepth(), merge.outputLsn(), merge::hasNothingOlder, pace);
         replace(merge.inputs(), outputs);
         outputs.forEach(run -> counts.mergedBytes.add(run.info().bytes()));
@@ -132,7 +148,11 @@ public final class RunStore {
      */
     public List<Run> write(RunCursor source, int depth, long lsn, Predicate<RangeId> nothingOlder, Pace pace)
             throws IOException {
-        RunOutput output = new RunOutput(folder, this::nextId, source, pace);
+        return write(new RunOutput(folder, this::nextId, source, pace), source, depth, lsn, nothingOlder);
+    }
+
+    private List<Run> write(RunOutput output, RunCursor source, int depth, long lsn, Predicate<RangeId> nothingOlder)
+            throws IOException {
         List<Run> opened = new ArrayList<>();
         try (source) {
             for (RunInfo info : output.write(depth, lsn, nothingOlder)) {
@@ -193,6 +213,6 @@ public final class RunStore {
 
     /** Call after the last read, flush and merge. */
     public void close() {
-        root.allRuns().forEach(Run::close);
+        root.allListed().forEach(Run::close);
     }
 }
