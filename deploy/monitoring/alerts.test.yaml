@@ -194,6 +194,29 @@ tests:
               next: kvctl repair status
   - interval: 1m
     input_series:
+      - {series: 'quorate_storage_runs_damaged_total{job="quorate", instance="a"}', values: 0x4 1x4}
+      - {series: 'quorate_spans_damaged{job="quorate", instance="a"}', values: 0x9}
+      - {series: 'quorate_lost_slots{job="quorate", instance="a"}', values: 0x4 1x4}
+      - {series: 'quorate_lost_records{job="quorate", instance="a"}', values: 0x9}
+    alert_rule_test:
+      - {alertname: QuorateDamagedFile, eval_time: 4m}
+      - {alertname: QuorateKeysLost, eval_time: 4m}
+      - alertname: QuorateDamagedFile
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: warning}
+            exp_annotations:
+              summary: a has found a damaged file. It repairs the file by itself; check its disk.
+              next: kvctl repair status
+      - alertname: QuorateKeysLost
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, severity: critical}
+            exp_annotations:
+              summary: a may have lost keys without another replica. They fail until you accept the loss.
+              next: kvctl repair status
+  - interval: 1m
+    input_series:
       - {series: 'quorate_defects_total{job="quorate", instance="a"}', values: 0 0 0}
       - {series: 'quorate_dot_conflict_total{job="quorate", instance="a"}', values: 0 0 1}
     alert_rule_test:

@@ -95,6 +95,18 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has found damaged records. Other owners replace them; check its disk."
           next: kvctl repair status
+      - alert: QuorateDamagedFile
+        expr: increase(quorate_storage_runs_damaged_total[1h]) > 0 or quorate_spans_damaged > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has found a damaged file. It repairs the file by itself; check its disk."
+          next: kvctl repair status
+      - alert: QuorateKeysLost
+        expr: quorate_lost_slots + quorate_lost_records > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} may have lost keys without another replica. They fail until you accept the loss."
+          next: kvctl repair status
       - alert: QuorateDefect
         expr: quorate_defects_total + quorate_dot_conflict_total > 0
         labels: {severity: warning}

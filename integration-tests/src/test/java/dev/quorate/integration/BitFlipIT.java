@@ -51,12 +51,15 @@ final class BitFlipIT {
                 return status.getCheckpointLsn() == status.getAppendedLsn();
             });
             assertThat(node.stop()).isZero();
-            Path file = node.folder().resolve("data/lmdb/data.mdb");
-            byte[] content = Files.readAllBytes(file);
-            for (int i = 0; i < DAMAGED; i++) {
-                flipABitOfEachCopy(content, value(i), new Random(i));
+            int flipped = 0;
+            for (Path file : RecordFiles.of(node.folder().resolve("data"))) {
+                byte[] content = Files.readAllBytes(file);
+                for (int i = 0; i < DAMAGED; i++) {
+                    flipped += flipABitOfEachCopy(content, value(i), new Random(i));
+                }
+                Files.write(file, content);
             }
-            Files.write(file, content);
+            assertThat(flipped).isGreaterThanOrEqualTo(DAMAGED);
             node.start();
             cluster.awaitReady();
 
@@ -88,8 +91,8 @@ final class BitFlipIT {
         return text.toString();
     }
 
-    /** LMDB copies pages when it changes them, so the file may hold old copies. */
-    private static void flipABitOfEachCopy(byte[] content, String value, Random random) {
+    /** Returns the number of copies, since files also hold replaced records. */
+    private static int flipABitOfEachCopy(byte[] content, String value, Random random) {
         byte[] wanted = value.getBytes(StandardCharsets.UTF_8);
         int found = 0;
         for (int at = 0; at + wanted.length <= content.length; at++) {
@@ -99,7 +102,7 @@ final class BitFlipIT {
                 found++;
             }
         }
-        assertThat(found).as("copies of '%s'", value).isPositive();
+        return found;
     }
 
     private static InspectKeyResponse.Replica replica(Cluster cluster, String key) {

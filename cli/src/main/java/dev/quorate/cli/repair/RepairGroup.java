@@ -7,5 +7,5 @@ import picocli.CommandLine.Command;
         name = "repair",
         description = "Start or watch anti-entropy, which compares replicas and makes them equal.",
         mixinStandardHelpOptions = true,
-        subcommands = {RepairStartCommand.class, RepairStatusCommand.class})
+        subcommands = {RepairStartCommand.class, RepairStatusCommand.class, AcceptLossCommand.class})
 public final class RepairGroup {}

@@ -17,6 +17,7 @@ import dev.quorate.proto.admin.v1.GetRepairStatusResponse;
 import dev.quorate.proto.admin.v1.GetRepairStatusResponse.Peer;
 import dev.quorate.proto.admin.v1.Link;
 import dev.quorate.proto.admin.v1.Member;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -30,7 +31,8 @@ import picocli.CommandLine.Command;
             "RECOVERING counts the slots of which a node may have lost data. It answers no",
             "reads of them until it has compared them with the peers in its rows.",
             "A second table shows the comparisons with linked clusters.",
-            "Exits with 5 if a node does not answer, or has such slots."
+            "Exits with 5 if a node does not answer, has such slots, or has damaged blocks",
+            "or lost keys, which are named below the tables."
         })
 public final class RepairStatusCommand extends KvctlCommand {
     @Override
@@ -51,6 +53,7 @@ public final class RepairStatusCommand extends KvctlCommand {
         boolean well = true;
         Table comparisons = new Table("NODE", "LINK", "STATE", "LAST COMPLETE", "PROGRESS", "DIFFERED", "PROBLEM");
         boolean linked = false;
+        List<String> damage = new ArrayList<>();
         try (AdminConnection admin = AdminConnection.of(options())) {
             boolean mayHaveLinks = Levels.allowLinks(ClusterChanges.cluster(admin));
             for (Member member : ClusterChanges.members(admin)) {
@@ -66,6 +69,7 @@ public final class RepairStatusCommand extends KvctlCommand {
                     links.forEach(link -> row(comparisons, member.getId(), link));
                     well &= status.getRecoveringSlots() == 0;
                     status.getPeersList().forEach(peer -> row(table, status, peer));
+                    describeDamage(status, damage);
                     nodes.add(json(status, links));
                 } catch (CommandFailure failure) {
                     well = false;
@@ -78,8 +82,19 @@ public final class RepairStatusCommand extends KvctlCommand {
             printJson(nodes);
         } else {
             print(table + (linked ? "\n" + comparisons : ""));
+            damage.forEach(this::say);
         }
-        return well ? ExitCode.OK : ExitCode.UNAVAILABLE;
+        return well && damage.isEmpty() ? ExitCode.OK : ExitCode.UNAVAILABLE;
+    }
+
+    private static void describeDamage(GetRepairStatusResponse status, List<String> lines) {
+        if (status.getDamagedSpans() > 0) {
+            lines.add(status.getNode() + " is replacing files with damaged blocks; if this stays, its log says why");
+        }
+        if (Losses.isAny(status.getLoss())) {
+            lines.add(status.getNode() + " may have lost the only copy of " + Losses.text(status.getLoss()));
+            lines.add("next: kvctl repair accept-loss " + status.getNode());
+        }
     }
 
     private static void row(Table table, GetRepairStatusResponse status, Peer peer) {
@@ -122,6 +137,8 @@ public final class RepairStatusCommand extends KvctlCommand {
         json.addProperty("suspectLeaves", status.getSuspectLeaves());
         json.addProperty("scrubbedLeaves", status.getScrubbedLeaves());
         json.addProperty("damagedRecords", status.getDamagedRecords());
+        json.addProperty("damagedSpans", status.getDamagedSpans());
+        json.add("loss", Losses.json(status.getLoss()));
         json.add("peers", Json.array(status.getPeersList(), RepairStatusCommand::json));
         json.add("links", Json.array(links, link -> new LinkSummary(Map.of(status.getNode(), link)).json()));
         return json;

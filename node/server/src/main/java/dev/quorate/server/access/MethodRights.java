@@ -68,7 +68,7 @@ public final class MethodRights {
         admin("NodeService", Need.ADMIN, "GetNodeStatus", "GetNodeMetrics", "GetConfig");
         admin("NodeService", Need.AUDITED, "CompactNode");
         admin("RepairService", Need.ADMIN, "GetRepairStatus");
-        admin("RepairService", Need.AUDITED, "StartRepair");
+        admin("RepairService", Need.AUDITED, "StartRepair", "AcceptLoss");
         admin("SecurityService", Need.ADMIN, "GetSecurity");
         admin("SecurityService", Need.AUDITED, "SecureCluster");
         admin("UserService", Need.ADMIN, "ListUsers");

@@ -514,7 +514,8 @@ public final class StatusMapping {
                 new Form(
                         Code.DATA_LOSS,
                         "Every replica that answered holds a damaged record" + d.in(" (", "nodes", ")")
-                                + d.in(" (", "node", ")") + d.in(": ", "cause", "") + ". Their logs name the file.");
+                                + d.in(" (", "node", ")") + d.in(": ", "cause", "")
+                                + ". If a retry fails too, 'kvctl repair status' says whether the only copy is lost.");
             case DEADLINE ->
                 new Form(
                         Code.DEADLINE_EXCEEDED,

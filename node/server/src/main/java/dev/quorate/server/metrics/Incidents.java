@@ -45,6 +45,10 @@ public final class Incidents {
                 "scrub_records_damaged_total",
                 "The regular check of the data found damaged records. Check the disk.",
                 "kvctl repair status"),
+        DAMAGED_FILE(
+                "storage_runs_damaged_total",
+                "A file with records was damaged. Check the disk.",
+                "kvctl repair status"),
         DENIED("access_denied_total", "Operations were refused, because their user lacks a right.", "kvctl user ls"),
         STRANGERS(
                 "access_unknown_total", "Calls were refused, because they had no valid credentials.", "kvctl user ls"),

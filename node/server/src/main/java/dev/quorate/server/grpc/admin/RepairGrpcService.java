@@ -4,17 +4,26 @@ import dev.quorate.core.NodeCore;
 import dev.quorate.core.Shard;
 import dev.quorate.core.antientropy.RepairStatus;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.replica.LostKeys.LossReport;
+import dev.quorate.proto.admin.v1.AcceptLossRequest;
+import dev.quorate.proto.admin.v1.AcceptLossResponse;
 import dev.quorate.proto.admin.v1.GetRepairStatusRequest;
 import dev.quorate.proto.admin.v1.GetRepairStatusResponse;
+import dev.quorate.proto.admin.v1.Loss;
 import dev.quorate.proto.admin.v1.RepairServiceGrpc;
 import dev.quorate.proto.admin.v1.StartRepairRequest;
 import dev.quorate.proto.admin.v1.StartRepairResponse;
 import dev.quorate.server.grpc.Answers;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Starts anti-entropy and shows its state. */
+/** Starts anti-entropy, shows its state, and accepts the losses that it cannot repair. */
 public final class RepairGrpcService extends RepairServiceGrpc.RepairServiceImplBase {
+    private static final Logger LOG = LoggerFactory.getLogger(RepairGrpcService.class);
+
     private final NodeId self;
     private final NodeCore core;
 
@@ -57,15 +66,51 @@ public final class RepairGrpcService extends RepairServiceGrpc.RepairServiceImpl
 
     @Override
     public void getRepairStatus(GetRepairStatusRequest request, StreamObserver<GetRepairStatusResponse> observer) {
-        core.ask(shard -> shard.antiEntropy().status(), all -> Answers.send(observer, response(RepairStatus.sum(all))));
+        core.ask(
+                shard -> shard.replica().lost().report(),
+                losses -> core.ask(
+                        shard -> shard.antiEntropy().status(),
+                        all -> Answers.send(observer, response(RepairStatus.sum(all), losses))));
     }
 
-    private GetRepairStatusResponse response(RepairStatus status) {
+    @Override
+    public void acceptLoss(AcceptLossRequest request, StreamObserver<AcceptLossResponse> observer) {
+        // A failed log ends the process.
+        var unused = core.call(shard -> shard.replica().lost().accept()).thenAccept(losses -> {
+            Loss accepted = loss(losses);
+            if (!accepted.equals(Loss.getDefaultInstance())) {
+                LOG.warn(
+                        "an operator has accepted the loss of {} damaged records, and of keys of the buckets {} in {} slots",
+                        accepted.getRecords(),
+                        accepted.getBucketsList(),
+                        accepted.getSlots());
+            }
+            Answers.send(
+                    observer,
+                    AcceptLossResponse.newBuilder()
+                            .setNode(self.toString())
+                            .setAccepted(accepted)
+                            .build());
+        });
+    }
+
+    private static Loss loss(List<LossReport> shards) {
+        LossReport sum = LossReport.sum(shards);
+        return Loss.newBuilder()
+                .setSlots(sum.slots())
+                .addAllBuckets(sum.buckets())
+                .setRecords(sum.records())
+                .build();
+    }
+
+    private GetRepairStatusResponse response(RepairStatus status, List<LossReport> losses) {
         GetRepairStatusResponse.Builder response = GetRepairStatusResponse.newBuilder()
                 .setNode(self.toString())
                 .setRecoveringSlots(status.recoveringSlots())
                 .setSuspectLeaves(status.suspectLeaves())
                 .setScrubbedLeaves(status.scrubbedLeaves())
+                .setDamagedSpans(core.whole().damagedSpans().ranges().size())
+                .setLoss(loss(losses))
                 .setDamagedRecords(status.damagedRecords());
         for (RepairStatus.PeerStatus peer : status.peers()) {
             response.addPeers(GetRepairStatusResponse.Peer.newBuilder()

@@ -131,6 +131,11 @@ public final class NodeReport {
             load.addProblems(Overview.condition(
                     "The conversion of the node's data into sorted runs is waiting.", "kvctl node status"));
         }
+        if (metrics.value("lost_slots") + metrics.value("lost_records") > 0) {
+            load.addProblems(Overview.condition(
+                    "Keys without another replica were damaged, and fail until you accept their loss.",
+                    "kvctl repair status"));
+        }
         if (recovering) {
             load.addProblems(Overview.condition(
                     "The node is restoring its data from the others. Do not stop any of them.", "kvctl repair status"));
