@@ -28,6 +28,10 @@ has_kubectl() {
     [[ $(kubectl version --client 2>/dev/null) == *'Kustomize Version'* ]]
 }
 
+has_redis() {
+    has redis-server || has valkey-server
+}
+
 apt_get() {
     DEBIAN_FRONTEND=noninteractive apt-get -qq -o Acquire::Retries=3 -o DPkg::Lock::Timeout=300 "$@"
 }
@@ -35,13 +39,15 @@ apt_get() {
 install_from_debian() {
     local packages
     mapfile -t packages < <(missing_packages)
-    [ ${#packages[@]} = 0 ] && has promtool && has etcd && return
+    [ ${#packages[@]} = 0 ] && has promtool && has etcd && has_redis && return
     # This also fails for a source that is not needed here, so the installation is tried in any case.
     apt_get update
     [ ${#packages[@]} = 0 ] || apt_get install -y --no-install-recommends "${packages[@]}" >/dev/null
     # Only unpacked: installing these packages would start servers. From Debian 13 on, promtool has a package of its own.
     has promtool || (cd "$tools" && { apt_get download promtool 2>/dev/null || apt_get download prometheus; } && dpkg -x ./prom*.deb .)
     has etcd || (cd "$tools" && apt_get download etcd-server && dpkg -x ./etcd-server*.deb .)
+    # The server is a link to a program of redis-tools, which starts nothing and brings the libraries.
+    has_redis || { apt_get install -y --no-install-recommends redis-tools >/dev/null && mkdir -p "$tools/usr/bin" && ln -sf /usr/bin/redis-check-rdb "$tools/usr/bin/redis-server"; }
 }
 
 # Installs what it can, and ends the script if anything is still missing.
@@ -57,6 +63,7 @@ need_tools() {
     missing=$(
         missing_packages
         has promtool || echo promtool
+        has_redis || echo redis-server
         has_kubectl || echo 'kubectl 1.24 or newer'
     )
     [ -n "$missing" ] || return 0

@@ -3,6 +3,8 @@ package dev.quorate.cli;
 import dev.quorate.cli.autoscale.AutoscaleGroup;
 import dev.quorate.cli.backup.BackupGroup;
 import dev.quorate.cli.bucket.BucketGroup;
+import dev.quorate.cli.bulk.ExportCommand;
+import dev.quorate.cli.bulk.ImportCommand;
 import dev.quorate.cli.cert.CertGroup;
 import dev.quorate.cli.cluster.ClusterGroup;
 import dev.quorate.cli.cluster.PingCommand;
@@ -100,6 +102,8 @@ public final class Kvctl {
             "set",
             "lock",
             "scan",
+            "import",
+            "export",
             "top",
             "node",
             "bucket",
@@ -188,6 +192,8 @@ public final class Kvctl {
             case "set" -> SetGroup.class;
             case "lock" -> LockCommand.class;
             case "scan" -> ScanCommand.class;
+            case "import" -> ImportCommand.class;
+            case "export" -> ExportCommand.class;
             case "top" -> TopCommand.class;
             case "node" -> NodeGroup.class;
             case "bucket" -> BucketGroup.class;
@@ -299,7 +305,7 @@ public final class Kvctl {
 
     private static int usage(ParameterException failure, String[] arguments, Terminal terminal) {
         CommandLine command = failure.getCommandLine();
-        terminal.err().println("kvctl: " + withoutTokens(String.valueOf(failure.getMessage())));
+        terminal.err().println("kvctl: " + withoutSecrets(String.valueOf(failure.getMessage())));
         if (Arrays.stream(arguments).anyMatch(argument -> argument.matches("--token(=.*)?"))) {
             terminal.err()
                     .println(
@@ -353,16 +359,16 @@ public final class Kvctl {
 
     /** @return the exit code */
     private static int report(CommandFailure failure, PrintStream err) {
-        err.println("kvctl: " + withoutTokens(failure.text()));
+        err.println("kvctl: " + withoutSecrets(failure.text()));
         if (failure.nextStep() != null) {
             err.println("next: " + failure.nextStep());
         }
         return failure.exitCode().number();
     }
 
-    /** Messages quote arguments, and a token may have been given as one by mistake. */
-    private static String withoutTokens(String message) {
-        return message.replaceAll("qt_[\\w-]{32,}", "qt_...");
+    /** Messages quote arguments, which may hold a token or the password of a URL. */
+    private static String withoutSecrets(String message) {
+        return message.replaceAll("qt_[\\w-]{32,}", "qt_...").replaceAll("(?is)((?:redis|valkey)s?:/+).*@", "$1...@");
     }
 
     private static PrintWriter writer(PrintStream stream) {

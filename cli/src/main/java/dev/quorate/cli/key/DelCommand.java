@@ -1,19 +1,27 @@
 package dev.quorate.cli.key;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.cli.bulk.BulkDelete;
 import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.key.WriteCommand.WriteAnswer;
+import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.Topology;
+import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.MissingParameterException;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** Deletes one key, or with a context exactly the values that it covers; a value written concurrently stays. */
 @Command(
         name = "del",
-        description = "Delete a key.",
+        description = "Delete a key, or all keys with a prefix.",
         footer = {
             "",
             "Without --context, it deletes all values that were acknowledged before it began,"
@@ -21,11 +29,26 @@ import picocli.CommandLine.Option;
             "",
             "Succeeds also if the key does not exist.",
             "",
+            "With --prefix, it counts the keys and asks before it deletes them. Keys that are written meanwhile may stay. If it stops early, run it again.",
+            "",
             "Examples:",
             "  kvctl del hello",
+            "  kvctl del --prefix eu/ --bucket carts",
             "  kvctl del hello --if-current --context \"$(kvctl get hello --context-only)\""
         })
 public final class DelCommand extends WriteCommand {
+    private static final List<String> ONLY_WITH_PREFIX = List.of("--yes", "--dry-run", "--rate", "--retries");
+    private static final List<String> ONLY_WITH_KEY = List.of(
+            "--context", "--if-current", "--consistency", "--w", "--pw", "--mode", "--report", "--return-siblings");
+
+    @Parameters(index = "0", arity = "0..1", paramLabel = "KEY", description = "The key.")
+    private @Nullable String argument;
+
+    @Option(names = "--prefix", paramLabel = "KEY", description = "Delete all keys that begin with these bytes.")
+    private @Nullable String prefix;
+
+    @Mixin
+    private BulkDelete many;
 
     @Option(names = "--context", paramLabel = "TOKEN", description = WriteCommand.CONTEXT)
     private @Nullable String context;
@@ -34,8 +57,35 @@ public final class DelCommand extends WriteCommand {
     private boolean ifCurrent;
 
     @Override
-    protected ExitCode run() {
-        Key key = key(argument);
+    protected ExitCode run() throws IOException, InterruptedException {
+        for (String option : prefix == null ? ONLY_WITH_PREFIX : ONLY_WITH_KEY) {
+            CommandFailure.require(
+                    !spec().commandLine().getParseResult().hasMatchedOption(option),
+                    option + (prefix == null ? " needs --prefix" : " applies to one KEY, not to --prefix")
+                            + "; nothing was deleted");
+        }
+        if (prefix != null) {
+            return deleteAll(key(prefix));
+        }
+        if (argument == null) {
+            throw new MissingParameterException(
+                    spec().commandLine(), spec().positionalParameters().get(0), "Missing required parameter: 'KEY'");
+        }
+        return deleteOne(key(argument));
+    }
+
+    private ExitCode deleteAll(Key beginning) throws IOException, InterruptedException {
+        CommandFailure.require(argument == null, "KEY and --prefix exclude each other; nothing was deleted");
+        // An unset variable of a script must not empty the bucket.
+        if (beginning.bytes().isEmpty()) {
+            throw CommandFailure.usage(
+                    "the prefix is empty; nothing was deleted",
+                    "to delete all keys: " + options().inSameCluster("kvctl bucket empty " + bucket()));
+        }
+        return many.run(options(), bucket(), beginning.bytes());
+    }
+
+    private ExitCode deleteOne(Key key) {
         ByteString seen = ContextToken.parse(context);
         requireContext(ifCurrent, seen);
         try (ClusterConnection cluster = connect()) {

@@ -2,6 +2,7 @@ package dev.quorate.cli.key;
 
 import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.key.WriteCommand.WriteAnswer;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.kv.v1.BucketType;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /**
  * Reads the key and writes one value with the context of that read. A value written in between is not lost: it stays as a sibling.
@@ -31,6 +33,8 @@ import picocli.CommandLine.Option;
             "  kvctl key resolve hello --value 'world and moon'"
         })
 public final class KeyResolveCommand extends WriteCommand {
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+    private String argument;
 
     @ArgGroup(multiplicity = "1")
     private Resolution resolution;

@@ -46,6 +46,9 @@ import picocli.CommandLine.Parameters;
             "  kvctl put hello moon --context \"$(kvctl get hello --context-only)\""
         })
 public final class PutCommand extends WriteCommand {
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+    private String argument;
+
     @Parameters(
             index = "1",
             paramLabel = "VALUE",

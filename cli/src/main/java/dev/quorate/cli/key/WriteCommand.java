@@ -17,7 +17,6 @@ import dev.quorate.proto.kv.v1.WriteOptions;
 import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** What commands that write one key share. */
 abstract class WriteCommand extends KeyCommand {
@@ -32,9 +31,6 @@ abstract class WriteCommand extends KeyCommand {
 
     static final String IF_CURRENT =
             "With --context: fail with exit code 6 if R owners know a value that the read did not return.";
-
-    @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
-    String argument;
 
     @Mixin
     private QuorumOptions.WriteQuorum quorum;

@@ -1,0 +1,108 @@
+package dev.quorate.cli.bulk;
+
+import com.google.gson.JsonObject;
+import com.google.protobuf.ByteString;
+import dev.quorate.cli.backup.Pace;
+import dev.quorate.cli.backup.RotatingConnection;
+import dev.quorate.cli.bulk.Tally.Outcome;
+import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.key.Key;
+import dev.quorate.cli.rows.Row;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.GlobalOptions;
+import dev.quorate.cli.terminal.Terminal;
+import dev.quorate.proto.kv.v1.Topology;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Counts the keys with a prefix, asks, and deletes them in a second scan. So it keeps no list of keys. Commands mix it in for its options. */
+public final class BulkDelete {
+    @Option(names = "--yes", description = "Confirm the loss of all these keys.")
+    private boolean yes;
+
+    @Option(names = "--dry-run", description = "Count the keys, and delete nothing.")
+    private boolean dryRun;
+
+    @Mixin
+    private BulkOptions bulk;
+
+    /** @param prefix empty for all keys of the bucket */
+    public ExitCode run(GlobalOptions options, String name, ByteString prefix)
+            throws IOException, InterruptedException {
+        Terminal terminal = options.terminal();
+        Pace pace = bulk.pace();
+        List<Endpoint> endpoints = Endpoint.of(options);
+        BulkBucket bucket;
+        try (ClusterConnection first = new ClusterConnection(endpoints, options.timeout())) {
+            Topology topology = first.topology();
+            Levels.requireLifecycle(topology, "deleting many keys");
+            bucket = BulkBucket.named(topology, name, "list the buckets: kvctl bucket ls");
+        }
+        Supplier<RotatingConnection> connections = () -> new RotatingConnection(endpoints, options.timeout(), pace);
+        Tally tally = new Tally(terminal.err()::println);
+        AtomicLong found = new AtomicLong();
+        try (RotatingConnection cluster = connections.get()) {
+            Progress.during(
+                    terminal,
+                    () -> Progress.count(found.get(), "key") + " counted, none deleted",
+                    () -> bucket.scan(cluster, prefix, true, entry -> found.incrementAndGet()));
+            terminal.err()
+                    .println("bucket " + name + " holds " + Progress.count(found.get(), "key")
+                            + (prefix.isEmpty() ? "" : " with the prefix " + new Key(prefix)));
+            if (!dryRun && found.get() > 0) {
+                confirm(terminal, prefix.isEmpty() ? name : "yes");
+                Row.Origin origin = new Row.Origin(name, 0);
+                try (RowWriters writers = new RowWriters(RowWriters.DEFAULT_THREADS, connections, false, tally)) {
+                    Progress.during(terminal, () -> line(tally) + pace.remark(), () -> {
+                        bucket.scan(cluster, prefix, true, entry -> {
+                            bulk.awaitTurn();
+                            writers.add(bucket, new Row(origin, name, null, entry.getKey(), List.of()));
+                        });
+                        // A delete whose first attempt appears later brings no value back, so no doubts are settled.
+                        writers.finish();
+                    });
+                }
+            }
+        }
+        report(options, found.get(), tally);
+        return tally.of(Outcome.FAILED) == 0 ? ExitCode.OK : ExitCode.PARTIAL;
+    }
+
+    private void confirm(Terminal terminal, String answer) throws IOException {
+        if (yes) {
+            return;
+        }
+        if (!terminal.interactive()) {
+            throw CommandFailure.usage(
+                    "deleting these keys cannot be undone; nothing was deleted", "add --yes to confirm it");
+        }
+        if (!terminal.ask("To delete them, also in linked clusters that share the bucket, type '" + answer + "':")
+                .equals(answer)) {
+            throw CommandFailure.precondition("not confirmed; nothing was deleted", null);
+        }
+    }
+
+    private void report(GlobalOptions options, long found, Tally tally) {
+        if (options.json()) {
+            JsonObject json = new JsonObject();
+            json.addProperty("dryRun", dryRun);
+            json.addProperty("found", found);
+            json.addProperty("deleted", tally.of(Outcome.ABSENT));
+            json.addProperty("failed", tally.of(Outcome.FAILED));
+            options.terminal().out().println(json);
+        } else {
+            options.terminal().out().println(dryRun ? Progress.count(found, "key") + " would be deleted" : line(tally));
+        }
+    }
+
+    private static String line(Tally tally) {
+        return Progress.count(tally.of(Outcome.ABSENT), "key") + " deleted" + tally.part(Outcome.FAILED, "failed");
+    }
+}

@@ -1,0 +1,263 @@
+package dev.quorate.cli.bulk;
+
+import com.google.gson.JsonObject;
+import dev.quorate.cli.backup.Pace;
+import dev.quorate.cli.backup.RotatingConnection;
+import dev.quorate.cli.bucket.BucketChanges;
+import dev.quorate.cli.bucket.CopyTarget;
+import dev.quorate.cli.bulk.Tally.Outcome;
+import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.connect.ClusterConnection.Effect;
+import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.connect.Stubs;
+import dev.quorate.cli.rows.FileOptions;
+import dev.quorate.cli.rows.FileSource;
+import dev.quorate.cli.rows.RedisSource;
+import dev.quorate.cli.rows.Row;
+import dev.quorate.cli.rows.RowSink;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Json;
+import dev.quorate.cli.terminal.KvctlCommand;
+import dev.quorate.proto.kv.v1.GetTopologyResponse;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Reads rows on the calling thread, checks them, and gives them to {@link RowWriters}. */
+@Command(
+        name = "import",
+        description = "Store the rows of JSON Lines, CSV or TSV files, of DynamoDB's export, or of Redis.",
+        footer = {
+            "",
+            "Each row replaces what its key holds, so the later of two rows wins, and the command is safe to repeat. A row that has expired leaves its key absent. Files may be compressed with gzip.",
+            "",
+            "A row that cannot be stored is reported with its line. The others are stored, and the exit code is 9.",
+            "",
+            "Examples:",
+            "  kvctl import carts.jsonl.gz --bucket carts",
+            "  kvctl import users.csv --key-column email --row-as-json --dry-run",
+            "  kvctl import export/ --key-attribute id --ttl-attribute expiresAt",
+            "  kvctl import --from redis://localhost:6379/0 --bucket sessions"
+        })
+public final class ImportCommand extends KvctlCommand {
+    /** Few, because a node that is down may stay down. */
+    private static final int RETRIES_OF_DOUBTS = 2;
+
+    @Parameters(
+            paramLabel = "FILE",
+            arity = "0..*",
+            description = "Files, or the folder of an export of DynamoDB. Default: -, which is standard input.")
+    private List<String> files = new ArrayList<>();
+
+    @Option(
+            names = {"-b", "--bucket"},
+            paramLabel = "NAME",
+            description = "The bucket to write. Default: the one that a row names, or else default.")
+    private @Nullable String bucket;
+
+    @Option(
+            names = "--from",
+            paramLabel = "URL",
+            description =
+                    "Read the strings of Redis or Valkey at redis://[USER:PASSWORD@]HOST[:PORT][/DATABASE], or with TLS at rediss://. The password may be in REDISCLI_AUTH instead.")
+    private @Nullable String from;
+
+    @Option(
+            names = "--from-ca",
+            paramLabel = "FILE",
+            description = "The authority of that server, in PEM. Default: those of the system.")
+    private @Nullable Path fromCa;
+
+    @Option(names = "--match", paramLabel = "PATTERN", description = "With --from: only keys that match, as in SCAN.")
+    private @Nullable String match;
+
+    @Option(
+            names = "--dry-run",
+            description = "Check all rows against the cluster's buckets and limits, and write nothing.")
+    private boolean dryRun;
+
+    @Option(
+            names = "--max-errors",
+            paramLabel = "NUMBER",
+            description = "Stop when more rows than this have failed. Default: 1000.")
+    private long maxErrors = 1000;
+
+    @Option(
+            names = "--parallel",
+            paramLabel = "NUMBER",
+            description = "Requests at the same time, 1 to 16. Default: 4.")
+    private int parallel = RowWriters.DEFAULT_THREADS;
+
+    @Option(
+            names = "--all-owners",
+            description = "Read each key from all its owners, to replace also what only a crashed node has stored.")
+    private boolean allOwners;
+
+    @Mixin(name = "files")
+    private FileOptions fileOptions;
+
+    @Mixin
+    private BulkOptions bulk;
+
+    private final Tally tally = new Tally(this::say);
+    private long unconfirmed;
+
+    private interface Source {
+        void read(RowSink sink) throws InterruptedException;
+    }
+
+    @Override
+    protected ExitCode run() throws IOException, InterruptedException {
+        checkOptions();
+        Pace pace = bulk.pace();
+        if (from == null) {
+            store(new FileSource(files.isEmpty() ? List.of("-") : files, fileOptions, terminal())::read, pace);
+            return report(Map.of());
+        }
+        RedisSource redis = new RedisSource(from, match, fromCa, options());
+        store(redis::read, pace);
+        return report(redis.otherTypes());
+    }
+
+    private void checkOptions() {
+        CommandFailure.require(
+                parallel >= 1 && parallel <= RowWriters.MOST_THREADS,
+                "--parallel must be 1 to " + RowWriters.MOST_THREADS + ", not " + parallel);
+        CommandFailure.require(maxErrors >= 0, "--max-errors must not be negative");
+        if (bucket != null) {
+            BucketChanges.checkName(bucket);
+        }
+        if (from == null) {
+            CommandFailure.require(match == null && fromCa == null, "--match and --from-ca need --from");
+            CommandFailure.require(
+                    !files.isEmpty() || !terminal().interactive(),
+                    "name a FILE, - for standard input, or a server with --from");
+            return;
+        }
+        CommandFailure.require(files.isEmpty(), "FILE and --from exclude each other");
+        for (OptionSpec option :
+                Objects.requireNonNull(spec().mixins().get("files")).options()) {
+            CommandFailure.require(
+                    !spec().commandLine().getParseResult().hasMatchedOption(option.longestName()),
+                    option.longestName() + " applies to files, not to --from");
+        }
+    }
+
+    private void store(Source source, Pace pace) throws IOException, InterruptedException {
+        List<Endpoint> endpoints = Endpoint.of(options());
+        Duration timeout = options().timeout();
+        GetTopologyResponse cluster;
+        try (ClusterConnection first = new ClusterConnection(endpoints, timeout)) {
+            cluster = first.call(Effect.READS, Stubs::getTopology);
+        }
+        Levels.requireLifecycle(cluster.getTopology(), "import");
+        RowChecks checks = new RowChecks(cluster, bucket, options(), tally);
+        try (RowWriters writers = new RowWriters(
+                        parallel, () -> new RotatingConnection(endpoints, timeout, pace), allOwners, tally);
+                RotatingConnection last =
+                        new RotatingConnection(endpoints, timeout, Pace.retrying(RETRIES_OF_DOUBTS))) {
+            Progress.during(terminal(), () -> line() + pace.remark(), () -> {
+                try {
+                    source.read(new Sink(checks, writers));
+                } finally {
+                    // Also if the input breaks off: then exactly the rows before that line are stored.
+                    unconfirmed = writers.finish().settle(last);
+                }
+            });
+        }
+    }
+
+    private final class Sink implements RowSink {
+        private final RowChecks checks;
+        private final RowWriters writers;
+
+        Sink(RowChecks checks, RowWriters writers) {
+            this.checks = checks;
+            this.writers = writers;
+        }
+
+        @Override
+        public void accept(Row row) throws InterruptedException {
+            bulk.awaitTurn();
+            BulkBucket target = checks.admit(row);
+            if (target != null && dryRun) {
+                tally.count(
+                        CopyTarget.living(row.values(), Instant.now()).isEmpty() ? Outcome.ABSENT : Outcome.WRITTEN);
+            } else if (target != null) {
+                writers.add(target, row);
+            }
+            limitErrors(row.origin());
+        }
+
+        @Override
+        public void reject(Row.Origin origin, String cause) {
+            tally.failed(origin, cause);
+            limitErrors(origin);
+        }
+
+        @Override
+        public void warn(Row.Origin origin, String text) {
+            tally.warn(origin, text);
+        }
+
+        private void limitErrors(Row.Origin origin) {
+            if (tally.of(Outcome.FAILED) > maxErrors) {
+                throw new CommandFailure(
+                        ExitCode.PARTIAL,
+                        "more than " + Progress.count(maxErrors, "row") + " failed; nothing was read after " + origin,
+                        "correct the rows or raise --max-errors, and run the command again");
+            }
+        }
+    }
+
+    private String line() {
+        return Progress.count(tally.of(Outcome.WRITTEN), "row")
+                + (dryRun ? " would be imported" : " imported")
+                + tally.part(Outcome.SAME, "already there")
+                + tally.part(Outcome.SUPERSEDED, "replaced by later rows")
+                + tally.part(Outcome.ABSENT, "expired")
+                + tally.part(Outcome.FAILED, "failed");
+    }
+
+    private ExitCode report(Map<String, Long> otherTypes) {
+        if (options().json()) {
+            JsonObject json = new JsonObject();
+            json.addProperty("dryRun", dryRun);
+            json.addProperty("imported", tally.of(Outcome.WRITTEN));
+            json.addProperty("same", tally.of(Outcome.SAME));
+            json.addProperty("superseded", tally.of(Outcome.SUPERSEDED));
+            json.addProperty("expired", tally.of(Outcome.ABSENT));
+            json.addProperty("failed", tally.of(Outcome.FAILED));
+            json.addProperty("unconfirmed", unconfirmed);
+            json.add("otherTypes", Json.numbers(otherTypes));
+            printJson(json);
+        } else {
+            printLine(line());
+            otherTypes.forEach(
+                    (type, keys) -> printLine(Progress.count(keys, "key") + " of the type " + type + " not imported"));
+        }
+        if (Arrays.stream(Outcome.values()).allMatch(outcome -> tally.of(outcome) == 0)) {
+            say("warning: the input has no rows");
+        }
+        if (unconfirmed > 0) {
+            say(
+                    "warning: the writes of " + Progress.count(unconfirmed, "key")
+                            + " were repeated after a node failed, and not all owners could be asked since. A first attempt may appear as a sibling when that node returns. To remove those, run the command again then, with --all-owners");
+        }
+        return tally.of(Outcome.FAILED) == 0 ? ExitCode.OK : ExitCode.PARTIAL;
+    }
+}

@@ -1,0 +1,135 @@
+package dev.quorate.cli.bulk;
+
+import dev.quorate.cli.bucket.CopyTarget;
+import dev.quorate.cli.bucket.TypeName;
+import dev.quorate.cli.rows.Row;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.GlobalOptions;
+import dev.quorate.proto.kv.v1.GetTopologyResponse;
+import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.proto.kv.v1.Topology;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses the bucket of each row, and finds what the nodes would refuse, so that a dry run reports it too. */
+final class RowChecks {
+    private static final int LARGEST_KEY_BYTES = 2048;
+    private static final int LARGEST_RECORD_BYTES = 1 << 20;
+    private static final int MOST_VALUES = 1000;
+    private static final Duration LONGEST_LIFE = Duration.ofDays(3650).plusSeconds(1);
+    private static final Pattern INTEGER = Pattern.compile("-?\\d{1,19}");
+    private static final Pattern BUCKET_NAME = Pattern.compile("[\\w.-]{0,64}");
+
+    private final Topology topology;
+    private final int largestRecordBytes;
+    private final @Nullable String chosen;
+    private final GlobalOptions options;
+    private final Tally tally;
+    private final Map<String, BulkBucket> buckets = new HashMap<>();
+    private String firstNamed = "";
+
+    /** @param chosen the bucket for all rows; null for the one that each row names */
+    RowChecks(GetTopologyResponse cluster, @Nullable String chosen, GlobalOptions options, Tally tally) {
+        this.topology = cluster.getTopology();
+        int told = cluster.getLimits().getMaxRecordBytes();
+        this.largestRecordBytes = told == 0 ? LARGEST_RECORD_BYTES : told;
+        this.chosen = chosen;
+        this.options = options;
+        this.tally = tally;
+    }
+
+    /** Null if the row has failed. */
+    @Nullable
+    BulkBucket admit(Row row) {
+        if (!BUCKET_NAME.matcher(row.bucket()).matches()) {
+            tally.failed(row, "the name of a bucket is 1 to 64 of A-Z a-z 0-9 . _ -");
+            return null;
+        }
+        BulkBucket bucket = bucketOf(row);
+        String refusal = refusal(row, bucket);
+        if (refusal != null) {
+            tally.failed(row, refusal);
+            return null;
+        }
+        if (row.type() != null && row.type() != bucket.type()) {
+            tally.warn(
+                    row.origin(),
+                    "rows come from a bucket of the type " + row.type() + ", and " + bucket.name() + " has the type "
+                            + bucket.type());
+        } else if (row.type() == TypeName.linearizable) {
+            tally.warn(
+                    row.origin(),
+                    "values get new versions, which may be lower; for fencing numbers, use 'kvctl bucket copy' or a backup");
+        } else if (row.type() == null
+                && bucket.type() == TypeName.set
+                && row.values().size() == 1) {
+            tally.warn(
+                    row.origin(),
+                    "each row replaces a whole set; several items of one key belong into the 'siblings' of one row");
+        }
+        return bucket;
+    }
+
+    private BulkBucket bucketOf(Row row) {
+        if (firstNamed.isEmpty()) {
+            firstNamed = row.bucket();
+        }
+        if (chosen != null && !row.bucket().isEmpty() && !row.bucket().equals(firstNamed)) {
+            throw CommandFailure.usage(
+                    row.origin() + ": the rows name the buckets " + firstNamed + " and " + row.bucket()
+                            + ", whose keys would replace each other in " + chosen,
+                    "leave out --bucket, or import the rows of one bucket at a time");
+        }
+        return buckets.computeIfAbsent(
+                chosen != null ? chosen : row.bucket().isEmpty() ? "default" : row.bucket(),
+                name -> BulkBucket.named(
+                        topology,
+                        name,
+                        "choose another with --bucket, or create it: "
+                                + options.inSameCluster("kvctl bucket create " + name
+                                        + (row.type() == null ? "" : " --type " + row.type()))));
+    }
+
+    private @Nullable String refusal(Row row, BulkBucket bucket) {
+        int keyBytes = row.key().size();
+        if (keyBytes == 0 || keyBytes > LARGEST_KEY_BYTES) {
+            return keyBytes == 0
+                    ? "the key is empty"
+                    : "the key has " + keyBytes + " bytes, more than the limit of " + LARGEST_KEY_BYTES;
+        }
+        if (row.type() == TypeName.set && bucket.type() != TypeName.set) {
+            return "it is a set, and the bucket " + bucket.name() + " has the type " + bucket.type();
+        }
+        Instant now = Instant.now();
+        Collection<Sibling> values = CopyTarget.living(row.values(), now).values();
+        if (values.size() > (bucket.holdsOneValue() ? 1 : MOST_VALUES)) {
+            return "it has " + values.size() + " values, and a key in a bucket of the type " + bucket.type() + " holds "
+                    + (bucket.holdsOneValue() ? "one" : "at most " + MOST_VALUES);
+        }
+        for (Sibling value : values) {
+            int bytes = keyBytes + value.getValue().size();
+            if (bytes > largestRecordBytes) {
+                return "key and value together have " + bytes + " bytes, more than the limit of " + largestRecordBytes
+                        + " (setting replication.maxRecord)";
+            }
+            if (value.getExpireTime().getSeconds() - now.getEpochSecond() > LONGEST_LIFE.toSeconds()) {
+                return "it expires in more than 3650 days, which is the longest time to live";
+            }
+            if (bucket.type() == TypeName.counter && !isLong(value.getValue().toStringUtf8())) {
+                return "the bucket " + bucket.name()
+                        + " holds counters, so the value must be a decimal number of 64 bits";
+            }
+        }
+        return null;
+    }
+
+    private static boolean isLong(String text) {
+        return INTEGER.matcher(text).matches() && new BigInteger(text).bitLength() < Long.SIZE;
+    }
+}

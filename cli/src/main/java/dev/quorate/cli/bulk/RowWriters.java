@@ -1,0 +1,93 @@
+package dev.quorate.cli.bulk;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.cli.backup.RotatingConnection;
+import dev.quorate.cli.rows.Row;
+import dev.quorate.cli.terminal.CommandFailure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Stores rows on several threads. All rows of a key go to one thread, which completes a batch with its retries before it begins the next (rules.md I1). */
+final class RowWriters implements AutoCloseable {
+    static final int DEFAULT_THREADS = 4;
+    static final int MOST_THREADS = 16;
+
+    private final List<Lane> lanes = new ArrayList<>();
+    private final List<Thread> threads = new ArrayList<>();
+    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    private final Doubts doubts = new Doubts();
+    private final Supplier<RotatingConnection> connections;
+    private final boolean allOwners;
+    private final Tally tally;
+
+    /** @param allOwners whether the read before each write asks all owners */
+    RowWriters(int count, Supplier<RotatingConnection> connections, boolean allOwners, Tally tally) {
+        this.connections = connections;
+        this.allOwners = allOwners;
+        this.tally = tally;
+        for (int i = 0; i < count; i++) {
+            Lane lane = new Lane();
+            lanes.add(lane);
+            threads.add(new Thread(() -> serve(lane), "writer-" + i));
+        }
+        threads.forEach(Thread::start);
+    }
+
+    /** Waits for room. Throws the failure of any thread. */
+    void add(BulkBucket bucket, Row row) throws InterruptedException {
+        // The low bits of the hash alone follow patterns in the keys.
+        int mixed = row.key().hashCode() * 0x9e3779b9 >>> 16;
+        if (lanes.get(mixed % lanes.size()).add(bucket, row)) {
+            tally.count(Tally.Outcome.SUPERSEDED);
+        }
+        throwFailure();
+    }
+
+    /** Waits until all rows are counted. */
+    Doubts finish() throws InterruptedException {
+        lanes.forEach(Lane::end);
+        for (Thread thread : threads) {
+            thread.join();
+        }
+        throwFailure();
+        return doubts;
+    }
+
+    private void serve(Lane lane) {
+        try (RotatingConnection cluster = connections.get()) {
+            for (var taken = lane.take(); !taken.isEmpty() && failure.get() == null; taken = lane.take()) {
+                for (Map.Entry<BulkBucket, Map<ByteString, Row>> rows : taken.entrySet()) {
+                    RowBatch batch = new RowBatch(
+                            rows.getKey(), List.copyOf(rows.getValue().values()), allOwners, tally);
+                    doubts.note(rows.getKey(), cluster.patiently(batch::attempt));
+                }
+            }
+        } catch (InterruptedException | RuntimeException | Error e) {
+            failure.compareAndSet(null, e);
+            lanes.forEach(Lane::end);
+        }
+    }
+
+    private void throwFailure() {
+        Throwable first = failure.get();
+        if (first instanceof CommandFailure expected) {
+            throw new CommandFailure(
+                    expected.exitCode(),
+                    expected.text(),
+                    "remove the cause, and run the same command again, which is safe",
+                    expected);
+        }
+        if (first != null) {
+            throw new IllegalStateException(first);
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.forEach(Thread::interrupt);
+    }
+}

@@ -1,0 +1,148 @@
+package dev.quorate.cli.rows;
+
+import com.google.gson.stream.JsonToken;
+import com.google.protobuf.ByteString;
+import dev.quorate.cli.terminal.CommandFailure;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Makes rows of the items of a full export in DynamoDB JSON, in which each attribute is an object that names its type: {@code {"N": "17"}}. */
+record DynamoRows(FileOptions options, Clock clock, RowSink sink) implements JsonLines.Mapping {
+    private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d+)?");
+    /** DynamoDB never deletes an item whose TTL is further in the past. */
+    private static final Duration OLDEST_TTL = Duration.ofDays(5 * 365 + 1);
+
+    private static final Duration LONGEST_LIFE = Duration.ofDays(3650);
+    /** DynamoDB's own limit. Each level keeps a copy of the text below it. */
+    private static final int DEEPEST = 32;
+    /** Ten times the 400 KB that an item may have, for escapes and the names of types. */
+    private static final int LONGEST_ROW_CHARS = 4_000_000;
+
+    @Override
+    public Row row(Row.Origin origin, String json) throws BadRowException {
+        if (json.length() > LONGEST_ROW_CHARS) {
+            throw new BadRowException("the row has more than " + LONGEST_ROW_CHARS + " characters");
+        }
+        JsonValue.Members line = JsonValue.parseObject(json);
+        JsonValue item = line.get("Item");
+        if (item == null) {
+            if (line.get("Keys") != null) {
+                throw CommandFailure.usage(
+                        origin + ": this is an incremental export of DynamoDB", "import a full export");
+            }
+            throw new BadRowException("it has no field 'Item', which each line of DynamoDB's export has");
+        }
+        JsonValue.Members attributes = item.object("'Item'");
+        if (options.keys.isEmpty()) {
+            throw CommandFailure.usage(
+                    origin + ": DynamoDB's export does not say which attributes are the key; this item has "
+                            + BadRowException.quote(String.join(", ", attributes.names())),
+                    "name the partition key with --key-attribute, and repeat the option for a sort key");
+        }
+        List<ByteString> parts = new ArrayList<>();
+        for (String name : options.keys) {
+            JsonValue.Members part = required(attributes, name);
+            if (!List.of("S", "N", "B").contains(part.names().get(0))) {
+                throw new BadRowException("the key attribute '" + name + "' is no string, number or binary");
+            }
+            parts.add(bytes(part));
+        }
+        ByteString value = options.value != null
+                ? bytes(required(attributes, options.value))
+                : (options.keepTypes ? item : plainMap(attributes, 0)).utf8();
+        return Row.of(origin, options.key(parts), value, expiry(origin, attributes));
+    }
+
+    private @Nullable Instant expiry(Row.Origin origin, JsonValue.Members attributes) throws BadRowException {
+        String name = options.expires != null ? options.expires : options.ttl;
+        if (name == null) {
+            sink.warn(origin, "items do not expire unless you name the table's TTL attribute with --ttl-attribute");
+            return null;
+        }
+        JsonValue attribute = attributes.get(name);
+        String number = attribute == null ? "" : typed(attribute).text("N");
+        if (NUMBER.matcher(number).matches()) {
+            double seconds = Math.ceil(Double.parseDouble(number));
+            double left = seconds - (double) clock.instant().getEpochSecond();
+            if (left >= (double) -OLDEST_TTL.toSeconds() && left <= (double) LONGEST_LIFE.toSeconds()) {
+                return Instant.ofEpochSecond((long) seconds);
+            }
+        }
+        if (!name.isEmpty()) {
+            sink.warn(
+                    origin,
+                    "items get no expiry if '" + name + "' is "
+                            + (attribute == null
+                                    ? "missing"
+                                    : "no number, over five years ago or over 3650 days ahead"));
+        }
+        return null;
+    }
+
+    private static JsonValue.Members required(JsonValue.Members attributes, String name) throws BadRowException {
+        JsonValue attribute = attributes.get(name);
+        if (attribute == null) {
+            throw new BadRowException("the item has no attribute '" + name + "', only "
+                    + BadRowException.quote(String.join(", ", attributes.names())));
+        }
+        return typed(attribute);
+    }
+
+    private static JsonValue.Members typed(JsonValue attribute) throws BadRowException {
+        JsonValue.Members typed = attribute.object("an attribute");
+        if (typed.names().size() != 1) {
+            throw new BadRowException("an attribute names " + typed.names().size() + " types instead of one");
+        }
+        return typed;
+    }
+
+    private static ByteString bytes(JsonValue.Members typed) throws BadRowException {
+        return typed.names().contains("B")
+                ? typed.values().get(0).base64("a binary attribute")
+                : plain(typed, 0).utf8();
+    }
+
+    private static JsonValue plainMap(JsonValue.Members attributes, int depth) throws BadRowException {
+        List<JsonValue> values = new ArrayList<>();
+        for (JsonValue attribute : attributes.values()) {
+            values.add(plain(typed(attribute), depth));
+        }
+        return new JsonValue(JsonToken.BEGIN_OBJECT, new JsonValue.Members(attributes.names(), values).json());
+    }
+
+    private static JsonValue plain(JsonValue.Members typed, int depth) throws BadRowException {
+        if (depth > DEEPEST) {
+            throw new BadRowException("attributes are nested more than " + DEEPEST + " levels deep");
+        }
+        String type = typed.names().get(0);
+        JsonValue content = typed.values().get(0);
+        return switch (type) {
+            case "S", "B", "BOOL", "SS", "BS" -> content;
+            case "N" -> number(content);
+            case "NULL" -> new JsonValue(JsonToken.NULL, "null");
+            case "M" -> plainMap(content.object("a map"), depth + 1);
+            case "L", "NS" -> {
+                StringJoiner list = new StringJoiner(",", "[", "]");
+                for (JsonValue element : content.array("a list")) {
+                    list.add((type.equals("L") ? plain(typed(element), depth + 1) : number(element)).json());
+                }
+                yield new JsonValue(JsonToken.BEGIN_ARRAY, list.toString());
+            }
+            default -> throw new BadRowException(BadRowException.quote(type) + " is no type of DynamoDB");
+        };
+    }
+
+    private static JsonValue number(JsonValue digits) throws BadRowException {
+        if (!NUMBER.matcher(digits.text()).matches()) {
+            throw new BadRowException(
+                    BadRowException.quote(digits.text()) + " is no number in JSON; --keep-types stores it as it is");
+        }
+        return new JsonValue(JsonToken.NUMBER, digits.text());
+    }
+}

@@ -1,0 +1,146 @@
+package dev.quorate.cli.rows;
+
+import com.google.gson.stream.JsonToken;
+import com.google.protobuf.ByteString;
+import dev.quorate.cli.bucket.TypeName;
+import dev.quorate.proto.kv.v1.Sibling;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Makes rows of the objects that {@code export} and {@code scan -o json} write, and of other objects with a key and a value. */
+final class JsonRows implements JsonLines.Mapping {
+    private final FileOptions options;
+    private final Clock clock;
+    private final RowSink sink;
+    private final String ttlName;
+    private final String expiresName;
+    /** In an application's own objects, names such as "bucket" mean something else. */
+    private final boolean ownFormat;
+
+    private final Set<String> known = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+
+    JsonRows(FileOptions options, Clock clock, RowSink sink) {
+        this.options = options;
+        this.clock = clock;
+        this.sink = sink;
+        ttlName = options.ttlName();
+        expiresName = options.expiresName();
+        ownFormat = options.keys.isEmpty() && options.value == null && !options.rowAsJson;
+        known.addAll(options.keyNames());
+        known.addAll(List.of(options.valueName(), ttlName, expiresName));
+        if (ownFormat) {
+            known.addAll(List.of(
+                    "bucket",
+                    "bucketType",
+                    "keyBase64",
+                    "valueBase64",
+                    "siblings",
+                    "partial",
+                    "context",
+                    "found",
+                    "report"));
+        }
+    }
+
+    @Override
+    public Row row(Row.Origin origin, String json) throws BadRowException {
+        JsonValue.Members fields = JsonValue.parseObject(json);
+        ByteString key = key(fields);
+        Instant expiry = expiry(fields);
+        if (options.rowAsJson) {
+            return Row.of(origin, key, JsonValue.string(fields.json()).utf8(), expiry);
+        }
+        Row row = ownFormat
+                ? new Row(origin, fields.text("bucket"), type(fields), key, values(fields, expiry))
+                : Row.of(origin, key, value(fields), expiry);
+        for (String name : fields.names()) {
+            if (!known.contains(name.strip())) {
+                sink.warn(origin, "the field " + BadRowException.quote(name) + " is not imported");
+            }
+        }
+        return row;
+    }
+
+    private ByteString key(JsonValue.Members fields) throws BadRowException {
+        List<ByteString> parts = new ArrayList<>();
+        for (String name : options.keyNames()) {
+            JsonValue part = fields.get(name);
+            if (part != null && part.kind() != JsonToken.STRING && part.kind() != JsonToken.NUMBER) {
+                throw new BadRowException(
+                        "the key is neither a string nor a number: " + BadRowException.quote(part.text()));
+            }
+            parts.add(bytes(fields, name, "--key-column"));
+        }
+        return options.key(parts);
+    }
+
+    private List<Sibling> values(JsonValue.Members fields, @Nullable Instant expiry) throws BadRowException {
+        if (fields.text("partial").equals("true")) {
+            throw new BadRowException(
+                    "it has only some of the key's siblings; merge them with 'kvctl key resolve' and export again, or remove \"partial\"");
+        }
+        JsonValue siblings = fields.get("siblings");
+        if (siblings == null) {
+            return List.of(Row.sibling(value(fields), expiry));
+        }
+        if (fields.get("value") != null || fields.get("valueBase64") != null) {
+            throw new BadRowException("it has both 'value' and 'siblings'; remove one");
+        }
+        List<Sibling> values = new ArrayList<>();
+        for (JsonValue element : siblings.array("'siblings'")) {
+            JsonValue.Members sibling = element.object("a sibling");
+            if (!sibling.text("deleted").equals("true")) {
+                Instant own = expiry(sibling);
+                values.add(Row.sibling(value(sibling), own == null ? expiry : own));
+            }
+        }
+        if (values.isEmpty()) {
+            throw new BadRowException("'siblings' has no value");
+        }
+        return values;
+    }
+
+    private ByteString value(JsonValue.Members fields) throws BadRowException {
+        return bytes(fields, options.valueName(), "--value-column, or use --row-as-json");
+    }
+
+    private ByteString bytes(JsonValue.Members fields, String name, String option) throws BadRowException {
+        JsonValue text = fields.get(name);
+        JsonValue encoded = ownFormat ? fields.get(name + "Base64") : null;
+        if (encoded != null) {
+            ByteString bytes = encoded.base64(name + "Base64");
+            if (text != null && !text.utf8().equals(bytes)) {
+                throw new BadRowException(
+                        "'" + name + "' and '" + name + "Base64' differ; remove the one that is out of date");
+            }
+            return bytes;
+        }
+        if (text == null) {
+            throw new BadRowException(
+                    Names.indexOf(fields.names(), name) != Names.ABSENT
+                            ? "'" + name + "' is null"
+                            : "it has no field '" + name + "', only "
+                                    + BadRowException.quote(String.join(", ", fields.names())) + "; choose one with "
+                                    + option);
+        }
+        return text.utf8();
+    }
+
+    private @Nullable Instant expiry(JsonValue.Members fields) throws BadRowException {
+        return Expiries.of(fields.text(ttlName), fields.text(expiresName), clock.instant());
+    }
+
+    private static @Nullable TypeName type(JsonValue.Members fields) throws BadRowException {
+        String type = fields.text("bucketType");
+        try {
+            return type.isEmpty() ? null : TypeName.valueOf(type);
+        } catch (IllegalArgumentException unknown) {
+            throw new BadRowException(BadRowException.quote(type) + " is no type of bucket");
+        }
+    }
+}

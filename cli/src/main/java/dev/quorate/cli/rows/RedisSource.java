@@ -1,0 +1,232 @@
+package dev.quorate.cli.rows;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.cli.key.Batches;
+import dev.quorate.cli.key.Key;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.GlobalOptions;
+import dev.quorate.cli.terminal.RawText;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Pipeline;
+import redis.clients.jedis.Response;
+import redis.clients.jedis.SslOptions;
+import redis.clients.jedis.exceptions.JedisAccessControlException;
+import redis.clients.jedis.exceptions.JedisConnectionException;
+import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.exceptions.JedisException;
+import redis.clients.jedis.params.ScanParams;
+import redis.clients.jedis.resps.ScanResult;
+
+/** Reads the strings of one database of a running Redis or Valkey, and counts its keys of other types. It changes nothing there. */
+public final class RedisSource {
+    private static final int PAGE_KEYS = 500;
+    /** No node accepts more, and a string may have 512 MiB. */
+    private static final int LARGEST_VALUE_BYTES = 1 << 20;
+
+    private static final int NAMED_PER_TYPE = 5;
+    private static final long NO_TTL = -1;
+
+    private final RedisUrl url;
+    private final Row.Origin origin;
+    private final DefaultJedisClientConfig config;
+    private final ScanParams scan = new ScanParams().count(PAGE_KEYS);
+    private final Map<String, Long> otherTypes = new TreeMap<>();
+
+    private record Found(ByteString key, Response<String> type, Response<Long> bytes) {}
+
+    private record Fetched(ByteString key, Response<byte[]> value, Response<Long> ttlMillis) {}
+
+    /** @param ca the authorities for TLS; null for those of the system */
+    public RedisSource(String address, @Nullable String pattern, @Nullable Path ca, GlobalOptions options) {
+        url = RedisUrl.parse(address, options.terminal().environment().get("REDISCLI_AUTH"));
+        origin = new Row.Origin(url.toString(), 0);
+        CommandFailure.require(ca == null || url.tls(), "--from-ca needs a URL that begins with rediss:");
+        DefaultJedisClientConfig.Builder builder = DefaultJedisClientConfig.builder()
+                .serverDefaultProtocol()
+                .user(url.user())
+                .password(url.password())
+                .database(url.database())
+                .timeoutMillis(
+                        (int) Math.min(Integer.MAX_VALUE, options.timeout().toMillis()));
+        if (url.tls()) {
+            builder.sslOptions(
+                    ca == null
+                            ? SslOptions.defaults()
+                            : trusting(options.terminal().workingDirectory().resolve(ca)));
+        }
+        config = builder.build();
+        if (pattern != null) {
+            scan.match(RawText.bytes(pattern).toByteArray());
+        }
+    }
+
+    /** Jedis takes authorities only as a key store. */
+    private static SslOptions trusting(Path ca) {
+        try (InputStream pem = Files.newInputStream(ca)) {
+            KeyStore store = KeyStore.getInstance("PKCS12");
+            store.load(null, null);
+            for (Certificate certificate :
+                    CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
+                store.setCertificateEntry("authority-" + store.size(), certificate);
+            }
+            char[] noSecret = "public".toCharArray();
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            store.store(bytes, noSecret);
+            return SslOptions.builder()
+                    .trustStoreType("PKCS12")
+                    .truststore(() -> new ByteArrayInputStream(bytes.toByteArray()), noSecret)
+                    .build();
+        } catch (IOException | GeneralSecurityException e) {
+            throw new CommandFailure(ExitCode.USAGE, "cannot read certificates in PEM from " + ca + ": " + e, null, e);
+        }
+    }
+
+    /** The number of keys that were not imported, by their type. */
+    public Map<String, Long> otherTypes() {
+        return Collections.unmodifiableMap(otherTypes);
+    }
+
+    public void read(RowSink sink) throws InterruptedException {
+        try (Jedis redis = new Jedis(new HostAndPort(url.host(), url.port()), config)) {
+            ScanResult<byte[]> page = redis.scan(ScanParams.SCAN_POINTER_START_BINARY, scan);
+            warnOfOtherKeys(redis, sink);
+            while (true) {
+                for (List<Found> batch : Batches.of(
+                        strings(redis, page.getResult(), sink),
+                        found -> found.bytes().get().intValue())) {
+                    fetch(redis, batch, sink);
+                }
+                if (page.isCompleteIteration()) {
+                    return;
+                }
+                page = redis.scan(page.getCursorAsBytes(), scan);
+            }
+        } catch (JedisException e) {
+            throw failure(e);
+        }
+    }
+
+    private void warnOfOtherKeys(Jedis redis, RowSink sink) {
+        try {
+            for (String line : redis.info().lines().toList()) {
+                if (line.equals("cluster_enabled:1")) {
+                    sink.warn(origin, "this is one node of a Redis Cluster; import from each of its primaries");
+                } else if (line.matches("db\\d+:keys=.*") && !line.startsWith("db" + url.database() + ":")) {
+                    sink.warn(
+                            origin,
+                            "database " + line.substring(2, line.indexOf(':'))
+                                    + " has keys too; to import them, end the URL with its number");
+                }
+            }
+        } catch (JedisDataException refused) {
+            sink.warn(origin, "the server refuses INFO, so check yourself whether other databases or nodes have keys");
+        }
+    }
+
+    private List<Found> strings(Jedis redis, List<byte[]> keys, RowSink sink) {
+        List<Found> all = new ArrayList<>();
+        try (Pipeline pipeline = redis.pipelined()) {
+            keys.forEach(key -> all.add(new Found(ByteString.copyFrom(key), pipeline.type(key), pipeline.strlen(key))));
+        }
+        List<Found> strings = new ArrayList<>();
+        for (Found found : all) {
+            try {
+                String type = found.type().get();
+                if (!type.equals("string")) {
+                    countOther(type, found.key(), sink);
+                } else if (found.bytes().get() > LARGEST_VALUE_BYTES) {
+                    reject(
+                            found.key(),
+                            "its value has " + found.bytes().get() + " bytes, and no node accepts more than "
+                                    + LARGEST_VALUE_BYTES,
+                            sink);
+                } else {
+                    strings.add(found);
+                }
+            } catch (JedisDataException refused) {
+                reject(found.key(), cause(refused), sink);
+            }
+        }
+        return strings;
+    }
+
+    private void countOther(String type, ByteString key, RowSink sink) {
+        // "none" is the type of a key that has ended since the scan.
+        if (!type.equals("none") && otherTypes.merge(type, 1L, Long::sum) <= NAMED_PER_TYPE) {
+            sink.warn(origin, "the " + type + " " + new Key(key) + " is not imported, because it is no string");
+        }
+    }
+
+    private void fetch(Jedis redis, List<Found> batch, RowSink sink) throws InterruptedException {
+        List<Fetched> all = new ArrayList<>();
+        try (Pipeline pipeline = redis.pipelined()) {
+            for (Found found : batch) {
+                byte[] key = found.key().toByteArray();
+                all.add(new Fetched(found.key(), pipeline.get(key), pipeline.pttl(key)));
+            }
+        }
+        Instant now = Instant.now();
+        for (Fetched fetched : all) {
+            try {
+                byte[] value = fetched.value().get();
+                long ttlMillis = fetched.ttlMillis().get();
+                // Otherwise the key has ended since the scan.
+                if (value != null && ttlMillis >= NO_TTL) {
+                    sink.accept(Row.of(
+                            origin,
+                            fetched.key(),
+                            ByteString.copyFrom(value),
+                            ttlMillis == NO_TTL ? null : now.plusMillis(ttlMillis)));
+                }
+            } catch (JedisDataException refused) {
+                reject(fetched.key(), cause(refused), sink);
+            }
+        }
+    }
+
+    private void reject(ByteString key, String cause, RowSink sink) {
+        sink.reject(origin, new Key(key) + ": " + cause);
+    }
+
+    /** Without the exception itself, which --debug would print. */
+    private CommandFailure failure(JedisException e) {
+        String message = url + ": " + cause(e);
+        if (e instanceof JedisAccessControlException || message.contains("NOAUTH")) {
+            return new CommandFailure(
+                    ExitCode.DENIED,
+                    message,
+                    "check the user and its rights, and give its password in REDISCLI_AUTH or in the URL");
+        }
+        return new CommandFailure(
+                ExitCode.FAILURE,
+                message,
+                e instanceof JedisConnectionException
+                        ? "check the address; a server with TLS needs rediss:, and --from-ca if it has its own authority"
+                        : null);
+    }
+
+    private String cause(JedisException e) {
+        Throwable inner = e.getSuppressed().length > 0 ? e.getSuppressed()[0] : e.getCause();
+        return url.withoutPassword(e.getMessage() + (inner == null ? "" : " (" + inner.getMessage() + ")"));
+    }
+}

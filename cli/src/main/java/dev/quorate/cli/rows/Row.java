@@ -1,0 +1,51 @@
+package dev.quorate.cli.rows;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
+import dev.quorate.cli.bucket.TypeName;
+import dev.quorate.proto.kv.v1.Sibling;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one key is to hold.
+ *
+ * @param bucket as the row names it; empty if it names none
+ * @param type of the bucket that it was exported from, if the row says so
+ * @param values with their expiries; none to delete the key
+ */
+public record Row(Origin origin, String bucket, @Nullable TypeName type, ByteString key, List<Sibling> values) {
+    /** About what the objects of a row, or of one of its values, take on the heap. */
+    private static final int OVERHEAD_BYTES = 128;
+
+    /** @param line where the row begins; 0 in a source without lines */
+    public record Origin(String source, long line) {
+        @Override
+        public String toString() {
+            return line == 0 ? source : source + ", line " + line;
+        }
+    }
+
+    static Row of(Origin origin, ByteString key, ByteString value, @Nullable Instant expiry) {
+        return new Row(origin, "", null, key, List.of(sibling(value, expiry)));
+    }
+
+    /** Rounds the expiry up to a second, as nodes do. */
+    static Sibling sibling(ByteString value, @Nullable Instant expiry) {
+        Sibling.Builder sibling = Sibling.newBuilder().setValue(value);
+        if (expiry != null) {
+            sibling.setExpireTime(
+                    Timestamp.newBuilder().setSeconds(expiry.getEpochSecond() + (expiry.getNano() == 0 ? 0 : 1)));
+        }
+        return sibling.build();
+    }
+
+    public long heapBytes() {
+        long bytes = (long) OVERHEAD_BYTES + key.size();
+        for (Sibling value : values) {
+            bytes += (long) OVERHEAD_BYTES + value.getValue().size();
+        }
+        return bytes;
+    }
+}

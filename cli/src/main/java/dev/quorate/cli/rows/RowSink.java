@@ -1,0 +1,12 @@
+package dev.quorate.cli.rows;
+
+/** Receives the rows of a source in their order. Each row ends in {@link #accept} or {@link #reject}. */
+public interface RowSink {
+    /** Blocks while the receiver has no room. */
+    void accept(Row row) throws InterruptedException;
+
+    void reject(Row.Origin origin, String cause);
+
+    /** For what is no error but may not be intended. The same text may come with every row. */
+    void warn(Row.Origin origin, String text);
+}

@@ -1,0 +1,135 @@
+package dev.quorate.cli.rows;
+
+import com.google.gson.JsonObject;
+import com.google.protobuf.ByteString;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** Makes rows of the cells below one header. Cells stay the text that they are: 007 is no number, and NULL is four letters. */
+final class TableColumns {
+    private static final Pattern TOTAL = Pattern.compile("(?i)((grand |sub)?totals?|sum):?");
+
+    private final List<String> names;
+    private final FileOptions options;
+    private final List<Integer> keys = new ArrayList<>();
+    private final int value;
+    private final int ttl;
+    private final int expires;
+    /** Whether spaces around cells may be layout, because the header has them too. */
+    private final boolean spacesUnclear;
+
+    TableColumns(List<String> written, FileOptions options) throws BadRowException {
+        this.names = written.stream().map(String::strip).toList();
+        this.options = options;
+        spacesUnclear = options.spaces == null && !names.equals(written);
+        for (String name : options.keyNames()) {
+            keys.add(column(name, true));
+        }
+        value = options.rowAsJson ? Names.ABSENT : column(options.valueName(), true);
+        ttl = column(options.ttlName(), options.ttl != null);
+        expires = column(options.expiresName(), options.expires != null);
+        if (options.rowAsJson) {
+            for (String name : names) {
+                // Refuses a name that occurs twice.
+                column(name, false);
+            }
+        }
+    }
+
+    private int column(String name, boolean required) throws BadRowException {
+        int index = Names.indexOf(names, name);
+        if (index == Names.ABSENT && required && !name.isEmpty()) {
+            throw new BadRowException(
+                    "there is no column '" + name + "', only " + BadRowException.quote(String.join(", ", names)));
+        }
+        return index;
+    }
+
+    List<String> unused() {
+        return IntStream.range(0, names.size())
+                .filter(i -> !isStored(i)
+                        && i != ttl
+                        && i != expires
+                        && !names.get(i).isEmpty())
+                .mapToObj(names::get)
+                .toList();
+    }
+
+    private boolean isStored(int column) {
+        return column == value
+                || keys.contains(column)
+                || (options.rowAsJson && !names.get(column).isEmpty());
+    }
+
+    Row row(Row.Origin origin, List<String> cells, Instant now, RowSink sink) throws BadRowException {
+        checkShape(origin, cells, sink);
+        List<ByteString> parts = new ArrayList<>();
+        for (int column : keys) {
+            String part = cell(cells, column);
+            if (isPadded(part)) {
+                sink.warn(origin, "a key begins or ends with a space, which is kept; --spaces trim removes plain ones");
+            }
+            if (TOTAL.matcher(part).matches()) {
+                sink.warn(origin, "the key '" + part + "' is imported, but its row may be the sum of a spreadsheet");
+            }
+            parts.add(ByteString.copyFromUtf8(part));
+        }
+        return Row.of(
+                origin,
+                options.key(parts),
+                ByteString.copyFromUtf8(options.rowAsJson ? json(cells) : cell(cells, value)),
+                Expiries.of(cell(cells, ttl), cell(cells, expires), now));
+    }
+
+    private void checkShape(Row.Origin origin, List<String> cells, RowSink sink) throws BadRowException {
+        boolean likeHeader = !options.noHeader;
+        int width = names.size();
+        while (names.get(width - 1).isEmpty()) {
+            width--;
+        }
+        for (int i = 0; i < Math.max(width, cells.size()); i++) {
+            boolean surplus = i >= width && !cells.get(i).isBlank();
+            if (surplus || (i >= cells.size() && i != ttl && i != expires)) {
+                throw new BadRowException(
+                        "it has " + cells.size() + (cells.size() == 1 ? " cell" : " cells") + ", and the table " + width
+                                + " columns; a cell with a delimiter or a line break needs quotation marks");
+            }
+            if (i < width) {
+                String cell = cell(cells, i);
+                if (spacesUnclear && isStored(i) && isPadded(cell)) {
+                    throw new BadRowException("the spaces around " + BadRowException.quote(cell)
+                            + " may be layout, as in the header; choose --spaces trim or --spaces keep");
+                }
+                if (names.get(i).isEmpty() && !cell.isBlank()) {
+                    sink.warn(origin, "column " + (i + 1) + " has no name, and is not imported");
+                }
+                likeHeader = likeHeader && cell.replace("\ufeff", "").strip().equalsIgnoreCase(names.get(i));
+            }
+        }
+        if (likeHeader) {
+            throw new BadRowException("it repeats the header");
+        }
+    }
+
+    private String json(List<String> cells) {
+        JsonObject json = new JsonObject();
+        for (int i = 0; i < names.size(); i++) {
+            if (isStored(i)) {
+                json.addProperty(names.get(i), cell(cells, i));
+            }
+        }
+        return json.toString();
+    }
+
+    private static String cell(List<String> cells, int column) {
+        return column == Names.ABSENT || column >= cells.size() ? "" : cells.get(column);
+    }
+
+    private static boolean isPadded(String cell) {
+        return !cell.isEmpty()
+                && (Character.isSpaceChar(cell.charAt(0)) || Character.isSpaceChar(cell.charAt(cell.length() - 1)));
+    }
+}

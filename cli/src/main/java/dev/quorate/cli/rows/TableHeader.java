@@ -1,0 +1,130 @@
+package dev.quorate.cli.rows;
+
+import dev.quorate.cli.terminal.CommandFailure;
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.apache.commons.csv.CSVFormat;
+import org.apache.commons.csv.CSVParser;
+import org.apache.commons.csv.CSVRecord;
+
+/**
+ * Where a table begins, and how its cells are divided. The header is the first line that has the wanted columns under one of the usual delimiters, so titles
+ * above it and punctuation in the data do not mislead.
+ *
+ * @param offset the characters above the header
+ * @param linesAbove the same in lines
+ */
+record TableHeader(CSVFormat format, int offset, int linesAbove, List<String> names) {
+    static final int SEARCHED_CHARS = 1 << 16;
+    private static final int SEARCHED_LINES = 50;
+    private static final Pattern LINE_END = Pattern.compile("\r\n?|\n");
+
+    /** @param head the beginning of the text */
+    static TableHeader find(TextInput text, String head, Format kind, FileOptions options) {
+        List<TableHeader> candidates = candidates(head, kind, options);
+        if (options.noHeader) {
+            return numbered(text, candidates, options);
+        }
+        List<String> wanted = new ArrayList<>(options.keyNames());
+        if (!options.rowAsJson) {
+            wanted.add(options.valueName());
+        }
+        // A title may consist of the key's name alone.
+        return candidates.stream()
+                .filter(line -> wanted.stream().allMatch(line::has))
+                .min(Comparator.comparing(line -> line.namedColumns() == 1))
+                .orElseThrow(() -> missing(text, candidates, wanted));
+    }
+
+    private static List<TableHeader> candidates(String head, Format kind, FileOptions options) {
+        String delimiters = options.delimiter != null
+                ? (options.delimiter.length() == 1 ? options.delimiter : "\t")
+                : kind != Format.tsv ? ",;\t|" : options.noHeader ? "\t" : "\t,;|";
+        List<TableHeader> candidates = new ArrayList<>();
+        Matcher end = LINE_END.matcher(head);
+        int offset = 0;
+        for (int line = 0; line < SEARCHED_LINES; line++) {
+            for (int i = 0; i < delimiters.length(); i++) {
+                CSVFormat format = CSVFormat.RFC4180
+                        .builder()
+                        .setDelimiter(delimiters.charAt(i))
+                        .setQuote(options.noQuotes ? null : Character.valueOf('"'))
+                        .setIgnoreSurroundingSpaces(options.spaces == FileOptions.Spaces.trim)
+                        .get();
+                candidates.add(new TableHeader(format, offset, line, firstRow(head.substring(offset), format)));
+            }
+            if (!end.find()) {
+                break;
+            }
+            offset = end.end();
+        }
+        return candidates;
+    }
+
+    private static List<String> firstRow(String text, CSVFormat format) {
+        try (CSVParser parser = format.parse(new StringReader(text))) {
+            Iterator<CSVRecord> rows = parser.iterator();
+            return rows.hasNext() ? rows.next().toList() : List.of();
+        } catch (IOException | UncheckedIOException notInThisFormat) {
+            return List.of();
+        }
+    }
+
+    private static TableHeader numbered(TextInput text, List<TableHeader> candidates, FileOptions options) {
+        List<TableHeader> divided = candidates.stream()
+                .filter(line -> line.names.size() > (options.delimiter == null ? 1 : 0) && line.namedColumns() > 0)
+                .toList();
+        if (divided.isEmpty() || (divided.size() > 1 && divided.get(0).offset == divided.get(1).offset)) {
+            throw CommandFailure.usage(
+                    text.at(1) + ": the first row does not show which character divides the cells",
+                    "name it with --delimiter");
+        }
+        TableHeader first = divided.get(0);
+        return new TableHeader(
+                first.format,
+                0,
+                0,
+                IntStream.rangeClosed(1, first.names.size())
+                        .mapToObj(Integer::toString)
+                        .toList());
+    }
+
+    private static CommandFailure missing(TextInput text, List<TableHeader> candidates, List<String> wanted) {
+        TableHeader closest = Collections.max(
+                candidates,
+                Comparator.<TableHeader>comparingLong(
+                                line -> wanted.stream().filter(line::has).count())
+                        .thenComparingLong(line -> Math.min(2, line.namedColumns())));
+        String found = String.join(closest.format.getDelimiterString(), closest.names);
+        return CommandFailure.usage(
+                text.at(closest.linesAbove + 1L) + ": found no header with the column '"
+                        + String.join(
+                                "' and '",
+                                wanted.stream()
+                                        .filter(name -> !closest.has(name))
+                                        .toList()) + "'; this line has " + BadRowException.quote(found),
+                !TextInput.isUnicode(found)
+                        ? "the file is not " + text.charset()
+                                + ": name its encoding, for example --encoding windows-1252"
+                        : found.contains(" \"")
+                                ? "if spaces stand before the quotation marks, add --spaces trim"
+                                : "name the columns with --key-column and --value-column, or use --row-as-json, --no-header or --delimiter");
+    }
+
+    private boolean has(String wanted) {
+        return names.stream().anyMatch(name -> Names.matches(name, wanted));
+    }
+
+    private long namedColumns() {
+        return names.stream().filter(name -> !name.isBlank()).count();
+    }
+}

@@ -1,0 +1,110 @@
+package dev.quorate.cli.rows;
+
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import java.io.FilterReader;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.UncheckedIOException;
+import java.time.Clock;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.apache.commons.csv.CSVException;
+import org.apache.commons.csv.CSVParser;
+import org.apache.commons.csv.CSVRecord;
+
+/** Reads CSV and TSV. A wrong quotation mark ends the file, because nothing tells where the next row begins. */
+record TableRows(TextInput text, FileOptions options, Clock clock, RowSink sink) {
+    /** Enough for a value of 1 MiB in which every character is a doubled quotation mark. */
+    static final int LONGEST_ROW_CHARS = 3_000_000;
+
+    void read(Format kind) throws IOException, InterruptedException {
+        String head = text.peek(TableHeader.SEARCHED_CHARS);
+        if (head.isBlank() && head.length() < TableHeader.SEARCHED_CHARS) {
+            return;
+        }
+        TableHeader header = TableHeader.find(text, head, kind, options);
+        Row.Origin origin = text.at(header.linesAbove() + 1L);
+        TableColumns columns = columns(header, origin);
+        if (text.reader().skip(header.offset()) > 0
+                && !head.substring(0, header.offset()).isBlank()) {
+            sink.warn(origin, "this line is the header of " + text.name() + ", and the text above it is not imported");
+        }
+        RowLimit limited = new RowLimit(text.reader());
+        try (CSVParser parser = header.format().parse(limited)) {
+            for (CSVRecord record : parser) {
+                if (options.noHeader || record.getRecordNumber() > 1) {
+                    pass(origin, Arrays.asList(record.values()), columns);
+                }
+                limited.rowChars = 0;
+                origin = text.at(header.linesAbove() + parser.getCurrentLineNumber() + 1);
+            }
+        } catch (UncheckedIOException e) {
+            IOException cause = Objects.requireNonNull(e.getCause());
+            if (!(cause instanceof CSVException)) {
+                throw TextInput.unreadable(origin, cause);
+            }
+            String why = limited.isExceeded()
+                    ? "the row has more than " + LONGEST_ROW_CHARS + " characters, or lacks a closing quotation mark"
+                    : String.valueOf(cause.getMessage()).contains("EOF")
+                            ? "a quotation mark is never closed"
+                            : "text follows the closing quotation mark of a cell";
+            throw new CommandFailure(
+                    ExitCode.USAGE,
+                    origin + ": " + why + "; the rest of the input was not read",
+                    "write a quotation mark inside a quoted cell twice; if the file does not quote its cells, add --no-quotes",
+                    e);
+        }
+    }
+
+    private TableColumns columns(TableHeader header, Row.Origin origin) {
+        try {
+            text.requireDecoded(String.join(",", header.names()));
+            TableColumns columns = new TableColumns(header.names(), options);
+            columns.unused()
+                    .forEach(name ->
+                            sink.warn(origin, "the column " + BadRowException.quote(name) + " is not imported"));
+            return columns;
+        } catch (BadRowException bad) {
+            throw CommandFailure.usage(origin + ": " + bad.text());
+        }
+    }
+
+    private void pass(Row.Origin origin, List<String> cells, TableColumns columns) throws InterruptedException {
+        if (cells.stream().allMatch(String::isBlank)) {
+            return;
+        }
+        try {
+            for (String cell : cells) {
+                text.requireDecoded(cell);
+            }
+            sink.accept(columns.row(origin, cells, clock.instant(), sink));
+        } catch (BadRowException bad) {
+            sink.reject(origin, bad.text());
+        }
+    }
+
+    /** Keeps the parser from collecting the whole file in one cell. The parser reads ahead, so a row may be a few thousand characters longer. */
+    private static final class RowLimit extends FilterReader {
+        long rowChars;
+
+        RowLimit(Reader in) {
+            super(in);
+        }
+
+        boolean isExceeded() {
+            return rowChars > LONGEST_ROW_CHARS;
+        }
+
+        @Override
+        public int read(char[] chars, int offset, int length) throws IOException {
+            if (isExceeded()) {
+                throw new CSVException("the row is too long");
+            }
+            int count = in.read(chars, offset, length);
+            rowChars += Math.max(0, count);
+            return count;
+        }
+    }
+}

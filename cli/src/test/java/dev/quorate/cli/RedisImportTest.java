@@ -1,0 +1,152 @@
+package dev.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.proto.kv.v1.Sibling;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import redis.clients.jedis.Jedis;
+
+/** Imports from a real Redis or Valkey, which listens on loopback with and without TLS. */
+final class RedisImportTest {
+    private static final String PASSWORD = "s3@cr/et";
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    @TempDir
+    Path folder;
+
+    private FakeBuckets node;
+    private Process server;
+    private Jedis redis;
+    private int port;
+    private int tlsPort;
+
+    @BeforeEach
+    void start() throws Exception {
+        Optional<String> program = installed("redis-server").or(() -> installed("valkey-server"));
+        assumeTrue(
+                program.isPresent() && installed("openssl").isPresent(),
+                "needs openssl, and redis-server or valkey-server");
+        node = new FakeBuckets();
+        assertThat(launch(
+                                "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=redis -addext subjectAltName=IP:127.0.0.1 -keyout key.pem -out ca.pem")
+                        .waitFor())
+                .isZero();
+        // Another process may take a port between the choice and the start.
+        for (int attempt = 0; attempt < 5 && (server == null || !server.isAlive()); attempt++) {
+            try (ServerSocket one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                    ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+                port = one.getLocalPort();
+                tlsPort = other.getLocalPort();
+            }
+            server = launch(program.get() + " --bind 127.0.0.1 --port " + port + " --tls-port " + tlsPort
+                    + " --tls-cert-file ca.pem --tls-key-file key.pem --tls-auth-clients no --requirepass " + PASSWORD);
+            await().atMost(PATIENCE).until(() -> !server.isAlive() || log().contains("Ready to accept"));
+        }
+        assertThat(log()).contains("Ready to accept");
+        redis = new Jedis("127.0.0.1", port, (int) PATIENCE.toMillis());
+        redis.auth(PASSWORD);
+    }
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        if (redis != null) {
+            redis.close();
+        }
+        if (server != null) {
+            server.destroyForcibly().waitFor();
+        }
+        if (node != null) {
+            node.close();
+        }
+    }
+
+    @Test
+    void stringsKeepTheirBytesAndTtlAndOtherTypesAreNamed() {
+        redis.set("elsewhere", "x");
+        redis.select(3);
+        redis.mset(IntStream.range(0, 2400).mapToObj(i -> "k" + i / 2).toArray(String[]::new));
+        byte[] binary = {0, -1, '\r', '\n'};
+        long endSeconds = Instant.now().getEpochSecond() + 86_400;
+        redis.set(binary, binary);
+        redis.expireAt(binary, endSeconds);
+        redis.hset("profile", "a", "b");
+        redis.rpush("jobs", "a");
+        redis.rpush("mails", "a");
+        redis.setrange("huge", 2_000_000, "x");
+
+        Run run = kvctl("unused", "redis://:" + PASSWORD + "@127.0.0.1:" + port + "/3");
+
+        assertThat(run.exitCode()).as("%s", run).isEqualTo(9);
+        assertThat(run.out()).contains("1201 rows imported", "1 key of the type hash", "2 keys of the type list");
+        assertThat(run.err())
+                .contains("the hash profile", "the list jobs", "huge: its value has 2000001 bytes", "database 0");
+        assertThat(node.values("default", "k1199")).containsExactly("k1199");
+        assertThat(node.siblings("default", ByteString.copyFromUtf8("k7"))
+                        .get(0)
+                        .hasExpireTime())
+                .isFalse();
+        Sibling stored = node.siblings("default", ByteString.copyFrom(binary)).get(0);
+        assertThat(stored.getValue().toByteArray()).isEqualTo(binary);
+        assertThat(stored.getExpireTime().getSeconds()).isBetween(endSeconds, endSeconds + PATIENCE.toSeconds());
+    }
+
+    @Test
+    void tlsChecksTheServerAndAWrongPasswordIsNotShown() {
+        redis.mset("a1", "x", "b1", "y");
+        assertThat(kvctl("wrong" + PASSWORD, "redis://127.0.0.1:" + port).exitCode())
+                .isEqualTo(7);
+        assertThat(kvctl(PASSWORD, "rediss://127.0.0.1:" + tlsPort).err()).contains("--from-ca");
+        assertThat(kvctl(PASSWORD, "rediss://localhost:" + tlsPort + " --from-ca ca.pem")
+                        .exitCode())
+                .as("a name that the certificate lacks")
+                .isEqualTo(1);
+        assertThat(kvctl(PASSWORD, "rediss://127.0.0.1:" + tlsPort + " --from-ca ca.pem --match a*")
+                        .out())
+                .isEqualTo("1 row imported\n");
+    }
+
+    private Run kvctl(String password, String from) {
+        Run run = Run.of(
+                folder,
+                Map.of("KVCTL_ENDPOINTS", node.endpoint(), "KVCTL_TIMEOUT", "30s", "REDISCLI_AUTH", password),
+                "",
+                ("import --debug --from " + from).split(" "));
+        assertThat(run.out() + run.err()).doesNotContain(PASSWORD);
+        return run;
+    }
+
+    private Process launch(String command) throws IOException {
+        return new ProcessBuilder(command.split(" "))
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("log").toFile())
+                .start();
+    }
+
+    private String log() throws IOException {
+        return Files.readString(folder.resolve("log"));
+    }
+
+    private static Optional<String> installed(String program) {
+        return Optional.of(program)
+                .filter(name -> Arrays.stream(System.getenv("PATH").split(":"))
+                        .anyMatch(path -> Files.isExecutable(Path.of(path, name))));
+    }
+}

@@ -1,0 +1,83 @@
+package dev.quorate.cli.rows;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class JsonRowsTest {
+    private static final String ITEM = """
+            {"Item":{"pk":{"S":"eu"},"sk":{"N":"7"},"end":{"N":"1893456060"},"b":{"B":"aGk="},\
+            "m":{"M":{"l":{"L":[{"NULL":true},{"BOOL":false},{"NS":["0.12345678901234567890123"]},{"SS":["x"]}]}}}}}
+            """;
+
+    private static Reading read(String singleQuoted, String... options) throws InterruptedException {
+        return Reading.of(singleQuoted.replace('\'', '"'), options);
+    }
+
+    @Test
+    void valuesKeepTheirText() throws Exception {
+        read("\ufeff{'key':'a','value':'@alice','ttl':'1m'}\r\n\r\n {'Value':{'n': [1.10, 1e400, -0, null]},'KEY':12345678901234567890,'ttl':null}\r{'keyBase64':'Yw==','value':'','expires':1893456005}")
+                .gives("a=@alice+60", "12345678901234567890={\"n\":[1.10,1e400,-0,null]}", "c=+5");
+    }
+
+    @Test
+    void theFieldsOfAnApplicationsObjectsHaveNoSpecialMeaning() throws Exception {
+        Reading reading = read("{'id':1,'bucket':'red','siblings':2}", "--key-column=id", "--row-as-json");
+        reading.gives("1={\"id\":1,\"bucket\":\"red\",\"siblings\":2}");
+        assertThat(reading.rows.get(0).bucket()).isEmpty();
+    }
+
+    @Test
+    void aBadRowIsNamedAndTheNextIsRead() throws Exception {
+        String[][] cases = {
+            {"}", "no field 'value'"},
+            {",'value':null}", "is null"},
+            {",'value':'x'", "line ends"},
+            {",'value':1,}", "invalid JSON"},
+            {",'value':1}{}", "invalid JSON"},
+            {",'value':1,'value':2}", "twice"},
+            {",'value':'x','valueBase64':'eQ=='}", "differ"},
+            {",'valueBase64':'*'}", "not base64"},
+            {",'value':'\\ud800'}", "surrogate"},
+            {",'siblings':[]}", "no value"},
+            {",'siblings':[{'value':1}],'partial':true}", "only some"},
+            {",'value':1,'expires':3600}", "--ttl-column"},
+            {",'value':1,'expires':1893456000000}", "smaller unit"},
+            {",'value':1,'expires':'01/02/2031'}", "with its zone"},
+            {",'value':" + "[".repeat(100_000), "Nesting limit"},
+            {",'value':'" + "x".repeat(JsonLines.LONGEST_ROW_CHARS) + "'}", "more than 16000000"}
+        };
+        for (String[] bad : cases) {
+            Reading reading = read("\r\n{'key':'a'" + bad[0] + "\n{'key':'b','value':'after'}");
+            reading.fails(2, bad[1]);
+            assertThat(reading.values()).containsExactly("b=after");
+        }
+    }
+
+    @Test
+    void otherShapesOfJsonGetTheCommandThatConvertsThem() throws Exception {
+        read("[{'key':'a','value':'b'}]").fails(1, "jq -c '.[]'");
+        read("{\n 'key':'a'\n}").fails(1, "jq -c .");
+    }
+
+    @Test
+    void itemsOfDynamoDbBecomePlainJson() throws Exception {
+        read(ITEM, "--key-attribute=pk", "--key-attribute=sk", "--ttl-attribute=end")
+                .gives("""
+                eu/7={"pk":"eu","sk":7,"end":1893456060,"b":"aGk=","m":{"l":[null,false,[0.12345678901234567890123],["x"]]}}+60""");
+        read(ITEM, "--key-attribute=b", "--keep-types").gives("hi=" + ITEM.substring(8, ITEM.length() - 2));
+        read(ITEM).fails(1, "--key-attribute");
+        read(ITEM, "--key-attribute=id").fails(1, "no attribute 'id'");
+        read("{'Metadata':{'WriteTimestampMicros':{'N':'1'}},'Keys':{}}").fails(1, "incremental");
+    }
+
+    @Test
+    void aTtlThatDynamoDbIgnoresDeletesNothing() throws Exception {
+        for (String attribute : List.of("sk", "pk", "absent")) {
+            Reading reading = read(ITEM, "--key-attribute=pk", "--value-attribute=b", "--ttl-attribute", attribute);
+            reading.gives("eu=hi");
+            assertThat(reading.warnings).singleElement().asString().contains("no expiry");
+        }
+    }
+}

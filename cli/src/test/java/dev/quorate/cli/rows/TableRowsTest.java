@@ -1,0 +1,120 @@
+package dev.quorate.cli.rows;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class TableRowsTest {
+    private static final String CLEAN = "key,value,ttl\n007,Zoë €,60\nb,\"two\nlines \"\"x\"\"\",\nc,1.50,\n";
+    private static final String[] VALUES = {"007=Zoë €+60", "b=two\nlines \"x\"", "c=1.50"};
+
+    @Test
+    void filesAsSpreadsheetsSaveThemGiveTheSameRows() throws Exception {
+        for (String variant : List.of(
+                CLEAN,
+                CLEAN.strip(),
+                CLEAN.replace(',', ';'),
+                CLEAN.replace(',', '\t'),
+                CLEAN.replace(',', '|'),
+                CLEAN.replaceAll("(?<!two)\n", "\r\n"),
+                CLEAN.replaceAll("(?<!two)\n", "\r"),
+                CLEAN.replaceAll("(?<!two)\n", ",,\n"),
+                CLEAN.replaceAll("(?<!two)\n", "\n\n,,\n"),
+                CLEAN.replace(",\n", "\n"),
+                CLEAN.replace("60", "60.0"),
+                CLEAN.replace("60", "6.000E+01"),
+                CLEAN.replace("key,value,ttl", "\"KEY\",Value ,TTL"),
+                "sep=;\n" + CLEAN.replace(',', ';'),
+                "\"Key; figures, 2030\nKey\n,,\n" + CLEAN)) {
+            Reading.of(variant).gives(VALUES);
+        }
+    }
+
+    @Test
+    void unicodeIsDetectedAndOtherEncodingsAreNeverGuessed() throws Exception {
+        for (String name : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE")) {
+            Reading.of(("\ufeff" + CLEAN).getBytes(name), "--encoding", "windows-1252")
+                    .gives(VALUES);
+        }
+        Reading.of(CLEAN.getBytes(StandardCharsets.UTF_16LE)).gives(VALUES);
+        Reading.of(CLEAN.getBytes("windows-1252")).fails(2, "--encoding windows-1252");
+        Reading.of(CLEAN.getBytes("windows-1252"), "--encoding", "windows-1252").gives(VALUES);
+    }
+
+    @Test
+    void badRowsAreNamedByTheLineOnWhichTheyBegin() throws Exception {
+        String before = "Title\n" + CLEAN + "\n";
+        for (Map.Entry<String, String> bad : Map.of(
+                        "d,1,5,60",
+                        "4 cells",
+                        "d",
+                        "1 cell",
+                        "d,x,1.000",
+                        "'1.000'",
+                        "d,x,0",
+                        "could mean",
+                        "d,x,1893456000",
+                        "--expires-column",
+                        "key,value,ttl",
+                        "repeats the header")
+                .entrySet()) {
+            Reading reading = Reading.of(before + bad.getKey() + "\ne,after,\n");
+            reading.fails(8, bad.getValue());
+            assertThat(reading.values()).hasSize(4).endsWith("e=after");
+        }
+        Reading.of(before + "d,\"open\ne,x\n").fails(8, "never closed");
+        Reading.of(before + "d,\"5\" disk\n").fails(8, "--no-quotes");
+        Reading.of(before + "d,\"" + "x\n".repeat(TableRows.LONGEST_ROW_CHARS)).fails(8, "more than 3000000");
+    }
+
+    @Test
+    void aHeaderThatDoesNotFitIsShown() throws Exception {
+        Reading.of("Users\nid;name\n1;a\n").fails(2, "'id;name'");
+        Reading.of("key,value,value\na,b,c\n").fails(1, "twice");
+        Reading.of(CLEAN, "--ttl-column", "life").fails(1, "no column 'life'");
+        assertThat(Reading.of("PK\3\4...").errors).singleElement().asString().contains("save the sheet as CSV");
+    }
+
+    @Test
+    void optionsChooseTheColumns() throws Exception {
+        String users = "Land;Id;Name;Until\nno;01;Åse;2030-01-01 02:00:00+01:00\n";
+        Reading.of(users, "--key-column=land", "--key-column=id", "--value-column=name", "--expires-column=until")
+                .gives("no/01=Åse+3600");
+        Reading.of("id,n\n01,NULL\n", "--key-column=id", "--row-as-json").gives("01={\"id\":\"01\",\"n\":\"NULL\"}");
+        Reading.of("a\t\"b\"\t5\n", "--no-header", "--no-quotes", "--ttl-column=3")
+                .gives("a=\"b\"+5");
+        Reading.of("a;1,5\n", "--no-header").fails(1, "--delimiter");
+        Reading.of("a,b,value\nx/y,z,1\n", "--key-column=a", "--key-column=b").fails(2, "--key-separator");
+        assertThat(Reading.of("key,value,expiry\na,b,5\n").warnings)
+                .containsExactly("the column 'expiry' is not imported");
+    }
+
+    @Test
+    void aTimeMayHaveAnyUsualFormOfItsZone() throws Exception {
+        for (String time :
+                List.of("T01:00:00Z", "T06:30:00+0530", "T06:30+05:30", " 02:00:00.000+01", " 01:00:00 +0000")) {
+            Reading.of("key,value,expires\na,b,2030-01-01" + time).gives("a=b+3600");
+        }
+        Reading.of("key,value,expires\na,b,2030-01-01 01:00:00").fails(2, "with its zone");
+        Reading.of("key,value,expires\na,b,2030-02-30T01:00:00Z").fails(2, "'2030-02-30");
+    }
+
+    @Test
+    void aRowOfTotalsGetsAWarning() throws Exception {
+        assertThat(Reading.of(CLEAN + "Total,,60").warnings)
+                .singleElement()
+                .asString()
+                .contains("'Total'");
+    }
+
+    @Test
+    void spacesAreDataUnlessTheHeaderHasThemToo() throws Exception {
+        Reading.of("key,value\na, b \n").gives("a= b ");
+        Reading.of("key, value\na, b\n").fails(2, "--spaces");
+        Reading.of("key, value\na, b\n", "--spaces=keep").gives("a= b");
+        Reading.of("key, value\na, \" b,\"\n", "--spaces=trim").gives("a= b,");
+    }
+}
