@@ -56,6 +56,9 @@ final class RollingUpgradeIT {
             replace(trial, back, Programs.THIS_RELEASE);
             cluster.upgrade();
             assertThat(back.cluster().getLevel()).isEqualTo(Feature.LATEST_LEVEL);
+            await("the conversion to sorted runs")
+                    .atMost(Duration.ofSeconds(90))
+                    .until(() -> cluster.nodes().stream().allMatch(node -> node.metric("storage_only_runs") == 1));
             assertServesTypes(cluster, client);
             assertThat(bucket.scan(ScanOptions.DEFAULT.withPrefix("expiring"))).hasSize(1);
             trial.endLoad();

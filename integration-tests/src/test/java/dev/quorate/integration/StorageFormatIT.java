@@ -4,19 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorate.integration.Programs.Ended;
+import dev.quorate.proto.admin.v1.GetNodeMetricsRequest;
+import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.ReadOptions;
+import dev.quorate.sdk.ScanOptions;
 import dev.quorate.sdk.Sibling;
 import dev.quorate.sdk.Versioned;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -26,14 +34,18 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Opens data of each storage format. Never write an archive anew: a new format gets one of its own. */
+/** Opens data of each storage format, and converts it to sorted runs. Never write an archive anew: a new format gets one of its own. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @ExtendWith(DevPorts.class)
 @Quick
 final class StorageFormatIT {
     private static final Path REPOSITORY = Path.of(System.getProperty("repository"));
     private static final String KVCTL = REPOSITORY.resolve("kvctl").toString();
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final ReadOptions ALL = ReadOptions.DEFAULT.withR(3);
+
+    /** A line of {@code dev up}, with the addresses for clients and for administration. */
+    private static final Pattern NODE = Pattern.compile("(?m)^n\\d +(127\\S+) +\\S+ +(127\\S+)");
 
     @TempDir
     private Path folder;
@@ -47,7 +59,8 @@ final class StorageFormatIT {
     @Test
     void readsAndChangesDataOfFormat1() throws Exception {
         run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-1.tar.gz");
-        Matcher first = Pattern.compile("(?m)^n1 +(127\\S+)").matcher(run(KVCTL, "dev", "up"));
+        String started = run(KVCTL, "dev", "up");
+        Matcher first = NODE.matcher(started);
         assertThat(first.find()).as("the address of n1").isTrue();
         run(KVCTL, "hints", "wait");
 
@@ -66,6 +79,11 @@ final class StorageFormatIT {
 
             store.put("key-1", conflict.with("merged"));
             assertThat(store.get("key-1", ALL).value()).isEqualTo("merged");
+
+            convert(started);
+            assertThat(store.get("key-1", ALL).value()).isEqualTo("merged");
+            assertThat(store.get("doomed", ALL).isPresent()).isFalse();
+            assertThat(store.scan(ScanOptions.DEFAULT.withPrefix("key-"))).hasSize(400);
         }
     }
 
@@ -90,7 +108,8 @@ final class StorageFormatIT {
     @Test
     void sendsTheMarkedKeysOfFormat2() throws Exception {
         run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-2.tar.gz");
-        run(KVCTL, "dev", "up");
+        MatchResult east =
+                NODE.matcher(run(KVCTL, "dev", "up")).results().findFirst().orElseThrow();
         run(KVCTL, "dev", "heal");
         for (String cluster : List.of("east", "west")) {
             assertThat(run(KVCTL, "get", "cart", "--cluster", cluster)).contains("book", "lamp");
@@ -99,13 +118,16 @@ final class StorageFormatIT {
                     .as("no comparison had to find a key")
                     .containsPattern("ago +0 keys");
         }
+        run(KVCTL, "cluster", "upgrade", "--yes", "--cluster", "east");
+        await().atMost(PATIENCE).until(() -> isConverted(east));
+        assertThat(run(KVCTL, "get", "cart", "--cluster", "east")).contains("book", "lamp");
     }
 
     /** Commit 7412a203 wrote one node. The value of {@code alice} expires in 2035. */
     @Test
     void keepsTheBucketsAndExpiriesOfFormat3() throws Exception {
         run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-3.tar.gz");
-        run(KVCTL, "dev", "up");
+        convert(run(KVCTL, "dev", "up"));
 
         assertThat(run(KVCTL, "scan"))
                 .as("without the deleted and the expired key")
@@ -124,7 +146,7 @@ final class StorageFormatIT {
     @Test
     void keepsTheUsersOfFormat4() throws Exception {
         run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-4.tar.gz");
-        run(KVCTL, "dev", "up");
+        convert(run(KVCTL, "dev", "up"));
         Files.writeString(folder.resolve("shop.token"), "qt_a_3JYobBINovDmaShkLXMF9AJqlcdJlrpvUQ-Rk8Haw");
 
         assertThat(run(KVCTL, "user", "ls")).containsPattern("shop +read default/ke +1 ");
@@ -136,7 +158,7 @@ final class StorageFormatIT {
     @Test
     void keepsTheAutoscalingSettingsOfFormat5() throws Exception {
         run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-5.tar.gz");
-        run(KVCTL, "dev", "up");
+        convert(run(KVCTL, "dev", "up"));
         assertThat(run(KVCTL, "autoscale", "status"))
                 .contains("--least 1 --most 7 --capacity 4321 --target 0.55 --join-after 45s --leave-after 3h");
         assertThat(run(KVCTL, "get", "kept")).isEqualTo("forever\n");
@@ -146,7 +168,7 @@ final class StorageFormatIT {
     @Test
     void keepsTheBucketTypesAndDictionariesOfFormat6() throws Exception {
         run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-6.tar.gz");
-        run(KVCTL, "dev", "up");
+        convert(run(KVCTL, "dev", "up"));
 
         assertThat(run(KVCTL, "get", "k", "--bucket", "latest")).isEqualTo("new\n");
         assertThat(run(KVCTL, "get", "k", "--bucket", "linearizable", "-o", "json"))
@@ -155,6 +177,49 @@ final class StorageFormatIT {
         assertThat(run(KVCTL, "set", "members", "k", "--bucket", "set")).isEqualTo("book\nlamp\n");
         assertThat(run(KVCTL, "get", "k", "--bucket", "packed")).contains("\"customer\":\"c7919\"");
         assertThat(run(KVCTL, "bucket", "ls")).containsPattern("packed .* yes +siblings, local");
+    }
+
+    /** Raises the level, and writes and reads until all nodes have converted their records. */
+    private void convert(String started) throws Exception {
+        List<MatchResult> nodes = NODE.matcher(started).results().toList();
+        FutureTask<String> upgrade = new FutureTask<>(() -> run(KVCTL, "cluster", "upgrade", "--yes"));
+        try (QuorateClient client = QuorateClient.builder()
+                .seeds(nodes.get(0).group(1))
+                .requestTimeout(Duration.ofSeconds(20))
+                .build()) {
+            Bucket<String> store = client.bucket("default", Codec.utf8());
+            List<String> written = new ArrayList<>();
+            new Thread(upgrade).start();
+            await().atMost(PATIENCE)
+                    .pollInterval(Duration.ofMillis(100))
+                    .pollInSameThread()
+                    .until(() -> {
+                        String key = "meanwhile-" + written.size();
+                        store.put(key, key);
+                        written.add(key);
+                        return upgrade.isDone()
+                                && upgrade.get() != null
+                                && nodes.stream().allMatch(StorageFormatIT::isConverted);
+                    });
+            for (String key : written) {
+                assertThat(store.get(key).value()).isEqualTo(key);
+                store.delete(key);
+            }
+        }
+    }
+
+    private static boolean isConverted(MatchResult node) {
+        ManagedChannel channel =
+                ManagedChannelBuilder.forTarget(node.group(2)).usePlaintext().build();
+        try {
+            return NodeServiceGrpc.newBlockingStub(channel)
+                    .getNodeMetrics(GetNodeMetricsRequest.getDefaultInstance())
+                    .getText()
+                    .lines()
+                    .anyMatch(line -> line.startsWith("quorate_storage_only_runs 1"));
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     private String run(String... command) throws IOException, InterruptedException {

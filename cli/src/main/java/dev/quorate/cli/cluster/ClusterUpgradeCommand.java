@@ -81,6 +81,13 @@ public final class ClusterUpgradeCommand extends KvctlCommand {
                     + " 'anonymous', gRPC health checks then need credentials: first give your probes a token, or point them"
                     + " at /readyz on metrics.listen.");
         }
+        if (upgrade.getFormerLevel() < Levels.RUNS_AND_CHANGES && upgrade.getLevel() >= Levels.RUNS_AND_CHANGES) {
+            say("With level " + Levels.RUNS_AND_CHANGES
+                    + ", buckets can have a change feed (kvctl watch), and each node converts its"
+                    + " records to sorted runs while it serves. That reads and writes all its data once. It needs up to a"
+                    + " tenth of the disk, or room for a second copy if the file system cannot punch holes. A node that lacks"
+                    + " the room waits, and 'kvctl cluster status' shows the progress.");
+        }
         if (yes) {
             return;
         }

@@ -137,6 +137,7 @@ final class FoundingFiles {
                   id: %s
                   number: %s
                   name: %s
+                  startLevel: latest
                 hashSeed: "%s"
                 clusterKey: "%s"
                 replicas: %s
@@ -206,7 +207,7 @@ final class FoundingFiles {
             output.say("each founding node needs the .dict files beside its configuration");
         }
         output.say(
-                "then run 'kvctl cluster upgrade' in each cluster, add all links of the new one, and in each other one: kvctl link add "
+                "then run 'kvctl cluster upgrade' in each older cluster, add all links of the new one, and in each other one: kvctl link add "
                         + wish.name + " --at "
                         + addresses.stream()
                                 .map(client -> above(client, 1).toString())

@@ -363,6 +363,10 @@ public final class NodeProcess implements AutoCloseable {
         requireWelcome(cluster);
         runOnLoop(() -> ringLog.started(core.whole().ring().state()));
         runOnLoop(() -> ringLog.compareBuckets(core.whole().ring().state(), cluster.buckets()));
+        if (settings.origin() instanceof NodeSettings.Founding founding
+                && founding.cluster().startLevel() == NodeSettings.StartLevel.LATEST) {
+            await("raise the level", () -> new FirstUpgrade(core.whole().topology(), loop).begin());
+        }
         await("report its health", health::start);
     }
 

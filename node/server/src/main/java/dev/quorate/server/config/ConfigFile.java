@@ -333,8 +333,10 @@ public final class ConfigFile {
         });
         int number = section.integer("number", 1, 0, 1_000_000);
         String name = section.text("name", "quorate");
+        NodeSettings.StartLevel startLevel =
+                section.choice("startLevel", NodeSettings.StartLevel.FIRST, NodeSettings.StartLevel.class);
         section.end();
-        return new NodeSettings.Cluster(id, number, name);
+        return new NodeSettings.Cluster(id, number, name, startLevel);
     }
 
     /** Ordered by id. A cluster without a list is this node alone. */

@@ -49,6 +49,9 @@ final class Conversion implements MergeAdvisor {
     private volatile boolean granted;
     private volatile boolean holes;
 
+    // A write has found no room. Under a quota, the free space that the disk reports does not show that.
+    private volatile boolean wasFull;
+
     // Of the flusher: the plan of a switch that waits for room.
     private List<RunInfo> postponed = List.of();
     private long plannedAtNanos;
@@ -64,7 +67,7 @@ final class Conversion implements MergeAdvisor {
         this.tables = tables;
         this.merger = merger;
         this.disk = disk;
-        this.report = new ConversionReport(tables.file());
+        this.report = new ConversionReport(tables);
         this.puncher = new PagePuncher(tables, this::pause);
         this.thread = Daemons.thread("quorate-convert", () -> run(fatalErrors));
         TablesCopy.deleteBeside(tables.file());
@@ -102,7 +105,7 @@ final class Conversion implements MergeAdvisor {
         postponed = ranges;
         plannedAtNanos = System.nanoTime();
         if (ranges.isEmpty()) {
-            report.finished(tables.usedBytes());
+            report.finished();
         } else {
             holes = disk.punchesHoles();
             long missing = missingToBegin(ranges);
@@ -119,7 +122,7 @@ final class Conversion implements MergeAdvisor {
                 .missingToBegin(ranges, tables.reusableBytes(), merger.policy().tableBytes());
     }
 
-    /** One transaction raises the format and lists the old tree (rules.md R8). */
+    /** One transaction raises the format and lists the old tree (rules.md U2). */
     private boolean commitSwitch(List<RunInfo> ranges, long level) throws IOException {
         List<TableMutation> format =
                 List.of(new TableMutation(Table.META, Storage.FORMAT_ENTRY, Bytes.owning(new byte[] {(byte) level})));
@@ -155,6 +158,14 @@ final class Conversion implements MergeAdvisor {
             granted = false;
             LockSupport.unpark(thread);
         }
+    }
+
+    @Override
+    public boolean failed(Merge merge, Exception failure) {
+        if (tables.runs().isLackOfRoom(failure)) {
+            wasFull = true;
+        }
+        return false;
     }
 
     private static boolean converts(Merge merge) {
@@ -209,7 +220,7 @@ final class Conversion implements MergeAdvisor {
         boolean wantsHoles = remaining.isEmpty()
                 ? holes && room.freeBytes() < nextBytes + room.reserveBytes()
                 : room.wantsHolesBefore(nextBytes);
-        if (wantsHoles && punchSomething(remaining, nextBytes)) {
+        if ((wantsHoles || (holes && wasFull)) && punchSomething(remaining, nextBytes)) {
             account(0);
             return 0;
         }
@@ -271,7 +282,7 @@ final class Conversion implements MergeAdvisor {
     private long replaceFile() throws IOException {
         try {
             if (new TablesCopy(tables).replaceFile(this::pause)) {
-                report.finished(tables.usedBytes());
+                report.finished();
                 // The copy has no free pages, and a full disk needs a few.
                 tables.setAside(0);
                 return PERIOD_NANOS;
@@ -281,6 +292,7 @@ final class Conversion implements MergeAdvisor {
             if (tables.lackOfRoom(failure) == null) {
                 throw failure;
             }
+            wasFull = true;
             LOG.warn(
                     "the disk has no room for a smaller copy of {}; the node tries again: {}",
                     tables.file(),

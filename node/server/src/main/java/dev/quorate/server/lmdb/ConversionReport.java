@@ -2,7 +2,6 @@ package dev.quorate.server.lmdb;
 
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.server.lmdb.StorageStats.ConversionProgress;
-import java.nio.file.Path;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -12,11 +11,11 @@ import org.slf4j.LoggerFactory;
 final class ConversionReport {
     private static final Logger LOG = LoggerFactory.getLogger(Conversion.class);
 
-    private final Path file;
+    private final LmdbTables tables;
     private volatile @Nullable ConversionProgress progress;
 
-    ConversionReport(Path file) {
-        this.file = file;
+    ConversionReport(LmdbTables tables) {
+        this.tables = tables;
     }
 
     /** Null unless a conversion waits or is under way. Cheap. */
@@ -26,6 +25,10 @@ final class ConversionReport {
     }
 
     void publish(Metrics metrics) {
+        metrics.gauge(
+                "storage_only_runs",
+                "1 once all records are in sorted runs, 0 before and during the conversion",
+                () -> tables.usesRuns() && tables.isTreeEmpty() ? 1 : 0);
         metrics.gauge(
                 "storage_conversion_bytes",
                 "Size of the B-tree that is being converted to sorted runs; 0 afterwards",
@@ -47,7 +50,7 @@ final class ConversionReport {
         boolean waited = before != null && !before.waitsFor().isEmpty();
         String waitsFor = missingBytes == 0
                 ? ""
-                : "the disk of " + file + " lacks " + mib(missingBytes)
+                : "the disk of " + tables.file() + " lacks " + mib(missingBytes)
                         + " MiB for the conversion to sorted runs. All records stay readable. Next: free or add that much space, and the conversion continues by itself";
         progress = new ConversionProgress(convertedBytes, totalBytes, waitsFor);
         if (missingBytes > 0) {
@@ -63,13 +66,13 @@ final class ConversionReport {
         }
     }
 
-    synchronized void finished(long usedBytes) {
+    synchronized void finished() {
         ConversionProgress before = progress;
         if (before != null) {
             LOG.info(
                     "converted {} MiB of records to sorted runs; the data now takes {} MiB",
                     mib(before.totalBytes()),
-                    mib(usedBytes));
+                    mib(tables.usedBytes()));
         }
         progress = null;
     }

@@ -323,7 +323,7 @@ final class LmdbTables {
         this.observer = observer;
     }
 
-    /** Puts a synced copy of these tables in their place (rules.md R10). The caller closes the former environment after its last reader. */
+    /** Puts a synced copy of these tables in their place (rules.md U4). The caller closes the former environment after its last reader. */
     synchronized void install(MainEnvironment copy, Path copyFile) throws IOException {
         var unused = attributes();
         Files.move(copyFile, file, StandardCopyOption.ATOMIC_MOVE);
@@ -691,7 +691,7 @@ final class LmdbTables {
      */
     synchronized Packed pack(Bytes from) throws IOException {
         if (usesRuns()) {
-            // rules.md R8
+            // rules.md U2
             return new Packed(false, null);
         }
         writes.enter();

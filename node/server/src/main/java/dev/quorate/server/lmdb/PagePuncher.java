@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Punches the pages out of {@code data.mdb} that nothing will read again. It stores nothing, and may repeat its work after a crash. For one thread. */
 final class PagePuncher {
-    /** The cursor of the range before may end on the first leaf of this one, and then looks at two more entries (rules.md R9). */
+    /** The cursor of the range before may end on the first leaf of this one, and then looks at two more entries (rules.md U3). */
     private static final int KEPT_FIRST_LEAVES = 3;
 
     private static final int PAGES_PER_STEP = 256;

@@ -81,6 +81,10 @@ final class TablesCopy {
                 tables.runs().awaitReaders();
                 (tables.environment() == copy ? source : copy).close();
             }
+        } catch (IOException | RuntimeException failure) {
+            // Once the copy is deleted, the disk no longer shows whether it was full.
+            tables.roomErrors().runFailed(failure);
+            throw failure;
         } finally {
             deleteBeside(tables.file());
         }

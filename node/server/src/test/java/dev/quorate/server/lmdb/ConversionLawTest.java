@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The conversion changes no answer, whatever the order of its steps and wherever a crash stops it (rules.md R8 to R10). */
+/** The conversion changes no answer, whatever the order of its steps and wherever a crash stops it (rules.md U2 to U4). */
 class ConversionLawTest {
     private static final int SEEDS = Integer.getInteger("conversion.seeds", 1);
     private static final String COPYING = "copied a part of the tables";

@@ -1,0 +1,40 @@
+package dev.quorate.server.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Clusters from founding files reach the latest level by themselves if the files say so, and then all their nodes use runs. */
+class StartLevelTest {
+    private static final String TOKEN = "a-token-of-this-test";
+
+    @Test
+    void foundersRaiseTheLevelAndAJoiningNodeUsesRunsFromTheStart(@TempDir Path folder) throws Exception {
+        try (LocalNodes nodes = LocalNodes.start(folder, 2, "replicas: 2\njoinToken: " + TOKEN + "\n")) {
+            assertThat(nodes.metric(1, "quorate_ring_levels_behind")).isPositive();
+            nodes.stop(1);
+            nodes.stop(2);
+            for (int number = 1; number <= 2; number++) {
+                nodes.startWith(number, nodes.yaml(number).replace("cluster: {", "cluster: {startLevel: latest, "));
+            }
+            awaitRuns(nodes, 1);
+            awaitRuns(nodes, 2);
+
+            nodes.startJoining(3, TOKEN);
+
+            awaitRuns(nodes, 3);
+            assertThat(nodes.fatal).isEmpty();
+        }
+    }
+
+    private static void awaitRuns(LocalNodes nodes, int number) {
+        await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> {
+            assertThat(nodes.metric(number, "quorate_ring_levels_behind")).isZero();
+            assertThat(nodes.metric(number, "quorate_storage_only_runs")).isOne();
+        });
+    }
+}
