@@ -208,6 +208,19 @@ func ExampleScanner() {
 	}
 }
 
+func ExampleBucket_Watch() {
+	options := quorate.WatchOptions{Prefix: "gophers/", Existing: true, Cursor: os.Getenv("CURSOR")}
+	for page, err := range profiles.Watch(ctx, options) {
+		if err != nil {
+			log.Fatalf("%v; the last cursor was %s", err, options.Cursor)
+		}
+		for _, entry := range page.Entries {
+			fmt.Println(entry.Key, entry.Found())
+		}
+		options.Cursor = page.Cursor
+	}
+}
+
 func ExampleListener() {
 	logSlowCalls := func(ctx context.Context, call quorate.CallInfo) {
 		if call.Duration > 100*time.Millisecond {

@@ -15,7 +15,7 @@ import (
 // returns. Its context has the values of the caller's, so a span can find its parent there.
 //
 // A call that makes several requests reports each of them: an update is a get and a put. The pages of
-// a scan are not reported, and neither are invalid options or the errors of a codec.
+// a scan or watch are not reported, and neither are invalid options or the errors of a codec.
 //
 // A listener delays the call, so it should return quickly and must not write through the same client.
 // It must be safe for concurrent use. If it panics, the client logs that and the call goes on.

@@ -2,7 +2,7 @@ import { inspect } from 'node:util';
 import type { QuorateError } from './errors.js';
 import { isThenable } from './values.js';
 
-/** A read or write that has ended. An update appears as its get and its put. Scans are not reported. */
+/** A read or write that has ended. An update appears as its get and its put. Pages are not reported. */
 export interface CallEvent {
   readonly operation: 'get' | 'put' | 'delete' | 'increment' | 'update_set';
   readonly bucket: string;

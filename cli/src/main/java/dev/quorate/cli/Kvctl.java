@@ -21,6 +21,7 @@ import dev.quorate.cli.key.MputCommand;
 import dev.quorate.cli.key.PutCommand;
 import dev.quorate.cli.key.ScanCommand;
 import dev.quorate.cli.key.SetGroup;
+import dev.quorate.cli.key.WatchCommand;
 import dev.quorate.cli.link.LinkGroup;
 import dev.quorate.cli.node.NodeGroup;
 import dev.quorate.cli.repair.RepairGroup;
@@ -104,6 +105,7 @@ public final class Kvctl {
             "scan",
             "import",
             "export",
+            "watch",
             "top",
             "node",
             "bucket",
@@ -194,6 +196,7 @@ public final class Kvctl {
             case "scan" -> ScanCommand.class;
             case "import" -> ImportCommand.class;
             case "export" -> ExportCommand.class;
+            case "watch" -> WatchCommand.class;
             case "top" -> TopCommand.class;
             case "node" -> NodeGroup.class;
             case "bucket" -> BucketGroup.class;

@@ -38,7 +38,12 @@ import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.Limits;
 import dev.quorate.proto.kv.v1.Mode;
 import dev.quorate.proto.kv.v1.MultiGetResponse;
+import dev.quorate.proto.kv.v1.MultiWriteRequest;
 import dev.quorate.proto.kv.v1.MultiWriteResponse;
+import dev.quorate.proto.kv.v1.PipelineRequest;
+import dev.quorate.proto.kv.v1.PipelineRequest.Operation;
+import dev.quorate.proto.kv.v1.PipelineResponse;
+import dev.quorate.proto.kv.v1.PipelineResponse.Outcome;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.Report;
@@ -55,6 +60,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -87,6 +93,7 @@ final class FakeBuckets implements AutoCloseable {
     final List<Message> requests = new CopyOnWriteArrayList<>();
 
     final Map<String, Bucket> buckets = new ConcurrentSkipListMap<>();
+    final FakeFeed feed = new FakeFeed();
     final Map<String, User> users = new ConcurrentSkipListMap<>();
     /** By key: the error of its next put among many. */
     final Map<String, StatusRuntimeException> refusals = new ConcurrentHashMap<>();
@@ -102,6 +109,9 @@ final class FakeBuckets implements AutoCloseable {
     volatile int replicas = 3;
     /** Scans that include this bucket fail. */
     volatile String unavailableBucket = "";
+
+    /** Whether each Pipeline stream ends as that of a node which stops. */
+    volatile boolean drains;
 
     volatile int maxRecordBytes;
     volatile int pageKeys = 2;
@@ -310,6 +320,9 @@ final class FakeBuckets implements AutoCloseable {
                     return DeleteResponse.newBuilder().setReport(report).build();
                 }),
                 unary(KvServiceGrpc.getScanMethod(), this::scan),
+                unary(KvServiceGrpc.getChangesMethod(), feed::page),
+                ServerMethodDefinition.create(
+                        KvServiceGrpc.getPipelineMethod(), ServerCalls.asyncBidiStreamingCall(this::pipeline)),
                 ServerMethodDefinition.create(
                         KvServiceGrpc.getMultiGetMethod(), ServerCalls.asyncServerStreamingCall((request, answers) -> {
                             for (int i = 0; i < request.getKeysCount(); i++) {
@@ -323,12 +336,53 @@ final class FakeBuckets implements AutoCloseable {
                         KvServiceGrpc.getMultiWriteMethod(),
                         ServerCalls.asyncServerStreamingCall((request, answers) -> {
                             for (int i = 0; i < request.getWritesCount(); i++) {
-                                answers.onNext(outcome(request.getWrites(i).getPut())
+                                answers.onNext(outcome(request.getWrites(i))
                                         .setIndex(i)
                                         .build());
                             }
                             answers.onCompleted();
                         })));
+    }
+
+    private StreamObserver<PipelineRequest> pipeline(StreamObserver<PipelineResponse> answers) {
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(PipelineRequest request) {
+                request.getOperationsList()
+                        .forEach(operation -> answers.onNext(PipelineResponse.newBuilder()
+                                .addOutcomes(outcome(operation))
+                                .build()));
+            }
+
+            @Override
+            public void onError(Throwable cancelled) {}
+
+            @Override
+            public void onCompleted() {
+                if (drains) {
+                    answers.onError(FakeNode.refusal(Status.Code.UNAVAILABLE, "NODE_DRAINING", "stopping"));
+                } else {
+                    answers.onCompleted();
+                }
+            }
+        };
+    }
+
+    private Outcome.Builder outcome(Operation operation) {
+        Outcome.Builder outcome = Outcome.newBuilder().setId(operation.getId());
+        if (operation.hasGet()) {
+            MultiGetResponse.Builder read =
+                    outcome(operation.getGet().getBucket(), operation.getGet().getKey());
+            return read.hasError() ? outcome.setError(read.getError()) : outcome.setGet(read.getResponse());
+        }
+        if (operation.hasDelete()) {
+            return outcome.setDelete(outcome(MultiWriteRequest.Write.newBuilder()
+                            .setDelete(operation.getDelete())
+                            .build())
+                    .getDelete());
+        }
+        MultiWriteResponse.Builder put = outcome(operation.getPut());
+        return put.hasError() ? outcome.setError(put.getError()) : outcome.setPut(put.getPut());
     }
 
     private MultiGetResponse.Builder outcome(String bucket, ByteString key) {
@@ -351,6 +405,14 @@ final class FakeBuckets implements AutoCloseable {
                         siblings.stream().map(Sibling::getVersionId).collect(Collectors.joining(",", ",", ","))))
                 .setReport(FakeNode.report())
                 .build();
+    }
+
+    private MultiWriteResponse.Builder outcome(MultiWriteRequest.Write write) {
+        if (!write.hasDelete()) {
+            return outcome(write.getPut());
+        }
+        keys.remove(place(write.getDelete().getBucket(), write.getDelete().getKey()));
+        return MultiWriteResponse.newBuilder().setDelete(DeleteResponse.getDefaultInstance());
     }
 
     private MultiWriteResponse.Builder outcome(PutRequest put) {

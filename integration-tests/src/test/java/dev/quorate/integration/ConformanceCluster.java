@@ -12,6 +12,7 @@ import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.Outcome;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.QuorateException;
+import dev.quorate.sdk.WatchOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,15 +48,13 @@ final class ConformanceCluster implements AutoCloseable {
         // Situations read their own writes, which a sloppy write on a busy machine does not guarantee. The carts keep
         // the default.
         for (String command : List.of(
-                "bucket set default --write-mode strict",
+                "bucket set default --write-mode strict --changes 1h",
                 "bucket create merged",
-                "bucket create carts --type set",
-                "bucket create views --type counter",
-                "bucket create names --type linearizable",
-                "bucket create profiles --type latest")) {
-            String[] words = (command + " --timeout 30s -e " + cluster.seeds()).split(" ", -1);
-            Programs.Ended ended = InProcessKvctl.run(folder, Map.of(), words);
-            assertThat(ended.exitCode()).as("%s", ended).isZero();
+                "bucket create carts --type set --changes 1h",
+                "bucket create views --type counter --changes 1h",
+                "bucket create names --type linearizable --changes 1h",
+                "bucket create profiles --type latest --changes 1h")) {
+            administer(folder, command);
         }
         warmUp();
         secure = SecureNode.start(folder.resolve("secure"));
@@ -63,7 +62,7 @@ final class ConformanceCluster implements AutoCloseable {
                 folder.resolve("other.crt"), Authority.create(Instant.now()).publicPem());
         Path certificate = folder.resolve("shop.pem");
         SecretFile.write(certificate, secure.administer("cert client shop") + "\n");
-        placeholders = Map.of(
+        placeholders = new TreeMap<>(Map.of(
                 "%NODE",
                 cluster.node(1).clientAddress(),
                 "%NOBODY",
@@ -83,7 +82,27 @@ final class ConformanceCluster implements AutoCloseable {
                 "%READER_TOKEN",
                 secure.administer("user add reader --read default"),
                 "%CERTIFICATE",
-                certificate.toString());
+                certificate.toString()));
+        placeholders.put("%EXPIRED", expiredCursor(folder));
+    }
+
+    private void administer(Path folder, String command) {
+        String[] words = (command + " --timeout 30s -e " + cluster.seeds()).split(" ", -1);
+        Programs.Ended ended = InProcessKvctl.run(folder, Map.of(), words);
+        assertThat(ended.exitCode()).as("%s", ended).isZero();
+    }
+
+    /** Of the bucket {@code profiles}, whose feed is then turned off and on. */
+    private String expiredCursor(Path folder) {
+        try (QuorateClient client = cluster.client()) {
+            String cursor = client.bucket("profiles")
+                    .watch(WatchOptions.DEFAULT.withTimeout(Duration.ofSeconds(30)))
+                    .next()
+                    .cursor();
+            administer(folder, "bucket set profiles --changes 0");
+            administer(folder, "bucket set profiles --changes 1h");
+            return cursor;
+        }
     }
 
     /** On a busy machine, a node's first burst of writes can take so long that its peers avoid it, and refuse strict writes. */

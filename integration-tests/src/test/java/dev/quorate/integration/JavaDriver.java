@@ -25,6 +25,9 @@ import dev.quorate.sdk.ScanOptions;
 import dev.quorate.sdk.ScanToken;
 import dev.quorate.sdk.Sibling;
 import dev.quorate.sdk.Versioned;
+import dev.quorate.sdk.WatchEntry;
+import dev.quorate.sdk.WatchOptions;
+import dev.quorate.sdk.WatchPage;
 import dev.quorate.sdk.WriteOptions;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -46,6 +49,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -63,6 +67,8 @@ final class JavaDriver implements SdkDriver {
     private final Map<String, QuorateClient> clients = new HashMap<>();
     private final Map<String, Recording> listeners = new HashMap<>();
     private final Map<List<String>, Lease> leases = new HashMap<>();
+
+    private final Map<String, Supplier<WatchPage<?>>> watches = new HashMap<>();
 
     private static final class Recording implements RequestListener {
         private final List<String> calls = new ArrayList<>();
@@ -149,6 +155,16 @@ final class JavaDriver implements SdkDriver {
             return number("pageSize").map(options::withPageSize).orElse(options);
         }
 
+        WatchOptions watching() {
+            WatchOptions options = WatchOptions.DEFAULT
+                    .withPrefix(text("prefix"))
+                    .withExisting(fields.has("existing"))
+                    .withCursor(fields.has("cursor") ? text("cursor") : null)
+                    .withTimeout(millis("timeout"));
+            List<Integer> part = texts("part").stream().map(Integer::valueOf).toList();
+            return part.isEmpty() ? options : options.withPart(part.get(0), part.get(1));
+        }
+
         WriteOptions writing() {
             return number("w")
                     .map(WriteOptions.DEFAULT::withW)
@@ -202,6 +218,7 @@ final class JavaDriver implements SdkDriver {
             case "connect" -> connect(step);
             case "race" -> race(step);
             case "lease", "held", "renew", "release" -> lease(step);
+            case "page" -> page(step);
             case "heard" -> listeners.get(client).heard();
             case "rotateToken" -> {
                 client(client).rotateToken(step.text("token"));
@@ -311,6 +328,12 @@ final class JavaDriver implements SdkDriver {
         boolean hasContext = step.fields.has("context");
         return switch (step.text("op")) {
             case "get" -> value(bucket.get(key, step.reading()).valueOrNull());
+            case "watch" ->
+                watch(
+                        step,
+                        step.fields.has("async")
+                                ? asyncPages(bucket, step.watching())
+                                : bucket.watch(step.watching()).iterator()::next);
             case "read" -> read(bucket.get(key, step.reading()));
             case "put" -> done(put(step, bucket, key));
             case "delete" ->
@@ -347,6 +370,7 @@ final class JavaDriver implements SdkDriver {
             case "get" -> value(bucket.get(key, step.reading()).orElse(null));
             case "update" -> atOnce(step, () -> bucket.update(key, change, step.writing()));
             case "getMany" -> Map.of("values", bucket.multiGet(step.texts("keys"), step.reading()));
+            case "watch" -> watch(step, bucket.watch(step.watching())::next);
             case "scan" ->
                 scanned(bucket.scan(step.text("prefix"))
                         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
@@ -405,6 +429,39 @@ final class JavaDriver implements SdkDriver {
                                     step::keyOf, entry -> entry.versioned().value())));
         }
         return result;
+    }
+
+    private Map<String, ?> watch(Step step, Supplier<WatchPage<?>> pages) {
+        watches.put(step.text("client"), pages);
+        return page(step);
+    }
+
+    private static Supplier<WatchPage<?>> asyncPages(Bucket<String> bucket, WatchOptions first) {
+        AtomicReference<WatchOptions> next = new AtomicReference<>(first);
+        return () -> {
+            WatchPage<String> page = bucket.watchAsync(next.get()).join();
+            next.set(first.withCursor(page.cursor()));
+            return page;
+        };
+    }
+
+    private Map<String, ?> page(Step step) {
+        WatchPage<?> page = watches.get(step.text("client")).get();
+        Map<String, @Nullable Object> entries = new HashMap<>();
+        for (WatchEntry<?> entry : page.entries()) {
+            List<?> values =
+                    entry.versioned().siblings().stream().map(Sibling::value).toList();
+            entries.put(entry.key(), entry.isPresent() ? values : null);
+        }
+        return Map.of(
+                "entries",
+                entries,
+                "cursor",
+                page.cursor(),
+                "complete",
+                page.isComplete(),
+                "missing",
+                page.missingNodes().size());
     }
 
     private Map<String, ?> atOnce(Step step, Supplier<@Nullable Object> update) {

@@ -1,6 +1,9 @@
 package dev.quorate.integration;
 
 import dev.quorate.integration.Relay.Fault;
+import dev.quorate.proto.kv.v1.ChangesRequest;
+import dev.quorate.proto.kv.v1.ChangesResponse;
+import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetTopologyRequest;
 import dev.quorate.proto.kv.v1.GetTopologyResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
@@ -93,6 +96,27 @@ final class RelayPort implements AutoCloseable {
     }
 
     private final class Pipelines extends KvServiceGrpc.KvServiceImplBase {
+        /** A page counts as a read. Of the faults, it knows REFUSE, DIE and FREEZE. */
+        @Override
+        public void changes(ChangesRequest request, StreamObserver<ChangesResponse> client) {
+            ((ServerCallStreamObserver<ChangesResponse>) client).setOnCancelHandler(() -> {});
+            Fault fault = relay.faultOf(
+                    RelayPort.this,
+                    PipelineRequest.Operation.newBuilder()
+                            .setGet(GetRequest.getDefaultInstance())
+                            .build());
+            if (fault == Fault.DIE || fault == Fault.FREEZE) {
+                lasting = fault;
+            }
+            if (fault == Fault.REFUSE) {
+                client.onError(StatusProto.toStatusException(relay.refusal()));
+            } else if (lasting == Fault.DIE) {
+                client.onError(Status.UNAVAILABLE.asException());
+            } else if (lasting != Fault.FREEZE) {
+                KvServiceGrpc.newStub(node).changes(request, client);
+            }
+        }
+
         @Override
         public StreamObserver<PipelineRequest> pipeline(StreamObserver<PipelineResponse> client) {
             relay.opened();

@@ -47,6 +47,14 @@ final class SessionsExampleIT {
         assertThat(Sdk.succeed(checks, work, example()).said()).containsPattern("Ran [1-9]\\d* tests");
     }
 
+    /** It is checked here, where the tools are installed. */
+    @Test
+    void theSqliteExamplePassesTheSameLinters() throws Exception {
+        String checks =
+                "PATH=$PWD/venv/bin:$PATH; for check in 'ruff check' 'ruff format --check' mypy; do $check \"$REPOSITORY/examples/sqlite-copy\"; done";
+        assertThat(Sdk.succeed(checks, work, example()).said()).contains("no issues found in 1 source file");
+    }
+
     @Test
     void everyLogoutEndsItsSessionAndNoPageSeesAConflict() throws Exception {
         try (Cluster cluster = Cluster.start(work.resolve("cluster"), ClusterPlan.of(3, 83));

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -39,6 +40,7 @@ final class SituationRun implements AutoCloseable {
     private final Map<String, String> placeholders;
     private final Set<String> clients = new HashSet<>();
     private final Set<String> scanned = new HashSet<>();
+    private final JsonObject copy = new JsonObject();
     private JsonObject used = new JsonObject();
     private long lastVersion;
     private @Nullable String failure;
@@ -104,6 +106,9 @@ final class SituationRun implements AutoCloseable {
             case "race" -> {
                 return race(fields);
             }
+            case "follow" -> {
+                return follow(fields);
+            }
             case "seen" -> {
                 return relay.seen();
             }
@@ -162,6 +167,9 @@ final class SituationRun implements AutoCloseable {
         result.addProperty("millis", (System.nanoTime() - beganNanos) / 1_000_000);
         remember(result);
         compareVersion(result);
+        if (result.has("entries")) {
+            applyToCopy(result);
+        }
         if (result.has("keys")) {
             result.getAsJsonArray("keys").forEach(key -> scanned.add(key.getAsString()));
             result.addProperty("scanned", scanned.size());
@@ -173,6 +181,38 @@ final class SituationRun implements AutoCloseable {
             relay.seen().asMap().forEach(result::add);
         }
         return result;
+    }
+
+    /** Reads pages up to the first complete one. */
+    private JsonObject follow(JsonObject fields) throws IOException {
+        long endNanos = System.nanoTime() + EVENTUALLY.toNanos();
+        JsonObject page = ask("page", fields);
+        while (!page.has("error") && !page.get("complete").getAsBoolean()) {
+            if (System.nanoTime() - endNanos > 0) {
+                page.addProperty("error", "no page was complete");
+            } else {
+                page = ask("page", fields);
+            }
+        }
+        return page;
+    }
+
+    /** Events may repeat, so situations judge the copy that a consumer would have. */
+    private void applyToCopy(JsonObject page) {
+        page.remove("entries").getAsJsonObject().asMap().forEach((key, values) -> {
+            if (values.isJsonNull()) {
+                copy.remove(key);
+            } else {
+                JsonArray sorted = new JsonArray();
+                values.getAsJsonArray().asList().stream()
+                        .distinct()
+                        .sorted(Comparator.comparing(Object::toString))
+                        .forEach(sorted::add);
+                copy.add(key, sorted);
+            }
+        });
+        page.addProperty("size", copy.size());
+        page.add("copy", copy);
     }
 
     private void compareVersion(JsonObject result) {
@@ -187,7 +227,7 @@ final class SituationRun implements AutoCloseable {
 
     /** Keeps what later steps may refer to. */
     private void remember(JsonObject result) {
-        for (String field : List.of("context", "written", "position")) {
+        for (String field : List.of("context", "written", "position", "cursor")) {
             if (result.has(field)) {
                 placeholders.put(
                         "%" + field.toUpperCase(Locale.ROOT), result.get(field).getAsString());

@@ -9,6 +9,7 @@ import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.ShellWord;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.backup.v1.Entry;
+import dev.quorate.proto.backup.v1.Feed;
 import dev.quorate.proto.backup.v1.Manifest;
 import dev.quorate.proto.backup.v1.Part;
 import java.io.IOException;
@@ -32,11 +33,17 @@ record Backup(Path folder, Manifest manifest) {
     /** Differs only in its name: a kvctl without bucket types refuses it, and does not restore sets and counters as siblings. */
     private static final String TYPED_FORMAT = "quorate.backup.v2";
 
+    /** A kvctl without increments refuses it, and does not take the changes for all keys. */
+    private static final String INCREMENT_FORMAT = "quorate.backup.v3";
+
     static final String MANIFEST = "backup.json";
 
     private static final int PROBLEMS_NAMED = 20;
 
-    static String formatFor(Collection<Bucket> buckets) {
+    static String formatFor(Collection<Bucket> buckets, boolean increment) {
+        if (increment) {
+            return INCREMENT_FORMAT;
+        }
         return buckets.stream().allMatch(bucket -> TypeName.of(bucket.getType()) == TypeName.siblings)
                 ? FORMAT
                 : TYPED_FORMAT;
@@ -64,15 +71,15 @@ record Backup(Path folder, Manifest manifest) {
         } catch (IOException e) {
             throw damaged(DurableFiles.cause(e));
         }
-        if (!List.of(FORMAT, TYPED_FORMAT).contains(manifest.getFormat())) {
+        if (!List.of(FORMAT, TYPED_FORMAT, INCREMENT_FORMAT).contains(manifest.getFormat())) {
             throw new CommandFailure(
                     ExitCode.FAILURE,
-                    "the backup has the format '" + manifest.getFormat() + "', and this kvctl reads " + FORMAT + " and "
-                            + TYPED_FORMAT,
+                    "the backup has the format '" + manifest.getFormat() + "', and this kvctl reads " + FORMAT + " to "
+                            + INCREMENT_FORMAT,
                     "use kvctl " + manifest.getRelease() + " or newer");
         }
         for (Part part : manifest.getPartsList()) {
-            if (!HashRange.isPartName(part.getName())) {
+            if (!PartNames.isValid(part.getName())) {
                 throw damaged(MANIFEST + " lists '" + part.getName() + "', which is not the name of a part");
             }
         }
@@ -142,12 +149,40 @@ record Backup(Path folder, Manifest manifest) {
                         .orElse(0);
     }
 
+    boolean isIncrement() {
+        return !manifest.getParentId().isEmpty();
+    }
+
+    /** The buckets of which it has only the changes since its parent. */
+    static List<String> incrementalBuckets(Manifest manifest) {
+        return manifest.getFeedsList().stream()
+                .filter(Feed::getIncremental)
+                .map(Feed::getBucket)
+                .toList();
+    }
+
+    List<String> missingNodes() {
+        return manifest.getFeedsList().stream()
+                .flatMap(feed -> feed.getMissingNodesList().stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    void warnOfMissingNodes(Consumer<String> messages) {
+        if (!missingNodes().isEmpty()) {
+            messages.accept("warning: " + folder + " was made without " + String.join(", ", missingNodes())
+                    + ", and lacks the changes that no other node held");
+        }
+    }
+
     Instant start() {
         return Instant.ofEpochSecond(manifest.getStartTime().getSeconds());
     }
 
     String summary() {
-        return count(keys(), "key") + " in " + count(manifest.getBucketsCount(), "bucket") + ", "
+        return (isIncrement() ? "an increment of " : "") + count(keys(), "key") + " in "
+                + count(manifest.getBucketsCount(), "bucket") + ", "
                 + ClusterChanges.bytes(fileBytes())
                 + (manifest.getOmittedBucketsCount() == 0
                         ? ""
@@ -167,6 +202,11 @@ record Backup(Path folder, Manifest manifest) {
         manifest.getBucketsList().forEach(bucket -> buckets.putIfAbsent(bucket.getName(), 0L));
         json.add("buckets", Json.numbers(buckets));
         json.add("omittedBuckets", Json.strings(manifest.getOmittedBucketsList()));
+        if (isIncrement()) {
+            json.addProperty("parentId", manifest.getParentId());
+            json.add("incrementalBuckets", Json.strings(incrementalBuckets(manifest)));
+            json.add("missingNodes", Json.strings(missingNodes()));
+        }
         return json;
     }
 

@@ -5,14 +5,12 @@ import dev.quorate.cli.cluster.ClusterChanges;
 import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.Endpoint;
-import dev.quorate.cli.key.Key;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.cli.terminal.ShellWord;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.BucketSettings;
-import dev.quorate.proto.backup.v1.Entry;
 import dev.quorate.proto.backup.v1.Manifest;
 import dev.quorate.proto.kv.v1.Consistency;
 import dev.quorate.proto.kv.v1.ScanRequest;
@@ -36,7 +34,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Scans all buckets, several ranges of hashes at a time, into the parts of an {@link UnfinishedBackup}. */
+/** Scans all buckets, several ranges of hashes at a time, into the parts of an {@link UnfinishedBackup}. An increment reads the feeds first, and scans the rest. */
 @Command(
         name = "create",
         description = "Write all keys, buckets and users into a folder.",
@@ -46,13 +44,28 @@ import picocli.CommandLine.Parameters;
                     + " different moments. The right 'read *' is enough for the keys; users and most settings of buckets need an"
                     + " administrator. If the command stops early, the same command continues. Exits with 9 if siblings of a key are missing.",
             "",
+            "With --since, it saves only the changes of each bucket that has a change feed, and the other buckets in full.",
+            "",
             "Examples:",
             "  kvctl backup create /backup/friday --limit 50MiB",
-            "  kvctl backup create /backup/friday --exclude cache"
+            "  kvctl backup create /backup/friday --exclude cache",
+            "  kvctl backup create /backup/saturday --since /backup/friday"
         })
 final class BackupCreateCommand extends KvctlCommand {
     @Parameters(paramLabel = "FOLDER", description = "A new or empty folder, or that of an unfinished backup.")
     private Path named;
+
+    @Option(
+            names = "--since",
+            paramLabel = "FOLDER",
+            description =
+                    "Make an increment on top of this backup, which may be one itself. Only its backup.json is read.")
+    private @Nullable Path since;
+
+    @Option(
+            names = "--allow-missing-nodes",
+            description = "Finish an increment while nodes are down. Changes that only they hold go into the next one.")
+    private boolean allowMissingNodes;
 
     @Option(
             names = "--all-replicas",
@@ -85,9 +98,11 @@ final class BackupCreateCommand extends KvctlCommand {
         MetricsFile metrics = metricsFile == null
                 ? null
                 : new MetricsFile(terminal().workingDirectory().resolve(metricsFile));
+        Backup parent =
+                since == null ? null : Backup.open(terminal().workingDirectory().resolve(since));
         ZstdLibrary.load(terminal());
         List<Endpoint> endpoints = Endpoint.of(options());
-        Manifest fresh = describe(endpoints);
+        Manifest fresh = describe(endpoints, parent);
         Backup backup;
         try (UnfinishedBackup unfinished = UnfinishedBackup.open(folder, fresh)) {
             Backup before = unfinished.soFar();
@@ -101,6 +116,15 @@ final class BackupCreateCommand extends KvctlCommand {
             Catalog atEnd;
             try {
                 workers.run(
+                        unfinished.openFeeds(),
+                        () -> "so far: " + Backup.count(keys.get(), "change") + pace.remark(),
+                        feed -> {
+                            try (RotatingConnection cluster =
+                                    new RotatingConnection(endpoints, options().timeout(), pace)) {
+                                new FeedBackup(cluster, allowMissingNodes, this::say).write(feed, unfinished, pages());
+                            }
+                        });
+                workers.run(
                         unfinished.openRanges(),
                         () -> "so far: " + Backup.count(keys.get(), "key") + ", "
                                 + (HashRange.COUNT - unfinished.openRanges().size()) + " of " + HashRange.COUNT
@@ -108,14 +132,7 @@ final class BackupCreateCommand extends KvctlCommand {
                         range -> read(range, endpoints, unfinished));
                 atEnd = pace.patiently(() -> asCompleteAsAtStart(before.manifest(), endpoints));
             } catch (CommandFailure failure) {
-                throw new CommandFailure(
-                        failure.exitCode(),
-                        failure.text(),
-                        "the backup is unfinished; the same command continues it"
-                                + (failure.exitCode() == ExitCode.UNAVAILABLE
-                                        ? BucketSelection.adviceWithoutANode(fresh)
-                                        : ""),
-                        failure);
+                throw new CommandFailure(failure.exitCode(), failure.text(), nextStep(failure, fresh), failure);
             }
             requireSameBuckets(before.manifest(), atEnd.buckets());
             backup = unfinished.finish(completed(unfinished.soFar().manifest(), atEnd));
@@ -128,7 +145,7 @@ final class BackupCreateCommand extends KvctlCommand {
                     "correct that; the same command continues the backup",
                     e);
         }
-        report(backup, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos));
+        report(backup, parent, TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos));
         if (backup.partialKeys() > 0) {
             return ExitCode.PARTIAL;
         }
@@ -136,6 +153,16 @@ final class BackupCreateCommand extends KvctlCommand {
             metrics.succeeded(backup);
         }
         return ExitCode.OK;
+    }
+
+    private static String nextStep(CommandFailure failure, Manifest fresh) {
+        String again = "the backup is unfinished; the same command continues it";
+        return switch (failure.exitCode()) {
+            case UNAVAILABLE -> again + BucketSelection.adviceWithoutANode(fresh);
+            case NOT_FOUND ->
+                "the backup is unfinished; if the bucket was dropped meanwhile, delete the folder, and begin again";
+            default -> again;
+        };
     }
 
     /** A port that is down for a moment must not cost the backup its users and settings. */
@@ -161,7 +188,7 @@ final class BackupCreateCommand extends KvctlCommand {
         }
     }
 
-    private Manifest describe(List<Endpoint> endpoints) {
+    private Manifest describe(List<Endpoint> endpoints, @Nullable Backup parent) throws InterruptedException {
         Timestamp start = now();
         Topology topology;
         try (ClusterConnection cluster =
@@ -169,6 +196,9 @@ final class BackupCreateCommand extends KvctlCommand {
             topology = cluster.topology();
         }
         Levels.requireLifecycle(topology, "backup create");
+        if (parent != null) {
+            requireParent(parent, topology);
+        }
         Catalog catalog = Catalog.read(endpoints, options().timeout());
         List<Bucket> buckets = selection.of(catalog.buckets());
         for (Bucket bucket : buckets) {
@@ -183,8 +213,8 @@ final class BackupCreateCommand extends KvctlCommand {
                         + ". --all-replicas prevents that");
             }
         }
-        return Manifest.newBuilder()
-                .setFormat(Backup.formatFor(buckets))
+        Manifest.Builder fresh = Manifest.newBuilder()
+                .setFormat(Backup.formatFor(buckets, parent != null))
                 .setId(UUID.randomUUID().toString())
                 .setRelease(
                         Objects.requireNonNullElse(getClass().getPackage().getImplementationVersion(), "unpackaged"))
@@ -195,8 +225,30 @@ final class BackupCreateCommand extends KvctlCommand {
                 .addAllOmittedBuckets(BucketSelection.names(catalog.buckets().stream()
                         .filter(bucket -> !buckets.contains(bucket))
                         .toList()))
-                .addAllBuckets(buckets)
-                .build();
+                .addAllBuckets(buckets);
+        if (parent != null) {
+            fresh.setParentId(parent.manifest().getId())
+                    .setParentFolder(String.valueOf(parent.folder().normalize().getFileName()));
+        }
+        if (Levels.allowRunsAndChanges(topology)) {
+            try (RotatingConnection cluster =
+                    new RotatingConnection(endpoints, options().timeout(), pace)) {
+                fresh.addAllFeeds(new FeedBackup(cluster, allowMissingNodes, this::say)
+                        .begin(fresh.build(), parent == null ? null : parent.manifest()));
+            }
+        }
+        return fresh.build();
+    }
+
+    private static void requireParent(Backup parent, Topology topology) {
+        Levels.requireRunsAndChanges(topology, "backup create --since");
+        if (!parent.manifest().getClusterId().equals(topology.getClusterId())) {
+            throw CommandFailure.precondition(
+                    parent.folder() + " is a backup of cluster "
+                            + parent.manifest().getClusterId() + ", and this is cluster " + topology.getClusterId()
+                            + "; nothing was written",
+                    "make a full backup, without --since");
+        }
     }
 
     private void read(HashRange range, List<Endpoint> endpoints, UnfinishedBackup unfinished)
@@ -220,31 +272,17 @@ final class BackupCreateCommand extends KvctlCommand {
                 try (PartWriter part = unfinished.nextPart(range)) {
                     do {
                         ScanResponse page = cluster.scan(request.build());
-                        write(page, part);
+                        pages().write(page.getEntriesList(), part);
                         request.setPageToken(page.getNextPageToken());
-                    } while (!request.getPageToken().isEmpty() && part.plainBytes() < partBytes);
+                    } while (!request.getPageToken().isEmpty() && pages().hasRoom(part));
                     unfinished.record(range, part.finish(), request.getPageToken());
                 }
             } while (!request.getPageToken().isEmpty());
         }
     }
 
-    private void write(ScanResponse page, PartWriter part) throws IOException, InterruptedException {
-        long bytesBefore = part.plainBytes();
-        for (ScanResponse.Entry entry : page.getEntriesList()) {
-            part.add(Entry.newBuilder()
-                    .setBucket(entry.getBucket())
-                    .setKey(entry.getKey())
-                    .addAllSiblings(entry.getSiblingsList())
-                    .setPartial(entry.getPartial())
-                    .build());
-            if (entry.getPartial()) {
-                say("incomplete: " + new Key(entry.getKey()) + " in " + entry.getBucket()
-                        + " has more concurrent values than one answer can carry");
-            }
-        }
-        keys.addAndGet(page.getEntriesCount());
-        pace.spend(part.plainBytes() - bytesBefore);
+    private PageWriter pages() {
+        return new PageWriter(partBytes, keys, pace, this::say);
     }
 
     /** Buckets may have come and gone since the start. Each one with keys in the parts is listed, with its latest settings. */
@@ -273,7 +311,7 @@ final class BackupCreateCommand extends KvctlCommand {
             say("warning: the backup has no users, and of the settings of buckets only N, R and W: " + now.withheld());
         }
         return begun.toBuilder()
-                .setFormat(Backup.formatFor(buckets.values()))
+                .setFormat(Backup.formatFor(buckets.values(), since != null))
                 .setRingVersion(now.ringVersion())
                 .setEndTime(now())
                 .setByAdmin(now.withheld() == null)
@@ -285,7 +323,7 @@ final class BackupCreateCommand extends KvctlCommand {
                 .build();
     }
 
-    private void report(Backup backup, long seconds) {
+    private void report(Backup backup, @Nullable Backup parent, long seconds) {
         if (options().json()) {
             printJson(backup.json());
         } else {
@@ -295,7 +333,14 @@ final class BackupCreateCommand extends KvctlCommand {
             say("siblings of " + Backup.count(backup.partialKeys(), "key")
                     + " are missing: merge them with 'kvctl key resolve', and back up again");
         }
-        say("next: kvctl backup verify " + ShellWord.of(named.toString()));
+        backup.warnOfMissingNodes(this::say);
+        say("next: kvctl backup verify " + earlierFolders(parent) + ShellWord.of(named.toString()));
+    }
+
+    private String earlierFolders(@Nullable Backup parent) {
+        return parent == null
+                ? ""
+                : (parent.isIncrement() ? "EARLIER_BACKUPS... " : "") + ShellWord.of(String.valueOf(since)) + " ";
     }
 
     private static Timestamp now() {

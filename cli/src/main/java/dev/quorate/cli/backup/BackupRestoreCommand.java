@@ -1,10 +1,10 @@
 package dev.quorate.cli.backup;
 
 import com.google.gson.JsonObject;
+import dev.quorate.cli.backup.BackupChain.Piece;
 import dev.quorate.cli.bucket.BucketChanges;
 import dev.quorate.cli.bucket.BucketWarnings;
 import dev.quorate.cli.bucket.CopyTally;
-import dev.quorate.cli.bucket.CopyTarget;
 import dev.quorate.cli.bucket.FirstVersions;
 import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.AdminConnection;
@@ -19,14 +19,11 @@ import dev.quorate.cli.terminal.UserFolders;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.Link;
 import dev.quorate.proto.admin.v1.User;
-import dev.quorate.proto.backup.v1.Entry;
 import dev.quorate.proto.backup.v1.Manifest;
-import dev.quorate.proto.backup.v1.Part;
-import dev.quorate.proto.kv.v1.ScanResponse;
-import dev.quorate.proto.kv.v1.Topology;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -38,7 +35,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Checks everything that can be checked, and then writes each value anew through {@link CopyTarget}. Settings of buckets and users come last. */
+/** Checks everything that can be checked, and then writes each value anew through {@link RestoreWriter}. Settings of buckets and users come last. */
 @Command(
         name = "restore",
         description = "Write a backup into empty buckets of this cluster, which may have any size.",
@@ -51,14 +48,12 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  kvctl backup restore /backup/friday",
+            "  kvctl backup restore /backup/friday /backup/saturday",
             "  kvctl backup restore /backup/friday --bucket carts --as carts-friday"
         })
 final class BackupRestoreCommand extends KvctlCommand {
-    private static final int PAGE_KEYS = 500;
-    private static final int PAGE_BYTES = 1 << 20;
-
-    @Parameters(paramLabel = "FOLDER", description = "The backup.")
-    private Path folder;
+    @Parameters(paramLabel = "FOLDER", arity = "1..*", description = BackupChain.FOLDERS)
+    private List<Path> folders;
 
     @Option(
             names = "--bucket",
@@ -76,7 +71,7 @@ final class BackupRestoreCommand extends KvctlCommand {
     @Option(
             names = "--resume",
             description =
-                    "Accept buckets that have keys, to continue a restore of another machine or user. Keys with other values stay as they are; keys and siblings that were deleted come back.")
+                    "Accept buckets that have keys, to continue a restore of another machine or user. Keys with other values stay as they are, except in buckets that an increment changes; keys and siblings that were deleted come back.")
     private boolean resume;
 
     @Mixin
@@ -94,42 +89,47 @@ final class BackupRestoreCommand extends KvctlCommand {
         if (as != null) {
             BucketChanges.checkName(as);
         }
-        Backup backup = Backup.open(terminal().workingDirectory().resolve(folder));
+        BackupChain chain = BackupChain.open(terminal().workingDirectory(), folders);
+        Backup backup = chain.last();
         ZstdLibrary.load(terminal());
         List<Endpoint> endpoints = Endpoint.of(options());
         try (AdminConnection admin = AdminConnection.of(endpoints, options().timeout())) {
             Levels.requireLifecycle(admin.topology(), "backup restore");
             chooseTargets(backup.manifest(), BucketChanges.list(admin));
             targets.values().forEach(target -> target.requireType(admin.topology()));
-            List<Part> parts = backup.manifest().getPartsList().stream()
-                    .filter(part -> keysOf(part) > 0)
-                    .toList();
+            List<Piece> pieces = chain.pieces(targets.keySet());
+            Set<String> changed = BackupChain.bucketsOf(pieces.stream().filter(Piece::holdsChanges));
             RestoreJournal journal = new RestoreJournal(
                     UserFolders.state(terminal()),
                     backup.manifest().getId() + admin.topology().getClusterId() + targets.keySet() + as,
                     this::say);
-            check(backup, parts, endpoints, journal, workers);
+            Set<String> empty = check(chain, pieces, endpoints, journal, workers);
             try {
                 List<Bucket> buckets = prepare(admin, backup, journal);
-                long keysBefore = parts.stream()
+                long keysBefore = pieces.stream()
                         .filter(journal::isDone)
-                        .mapToLong(this::keysOf)
+                        .mapToLong(Piece::keys)
                         .sum();
                 if (keysBefore > 0) {
                     say("continuing after " + Backup.count(keysBefore, "key"));
                     total.same(keysBefore);
                 }
-                String all = Backup.count(parts.stream().mapToLong(this::keysOf).sum(), "key");
-                workers.run(
-                        parts.stream().filter(part -> !journal.isDone(part)).toList(),
-                        () -> "so far, of " + all + ": " + total.line("written") + pace.remark(),
-                        part -> write(backup, part, endpoints, admin.topology(), journal));
+                String all = Backup.count(pieces.stream().mapToLong(Piece::keys).sum(), "key");
+                new RestoreWriter(targets, empty, changed, admin.topology(), () -> connect(endpoints), pace, total)
+                        .write(
+                                pieces.stream()
+                                        .filter(piece -> !journal.isDone(piece))
+                                        .toList(),
+                                workers,
+                                journal,
+                                () -> "so far, of " + all + ": " + total.line("written") + pace.remark());
                 for (Bucket bucket : buckets) {
                     pace.patiently(() -> BucketChanges.update(admin, bucket.getName(), bucket.getSettings()));
                 }
                 List<String> users = chosen.isEmpty() && !noUsers ? addUsers(admin, backup.manifest()) : List.of();
                 journal.delete();
                 report(backup, users);
+                chain.warnOfMissingData(this::say);
                 BucketWarnings.of(admin, buckets).forEach(this::say);
             } catch (CommandFailure failure) {
                 say("so far: " + total.line("written"));
@@ -166,43 +166,33 @@ final class BackupRestoreCommand extends KvctlCommand {
         }
     }
 
-    private long keysOf(Part part) {
-        return part.getCountsList().stream()
-                .filter(count -> targets.containsKey(count.getBucket()))
-                .mapToLong(Part.Count::getKeys)
-                .sum();
-    }
-
-    private void check(
-            Backup backup, List<Part> parts, List<Endpoint> endpoints, RestoreJournal journal, Workers workers)
+    /** @return the names in the backup of the buckets that are missing or empty here */
+    private Set<String> check(
+            BackupChain chain, List<Piece> pieces, List<Endpoint> endpoints, RestoreJournal journal, Workers workers)
             throws IOException, InterruptedException {
         Demands demands = new Demands();
-        backup.verify(parts, workers, entry -> {
-            if (targets.containsKey(entry.getBucket())) {
-                demands.add(entry);
-            }
-        });
-        try (RotatingConnection cluster =
-                new RotatingConnection(endpoints, options().timeout(), pace)) {
+        chain.verify(pieces, workers, demands::add);
+        Set<String> written = BackupChain.bucketsOf(pieces.stream().filter(journal::isDone));
+        Set<String> empty = new HashSet<>();
+        try (RotatingConnection cluster = connect(endpoints)) {
             demands.requireWithin(cluster.patiently(connection -> connection.call(Effect.READS, Stubs::getTopology))
                     .getLimits());
             for (RestoreTarget target : targets.values()) {
                 target.requireFit(demands.longestLifeSeconds(target.saved().getName()));
                 Bucket present = target.present();
                 if (present != null && journal.continues(present)) {
-                    boolean written = parts.stream()
-                            .filter(journal::isDone)
-                            .flatMap(part -> part.getCountsList().stream())
-                            .anyMatch(count ->
-                                    count.getBucket().equals(target.saved().getName()));
-                    if (written && target.isEmpty(cluster)) {
+                    if (written.contains(target.saved().getName()) && target.isEmpty(cluster)) {
                         journal.forgetParts();
                     }
-                } else if (present != null && !resume) {
-                    target.requireEmpty(cluster);
+                } else if (!resume) {
+                    if (present != null) {
+                        target.requireEmpty(cluster);
+                    }
+                    empty.add(target.saved().getName());
                 }
             }
         }
+        return empty;
     }
 
     /** @return the buckets with the settings that they get at the end */
@@ -219,64 +209,16 @@ final class BackupRestoreCommand extends KvctlCommand {
         journal.begin(buckets);
         for (Bucket bucket : buckets) {
             pace.patiently(() -> {
-                RestoreTarget.open(admin, bucket, options().timeout());
+                RestoreTarget.open(
+                        admin, bucket, backup.isIncrement(), options().timeout());
                 return bucket;
             });
         }
         return buckets;
     }
 
-    private void write(Backup backup, Part part, List<Endpoint> endpoints, Topology topology, RestoreJournal journal)
-            throws IOException, InterruptedException {
-        boolean complete = true;
-        try (PartReader reader = new PartReader(backup.folder(), part);
-                RotatingConnection cluster =
-                        new RotatingConnection(endpoints, options().timeout(), pace)) {
-            for (List<Entry> page = nextPage(reader); !page.isEmpty(); page = nextPage(reader)) {
-                for (RestoreTarget target : targets.values()) {
-                    complete &= write(page, target, cluster, topology);
-                }
-                pace.spend(page.stream().mapToLong(Entry::getSerializedSize).sum());
-            }
-        }
-        if (complete) {
-            journal.done(part);
-        }
-    }
-
-    private List<Entry> nextPage(PartReader reader) throws IOException {
-        List<Entry> page = new ArrayList<>();
-        for (int bytes = 0; bytes < PAGE_BYTES && page.size() < PAGE_KEYS; ) {
-            Entry entry = reader.next();
-            if (entry == null) {
-                break;
-            }
-            if (targets.containsKey(entry.getBucket())) {
-                page.add(entry);
-                bytes += entry.getSerializedSize();
-            }
-        }
-        return page;
-    }
-
-    /** @return whether all keys of the target's bucket in this page are there now */
-    private boolean write(List<Entry> page, RestoreTarget target, RotatingConnection cluster, Topology topology)
-            throws InterruptedException {
-        List<ScanResponse.Entry> keys = page.stream()
-                .filter(entry -> entry.getBucket().equals(target.saved().getName()))
-                .map(entry -> ScanResponse.Entry.newBuilder()
-                        .setKey(entry.getKey())
-                        .addAllSiblings(entry.getSiblingsList())
-                        .build())
-                .toList();
-        // Only the attempt that succeeds counts.
-        CopyTally tally = cluster.patiently(connection -> {
-            CopyTally attempt = total.newPart();
-            new CopyTarget(connection, topology, target.writes(), false, attempt).store(keys);
-            return attempt;
-        });
-        total.add(tally);
-        return tally.isComplete();
+    private RotatingConnection connect(List<Endpoint> endpoints) {
+        return new RotatingConnection(endpoints, options().timeout(), pace);
     }
 
     /** Users that exist stay as they are: their tokens may have been revoked for a reason. Anonymous is left out, because it would open a closed cluster. */
@@ -315,6 +257,9 @@ final class BackupRestoreCommand extends KvctlCommand {
             JsonObject json = total.json();
             json.add("buckets", Json.strings(names));
             json.add("users", Json.strings(users));
+            if (backup.isIncrement()) {
+                json.addProperty("deleted", total.deletedKeys());
+            }
             printJson(json);
         } else {
             printLine(total.line("written to " + String.join(", ", names))
@@ -327,9 +272,6 @@ final class BackupRestoreCommand extends KvctlCommand {
         if (!backup.manifest().getByAdmin()) {
             say(
                     "warning: the backup has no users, and of the settings of buckets only N, R and W: check 'kvctl bucket ls'");
-        }
-        if (backup.partialKeys() > 0) {
-            say("warning: siblings of " + Backup.count(backup.partialKeys(), "key") + " were not backed up");
         }
     }
 }

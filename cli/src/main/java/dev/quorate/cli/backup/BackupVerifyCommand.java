@@ -1,11 +1,14 @@
 package dev.quorate.cli.backup;
 
+import com.google.gson.JsonObject;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.KvctlCommand;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.backup.v1.Manifest;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -17,37 +20,46 @@ import picocli.CommandLine.Parameters;
         description = "Read a whole backup, and compare it with its digests and counts.",
         footer = {
             "",
-            "Contacts no node. Exits with 1 if a file is missing or damaged, with 6 if the backup is unfinished."
+            "Contacts no node. Exits with 1 if a file is missing or damaged, with 6 if the backup is unfinished or the chain has a gap."
         })
 final class BackupVerifyCommand extends KvctlCommand {
-    @Parameters(paramLabel = "FOLDER", description = "The backup.")
-    private Path folder;
+    @Parameters(paramLabel = "FOLDER", arity = "1..*", description = BackupChain.FOLDERS)
+    private List<Path> folders;
 
     @Override
     protected ExitCode run() throws IOException, InterruptedException {
-        Backup backup = Backup.open(terminal().workingDirectory().resolve(folder));
+        BackupChain chain = BackupChain.open(terminal().workingDirectory(), folders);
         ZstdLibrary.load(terminal());
-        Manifest manifest = backup.manifest();
-        backup.verify(
-                manifest.getPartsList(),
-                new Workers(Math.min(4, Runtime.getRuntime().availableProcessors()), this::say),
-                entry -> {});
-        if (options().json()) {
-            printJson(backup.json());
-            return ExitCode.OK;
+        Workers workers = new Workers(Math.min(4, Runtime.getRuntime().availableProcessors()), this::say);
+        for (Backup backup : chain.backups()) {
+            backup.verify(backup.manifest().getPartsList(), workers, entry -> {});
         }
+        if (options().json()) {
+            JsonObject json = chain.last().json();
+            if (chain.last().isIncrement()) {
+                json.add("chain", Json.array(chain.backups(), Backup::json));
+            }
+            printJson(json);
+        } else {
+            chain.backups().forEach(this::describe);
+            chain.warnOfMissingData(this::say);
+        }
+        return ExitCode.OK;
+    }
+
+    private void describe(Backup backup) {
+        Manifest manifest = backup.manifest();
+        List<String> incremental = Backup.incrementalBuckets(manifest);
         Map<String, Long> keys = Backup.keysByBucket(manifest.getPartsList());
         Table table = new Table("BUCKET", "KEYS");
         manifest.getBucketsList()
                 .forEach(bucket -> table.row(
-                        bucket.getName(), String.format(Locale.ROOT, "%,d", keys.getOrDefault(bucket.getName(), 0L))));
+                        bucket.getName(),
+                        String.format(Locale.ROOT, "%,d", keys.getOrDefault(bucket.getName(), 0L))
+                                + (incremental.contains(bucket.getName()) ? " changed" : "")));
         print(table);
         printLine("intact: " + backup.summary() + ", "
                 + (manifest.getByAdmin() ? Backup.count(manifest.getUsersCount(), "user") : "without users")
                 + "; begun at " + backup.start() + " in cluster " + manifest.getClusterId());
-        if (backup.partialKeys() > 0) {
-            say("warning: siblings of " + Backup.count(backup.partialKeys(), "key") + " were not backed up");
-        }
-        return ExitCode.OK;
     }
 }

@@ -44,25 +44,26 @@ final class BucketSelection {
         return buckets.stream().map(Bucket::getName).toList();
     }
 
-    /** The buckets that are scanned one by one; empty if one scan reads all. */
-    static List<String> scannedAlone(Manifest manifest) {
+    /** Empty if no bucket is left out. */
+    private static List<String> chosen(Manifest manifest) {
         return manifest.getOmittedBucketsCount() == 0 ? List.of() : names(manifest.getBucketsList());
     }
 
-    /** A scan of all buckets needs the quorum of each, so it is of no use if some are omitted. */
+    /** A scan of all buckets needs the quorum of each, so it is of no use if some are omitted, or saved as changes. */
     static List<ScanRequest.Builder> scans(Manifest begun, HashRange range) {
-        List<String> names = scannedAlone(begun);
-        return names.isEmpty()
+        List<String> incremental = Backup.incrementalBuckets(begun);
+        return begun.getOmittedBucketsCount() == 0 && incremental.isEmpty()
                 ? List.of(range.scan())
-                : names.stream()
+                : names(begun.getBucketsList()).stream()
+                        .filter(name -> !incremental.contains(name))
                         .map(name -> range.scan().clearAllBuckets().setBucket(name))
                         .toList();
     }
 
     /** The positions of an unfinished backup are valid only for its own scans. */
     static void requireSame(Manifest begun, Manifest fresh) {
-        List<String> first = scannedAlone(begun);
-        if (!first.equals(scannedAlone(fresh))) {
+        List<String> first = chosen(begun);
+        if (!first.equals(chosen(fresh))) {
             throw CommandFailure.precondition(
                     "this backup began with "
                             + (first.isEmpty() ? "all buckets" : "--bucket " + String.join(",", first))

@@ -3,6 +3,7 @@ package dev.quorate.cli.backup;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -16,7 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /** Files that only their owner can read, and that are complete or absent after a crash. */
-final class DurableFiles {
+public final class DurableFiles {
     static final String TEMPORARY = ".tmp";
 
     private DurableFiles() {}
@@ -46,7 +47,7 @@ final class DurableFiles {
         syncFolder(target.resolveSibling("."));
     }
 
-    static void replace(Path target, byte[] content) throws IOException {
+    public static void replace(Path target, byte[] content) throws IOException {
         try (FileChannel file = begin(target)) {
             Channels.newOutputStream(file).write(content);
             publish(file, target);
@@ -55,12 +56,21 @@ final class DurableFiles {
         }
     }
 
+    /** False if another command holds the lock. */
+    public static boolean tryLock(FileChannel lock) throws IOException {
+        try {
+            return lock.tryLock() != null;
+        } catch (OverlappingFileLockException inThisProcess) {
+            return false;
+        }
+    }
+
     static Path temporary(Path target) {
         return target.resolveSibling(target.getFileName() + TEMPORARY);
     }
 
     /** The cause in words: Java's message for the commonest ones is only the file's name. */
-    static String cause(IOException failure) {
+    public static String cause(IOException failure) {
         if (failure instanceof AccessDeniedException) {
             return failure.getMessage() + ": permission denied";
         }

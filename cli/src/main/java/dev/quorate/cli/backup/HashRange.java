@@ -2,7 +2,6 @@ package dev.quorate.cli.backup;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.proto.kv.v1.ScanRequest;
-import java.util.Locale;
 
 /**
  * A sixteenth of the hashes, which one scan reads.
@@ -18,14 +17,6 @@ record HashRange(int number) {
 
     String last() {
         return Integer.toHexString(number) + "f".repeat(31);
-    }
-
-    String partName(long index) {
-        return String.format(Locale.ROOT, "part-%x-%04d.zst", number, index);
-    }
-
-    static boolean isPartName(String name) {
-        return name.matches("part-[0-9a-f]-[0-9]{4,9}\\.zst");
     }
 
     ScanRequest.Builder scan() {

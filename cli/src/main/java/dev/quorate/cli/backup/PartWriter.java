@@ -29,11 +29,9 @@ final class PartWriter implements AutoCloseable {
     private final OutputStream compressed;
     private final SortedMap<String, Long> keys = new TreeMap<>();
 
-    PartWriter(Path folder, HashRange range, long index) throws IOException {
-        part = Part.newBuilder()
-                .setName(range.partName(index))
-                .setFirstHash(range.first())
-                .setLastHash(range.last());
+    /** @param part has its name and its range */
+    PartWriter(Path folder, Part.Builder part) throws IOException {
+        this.part = part;
         file = folder.resolve(part.getName());
         channel = DurableFiles.begin(file);
         OutputStream staysOpen = new DigestOutputStream(Channels.newOutputStream(channel), digest) {

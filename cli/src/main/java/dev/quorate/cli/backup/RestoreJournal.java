@@ -1,7 +1,7 @@
 package dev.quorate.cli.backup;
 
+import dev.quorate.cli.backup.BackupChain.Piece;
 import dev.quorate.proto.admin.v1.Bucket;
-import dev.quorate.proto.backup.v1.Part;
 import dev.quorate.proto.backup.v1.RestoreProgress;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,12 +72,12 @@ final class RestoreJournal {
         save();
     }
 
-    synchronized boolean isDone(Part part) {
-        return progress.getDonePartsList().contains(part.getName());
+    synchronized boolean isDone(Piece piece) {
+        return progress.getDonePartsList().contains(piece.name());
     }
 
-    synchronized void done(Part part) {
-        progress.addDoneParts(part.getName());
+    synchronized void done(Piece piece) {
+        progress.addDoneParts(piece.name());
         save();
     }
 

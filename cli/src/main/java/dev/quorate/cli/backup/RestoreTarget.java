@@ -10,6 +10,7 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.admin.v1.BucketSettings;
+import dev.quorate.proto.kv.v1.Mode;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Topology;
@@ -124,6 +125,10 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
                         + " as in the backup, and keeps its own R and W");
             }
         }
+        if (settings.hasChanges() && !Levels.allowRunsAndChanges(admin.topology())) {
+            settings.clearChanges();
+            messages.accept(name + " gets no change feed, because the cluster needs 'kvctl cluster upgrade' for that");
+        }
         if (saved.getCompressed() && !bucket.getCompressed()) {
             messages.accept(name + " is not compressed: "
                     + (present != null
@@ -167,12 +172,20 @@ record RestoreTarget(Bucket saved, String name, @Nullable Bucket present, FirstV
         return BucketChanges.create(admin, wanted.clearDictionary().build());
     }
 
-    /** @param bucket from {@link #prepare} */
-    static void open(AdminConnection admin, Bucket bucket, Duration patience) throws InterruptedException {
+    /**
+     * @param bucket from {@link #prepare}
+     * @param rewritten whether keys are written more than once, so that each read must find the write before it
+     */
+    static void open(AdminConnection admin, Bucket bucket, boolean rewritten, Duration patience)
+            throws InterruptedException {
         BucketSettings.Builder filling =
                 BucketSettings.newBuilder().setExpireAfter(com.google.protobuf.Duration.getDefaultInstance());
+        int majority = bucket.getN() / 2 + 1;
+        if (rewritten && TypeName.of(bucket.getType()) != TypeName.linearizable) {
+            filling.setR(majority).setW(majority).setReadMode(Mode.MODE_STRICT).setWriteMode(Mode.MODE_STRICT);
+        }
         // The R that the bucket gets at the end may count on it.
-        if (bucket.getSettings().getW() > bucket.getN() / 2 + 1) {
+        if (bucket.getSettings().getW() > majority) {
             filling.setW(bucket.getSettings().getW());
         }
         List<String> late = BucketChanges.awaitNodes(

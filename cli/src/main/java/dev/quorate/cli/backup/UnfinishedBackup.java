@@ -3,18 +3,20 @@ package dev.quorate.cli.backup;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.admin.v1.Bucket;
 import dev.quorate.proto.backup.v1.CreateProgress;
+import dev.quorate.proto.backup.v1.Feed;
 import dev.quorate.proto.backup.v1.Manifest;
 import dev.quorate.proto.backup.v1.Part;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -46,7 +48,7 @@ final class UnfinishedBackup implements AutoCloseable {
         requireUnused(folder);
         FileChannel lock = FileChannel.open(folder.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
-            if (!acquire(lock)) {
+            if (!DurableFiles.tryLock(lock)) {
                 throw CommandFailure.precondition(
                         "another kvctl is writing the backup in " + folder, "wait until it has ended");
             }
@@ -58,14 +60,6 @@ final class UnfinishedBackup implements AutoCloseable {
         } catch (IOException | RuntimeException failed) {
             lock.close();
             throw failed;
-        }
-    }
-
-    private static boolean acquire(FileChannel lock) throws IOException {
-        try {
-            return lock.tryLock() != null;
-        } catch (OverlappingFileLockException inThisProcess) {
-            return false;
         }
     }
 
@@ -100,6 +94,15 @@ final class UnfinishedBackup implements AutoCloseable {
             CreateProgress progress = CheckedJson.read(folder.resolve(PROGRESS), CreateProgress.newBuilder())
                     .build();
             Manifest begun = progress.getManifest();
+            if (!begun.getParentId().equals(fresh.getParentId())) {
+                throw CommandFailure.precondition(
+                        "the backup in " + folder + " began "
+                                + (begun.getParentId().isEmpty()
+                                        ? "without --since"
+                                        : "with --since " + begun.getParentFolder())
+                                + "; nothing was written",
+                        "continue it in the same way, or name a new folder");
+            }
             if (!begun.getClusterId().equals(fresh.getClusterId())
                     || !begun.getFormat().equals(fresh.getFormat())) {
                 throw CommandFailure.precondition(
@@ -124,7 +127,7 @@ final class UnfinishedBackup implements AutoCloseable {
     private static void deleteUnlisted(Path folder, Manifest manifest) throws IOException {
         Set<String> listed = manifest.getPartsList().stream().map(Part::getName).collect(Collectors.toSet());
         for (String name : names(folder)) {
-            if (HashRange.isPartName(name.replace(DurableFiles.TEMPORARY, "")) && !listed.contains(name)) {
+            if (PartNames.isValid(name.replace(DurableFiles.TEMPORARY, "")) && !listed.contains(name)) {
                 Files.delete(folder.resolve(name));
             }
         }
@@ -159,10 +162,69 @@ final class UnfinishedBackup implements AutoCloseable {
     }
 
     synchronized PartWriter nextPart(HashRange range) throws IOException {
-        long written = progress.getManifest().getPartsList().stream()
-                .filter(part -> part.getFirstHash().equals(range.first()))
-                .count();
-        return new PartWriter(folder, range, written);
+        return new PartWriter(
+                folder,
+                nextOf(PartNames.seriesOf(range)).setFirstHash(range.first()).setLastHash(range.last()));
+    }
+
+    synchronized PartWriter nextChanges(Bucket bucket) throws IOException {
+        return new PartWriter(folder, nextOf(PartNames.seriesOfChanges(bucket)));
+    }
+
+    private Part.Builder nextOf(String series) {
+        return Part.newBuilder()
+                .setName(PartNames.next(series, progress.getManifest().getPartsList()));
+    }
+
+    /** The feeds whose changes are not all written yet, each with the cursor after its last part. */
+    synchronized List<Feed> openFeeds() {
+        return progress.getManifest().getFeedsList().stream()
+                .filter(feed -> feed.getIncremental()
+                        && !progress.getFinishedFeedsList().contains(feed.getBucket()))
+                .toList();
+    }
+
+    /** @param part null if the pages had no keys */
+    synchronized void recordChanges(Feed after, @Nullable Part part, boolean finished) throws IOException {
+        CreateProgress.Builder next = withoutFeed(after.getBucket());
+        next.getManifestBuilder().addFeeds(after);
+        if (part != null) {
+            next.getManifestBuilder().addParts(part);
+        }
+        if (finished) {
+            next.addFinishedFeeds(after.getBucket());
+        }
+        save(next);
+    }
+
+    /**
+     * Discards the bucket's changes, and adds the bucket to the scans, none of which may have begun.
+     *
+     * @param fresh null if the bucket has no feed any more
+     */
+    synchronized void saveInFull(Bucket bucket, @Nullable Feed fresh) throws IOException {
+        Map<Boolean, List<Part>> discarded = progress.getManifest().getPartsList().stream()
+                .collect(Collectors.partitioningBy(
+                        part -> part.getName().startsWith(PartNames.seriesOfChanges(bucket))));
+        CreateProgress.Builder next = withoutFeed(bucket.getName());
+        next.getManifestBuilder().clearParts().addAllParts(discarded.getOrDefault(false, List.of()));
+        if (fresh != null) {
+            next.getManifestBuilder().addFeeds(fresh);
+        }
+        save(next);
+        for (Part part : discarded.getOrDefault(true, List.of())) {
+            Files.delete(folder.resolve(part.getName()));
+        }
+    }
+
+    private CreateProgress.Builder withoutFeed(String bucket) {
+        CreateProgress.Builder next = progress.toBuilder();
+        next.getManifestBuilder()
+                .clearFeeds()
+                .addAllFeeds(progress.getManifest().getFeedsList().stream()
+                        .filter(feed -> !feed.getBucket().equals(bucket))
+                        .toList());
+        return next;
     }
 
     /**
@@ -180,11 +242,15 @@ final class UnfinishedBackup implements AutoCloseable {
         if (part != null) {
             next.getManifestBuilder().addParts(part);
         }
+        save(next);
+    }
+
+    private void save(CreateProgress.Builder next) throws IOException {
         CheckedJson.write(folder.resolve(PROGRESS), next.build());
         progress = next.build();
     }
 
-    /** @param complete is written with its parts in order */
+    /** @param complete is written with its parts in order; changes have no range, and keep their order at the front */
     synchronized Backup finish(Manifest complete) throws IOException {
         Manifest manifest = complete.toBuilder()
                 .clearParts()

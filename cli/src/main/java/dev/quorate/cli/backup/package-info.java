@@ -1,4 +1,4 @@
-/** Backups: every key once, read by a scan into a folder, and written again into empty buckets of any cluster. backup.proto describes the files. */
+/** Backups: every key once, read by a scan into a folder, then its changes in increments, and written again into empty buckets of any cluster. backup.proto describes the files. */
 @NullMarked
 package dev.quorate.cli.backup;
 

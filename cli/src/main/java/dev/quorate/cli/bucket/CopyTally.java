@@ -14,6 +14,7 @@ public final class CopyTally {
     private final Consumer<String> messages;
     private final AtomicLong differentMet;
     private long copied;
+    private long deleted;
     private long same;
     private long expired;
     private long different;
@@ -35,6 +36,7 @@ public final class CopyTally {
 
     public synchronized void add(CopyTally part) {
         copied += part.copied;
+        deleted += part.deleted;
         same += part.same;
         expired += part.expired;
         different += part.different;
@@ -47,6 +49,14 @@ public final class CopyTally {
 
     void copied() {
         copied++;
+    }
+
+    void deleted() {
+        deleted++;
+    }
+
+    public long deletedKeys() {
+        return deleted;
     }
 
     void same() {
@@ -82,6 +92,7 @@ public final class CopyTally {
         return copied
                 + (copied == 1 ? " key " : " keys ")
                 + verb
+                + part(deleted, "deleted")
                 + part(same, "already there")
                 + part(expired, "expired")
                 + part(different, "kept with other values")

@@ -9,15 +9,15 @@ import dev.quorate.cli.cluster.Levels;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.NodeError;
+import dev.quorate.cli.connect.Pipelined;
 import dev.quorate.cli.key.Batches;
 import dev.quorate.cli.key.Key;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
-import dev.quorate.proto.kv.v1.MultiGetRequest;
-import dev.quorate.proto.kv.v1.MultiGetResponse;
 import dev.quorate.proto.kv.v1.MultiWriteRequest;
-import dev.quorate.proto.kv.v1.MultiWriteResponse;
+import dev.quorate.proto.kv.v1.PipelineResponse.Outcome;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.proto.kv.v1.Topology;
@@ -44,13 +44,25 @@ public final class CopyTarget {
     private final ClusterConnection cluster;
     private final Topology topology;
     private final CopyWrites writes;
-    private final boolean overwrite;
+    private final Others others;
     private final CopyTally tally;
+
+    /** What becomes of a key that holds other values than its original. */
+    private enum Others {
+        KEEP,
+        OVERWRITE,
+        /** Also deletes the key if its original has no value, and allows no difference between expiries. */
+        MIRROR
+    }
 
     /** One key in one round. */
     private static final class KeyCopy {
         final ScanResponse.Entry entry;
         int unansweredWrites;
+        boolean deleted;
+
+        /** The key was taken for absent, without a read. */
+        boolean unread;
 
         /** Null until the key has been read in the target. */
         @Nullable
@@ -68,10 +80,15 @@ public final class CopyTarget {
 
     public CopyTarget(
             ClusterConnection cluster, Topology topology, CopyWrites writes, boolean overwrite, CopyTally tally) {
+        this(cluster, topology, writes, overwrite ? Others.OVERWRITE : Others.KEEP, tally);
+    }
+
+    private CopyTarget(
+            ClusterConnection cluster, Topology topology, CopyWrites writes, Others others, CopyTally tally) {
         this.cluster = cluster;
         this.topology = topology;
         this.writes = writes;
-        this.overwrite = overwrite;
+        this.others = others;
         this.tally = tally;
     }
 
@@ -94,10 +111,41 @@ public final class CopyTarget {
         }
     }
 
+    /** As {@link #store}, for keys that no earlier attempt has written. It saves the read wherever a wrong guess would destroy nothing. */
+    public void storeAbsent(List<ScanResponse.Entry> page) throws InterruptedException {
+        List<KeyCopy> keys = page.stream().map(KeyCopy::new).toList();
+        for (KeyCopy key : keys) {
+            if (writes.needsNoRead(key.entry.getSiblingsCount())) {
+                key.unread = true;
+                key.held = GetResponse.getDefaultInstance();
+            }
+        }
+        store(copy(keys).stream().map(key -> key.entry).toList());
+    }
+
+    /** As {@link #store}, for changes: each key gets exactly the living values of its entry, and is deleted if there are none. */
+    public void apply(List<ScanResponse.Entry> changes) throws InterruptedException {
+        if (writes.type() == TypeName.set || writes.type() == TypeName.linearizable) {
+            // Only a delete reliably shortens an expiry here. A linearizable put keeps the later of two expiries,
+            // and so does an add whose coordinator has missed the earlier add.
+            new CopyTarget(cluster, topology, writes, Others.MIRROR, tally.newPart())
+                    .store(changes.stream()
+                            .map(entry -> entry.toBuilder().clearSiblings().build())
+                            .toList());
+        }
+        new CopyTarget(cluster, topology, writes, Others.MIRROR, tally).store(changes);
+    }
+
     /** @return the keys that another round may copy */
     private List<KeyCopy> round(List<ScanResponse.Entry> entries) {
-        List<KeyCopy> keys = entries.stream().map(KeyCopy::new).toList();
-        Batches.of(keys, key -> key.entry.getKey().size() + 8).forEach(this::read);
+        return copy(entries.stream().map(KeyCopy::new).toList());
+    }
+
+    private List<KeyCopy> copy(List<KeyCopy> keys) {
+        Batches.of(
+                        keys.stream().filter(key -> !key.unread).toList(),
+                        key -> key.entry.getKey().size() + 8)
+                .forEach(this::read);
         Instant now = Instant.now();
         List<KeyCopy> open = new ArrayList<>();
         List<ValueCopy> values = new ArrayList<>();
@@ -115,15 +163,23 @@ public final class CopyTarget {
     private boolean plan(KeyCopy key, GetResponse held, Instant now, List<ValueCopy> values) {
         Map<ByteString, Sibling> wanted = living(key.entry.getSiblingsList(), now);
         Map<ByteString, Sibling> present = living(held.getSiblingsList(), now);
+        if (wanted.isEmpty() && others == Others.MIRROR) {
+            key.deleted = true;
+            if (held.getSiblingsCount() > 0) {
+                values.add(new ValueCopy(key, writes.deletion(key.entry.getKey(), held)));
+                key.unansweredWrites++;
+            }
+            return true;
+        }
         if (wanted.isEmpty()) {
             tally.expired();
             return false;
         }
-        if (wanted.keySet().equals(present.keySet()) && !(overwrite && expiriesDiffer(wanted, present))) {
+        if (wanted.keySet().equals(present.keySet()) && (others == Others.KEEP || !expiriesDiffer(wanted, present))) {
             countUnlessPartial(key, tally::same);
             return false;
         }
-        if (!overwrite && !wanted.keySet().containsAll(present.keySet())) {
+        if (others == Others.KEEP && !wanted.keySet().containsAll(present.keySet())) {
             tally.different(key.entry.getKey());
             return false;
         }
@@ -170,10 +226,11 @@ public final class CopyTarget {
     }
 
     /** For example after a touch of the original. */
-    private static boolean expiriesDiffer(Map<ByteString, Sibling> wanted, Map<ByteString, Sibling> present) {
+    private boolean expiriesDiffer(Map<ByteString, Sibling> wanted, Map<ByteString, Sibling> present) {
         return wanted.values().stream().anyMatch(original -> {
             Sibling copy = present.getOrDefault(original.getValue(), original);
-            return Math.abs(endSeconds(original) - endSeconds(copy)) > SAME_EXPIRY_SECONDS;
+            return Math.abs(endSeconds(original) - endSeconds(copy))
+                    > (others == Others.MIRROR ? 0 : SAME_EXPIRY_SECONDS);
         });
     }
 
@@ -181,11 +238,12 @@ public final class CopyTarget {
     private boolean settle(KeyCopy key) {
         Status error = key.error;
         if (error == null && key.held != null && key.unansweredWrites == 0) {
-            countUnlessPartial(key, tally::copied);
+            countUnlessPartial(key, key.deleted ? tally::deleted : tally::copied);
             return true;
         }
         // The key or its value is the cause, for example its size: the other keys can still be copied.
         if (error != null
+                && !key.unread
                 && (error.getCode() == Code.INVALID_ARGUMENT_VALUE || error.getCode() == Code.ABORTED_VALUE)) {
             tally.failed(key.entry.getKey(), NodeError.describe(error));
             return true;
@@ -205,19 +263,21 @@ public final class CopyTarget {
     }
 
     private void read(List<KeyCopy> batch) {
-        MultiGetRequest.Builder request =
-                MultiGetRequest.newBuilder().setBucket(writes.bucket()).setOptions(writes.readOptions());
-        batch.forEach(key -> request.addKeys(key.entry.getKey()));
-        List<MultiGetResponse> outcomes = cluster.call(Effect.READS, stubs -> {
+        GetRequest.Builder get =
+                GetRequest.newBuilder().setBucket(writes.bucket()).setOptions(writes.readOptions());
+        List<GetRequest> reads = batch.stream()
+                .map(key -> get.setKey(key.entry.getKey()).build())
+                .toList();
+        List<Outcome> outcomes = cluster.call(Effect.READS, stubs -> {
             // Drained inside the call, so that a stream that breaks half-way counts as this call's failure.
-            List<MultiGetResponse> all = new ArrayList<>();
-            stubs.kv().multiGet(request.build()).forEachRemaining(all::add);
+            List<Outcome> all = new ArrayList<>();
+            Pipelined.read(stubs, reads, all::add);
             return all;
         });
-        for (MultiGetResponse outcome : outcomes) {
-            KeyCopy key = batch.get(outcome.getIndex());
-            if (outcome.hasResponse()) {
-                key.held = outcome.getResponse();
+        for (Outcome outcome : outcomes) {
+            KeyCopy key = batch.get((int) outcome.getId());
+            if (outcome.hasGet()) {
+                key.held = outcome.getGet();
             } else {
                 key.error = outcome.getError();
             }
@@ -225,21 +285,19 @@ public final class CopyTarget {
     }
 
     private void write(List<ValueCopy> batch) {
-        MultiWriteRequest.Builder request = MultiWriteRequest.newBuilder();
-        batch.forEach(value -> request.addWrites(value.write()));
-        List<MultiWriteResponse> outcomes;
+        List<Outcome> outcomes;
         try {
             outcomes = cluster.call(Effect.WRITES, stubs -> {
-                List<MultiWriteResponse> all = new ArrayList<>();
-                stubs.kv().multiWrite(request.build()).forEachRemaining(all::add);
+                List<Outcome> all = new ArrayList<>();
+                Pipelined.write(stubs, batch.stream().map(ValueCopy::write).toList(), all::add);
                 return all;
             });
         } catch (CommandFailure failure) {
             // Without the usual advice to read the keys before another write: the next run does that.
             throw new CommandFailure(failure.exitCode(), failure.text(), null, failure);
         }
-        for (MultiWriteResponse outcome : outcomes) {
-            KeyCopy key = batch.get(outcome.getIndex()).key();
+        for (Outcome outcome : outcomes) {
+            KeyCopy key = batch.get((int) outcome.getId()).key();
             key.unansweredWrites--;
             if (outcome.hasError()) {
                 key.error = outcome.getError();

@@ -3,6 +3,7 @@ package dev.quorate.cli.bucket;
 import com.google.protobuf.ByteString;
 import dev.quorate.cli.key.Lifetimes;
 import dev.quorate.proto.kv.v1.Consistency;
+import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.Mode;
 import dev.quorate.proto.kv.v1.MultiWriteRequest.Write;
@@ -56,6 +57,18 @@ public record CopyWrites(String bucket, TypeName type, Expiry expiry) {
                 .map(value ->
                         Write.newBuilder().setPut(put(key, value, held, now)).build())
                 .toList();
+    }
+
+    /** Whether a write without a context leaves the values of other clients in place, and counts once however often it is sent. */
+    boolean needsNoRead(int values) {
+        return type == TypeName.set || (type == TypeName.siblings && values == 1);
+    }
+
+    Write deletion(ByteString key, GetResponse held) {
+        return Write.newBuilder()
+                .setDelete(
+                        DeleteRequest.newBuilder().setBucket(bucket).setKey(key).setContext(held.getContext()))
+                .build();
     }
 
     private PutRequest.Builder put(ByteString key, Sibling value, GetResponse held, Instant now) {

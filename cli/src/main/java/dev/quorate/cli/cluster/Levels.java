@@ -93,6 +93,10 @@ public final class Levels {
     }
 
     /** As {@link #requireLifecycle}. */
+    public static boolean allowRunsAndChanges(Topology topology) {
+        return topology.getLevel() >= RUNS_AND_CHANGES;
+    }
+
     public static void requireRunsAndChanges(Topology topology, String feature) {
         require(RUNS_AND_CHANGES, topology, feature);
     }

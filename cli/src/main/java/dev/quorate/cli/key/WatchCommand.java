@@ -1,0 +1,236 @@
+package dev.quorate.cli.key;
+
+import com.google.gson.JsonObject;
+import com.google.protobuf.ByteString;
+import dev.quorate.cli.backup.DurableFiles;
+import dev.quorate.cli.backup.Pace;
+import dev.quorate.cli.backup.RotatingConnection;
+import dev.quorate.cli.cluster.Levels;
+import dev.quorate.cli.connect.ClusterConnection;
+import dev.quorate.cli.connect.Endpoint;
+import dev.quorate.cli.connect.FeedFailures;
+import dev.quorate.cli.terminal.CommandFailure;
+import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Json;
+import dev.quorate.proto.kv.v1.ChangesRequest;
+import dev.quorate.proto.kv.v1.ChangesResponse;
+import dev.quorate.proto.kv.v1.ScanRequest;
+import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.proto.kv.v1.Sibling;
+import dev.quorate.sdk.transport.FeedPosition;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Prints each page of a bucket's change feed, and only then stores its cursor. So a kill can repeat lines, but loses none. */
+@Command(
+        name = "watch",
+        description = "Print the keys of a bucket as they change.",
+        footer = {
+            "",
+            "The bucket needs a change feed: kvctl bucket set NAME --changes 3d. After a key changes, its state from then or later is"
+                    + " printed at least once. Each value is a line with put, the key, the value and its expiry, as in 'kvctl scan'."
+                    + " A key that was deleted or has expired is a line with del and the key. With -o json, each key is one document.",
+            "",
+            "Exits with 6 if the bucket has no feed or the cursor has expired.",
+            "",
+            "Examples:",
+            "  kvctl watch --bucket carts --prefix eu/",
+            "  kvctl watch --bucket carts --existing --cursor-file carts.cursor -o json"
+        })
+public final class WatchCommand extends KeyCommand {
+    private static final Duration WAIT = Duration.ofSeconds(1);
+    private static final Pattern PART = Pattern.compile("(\\d{1,9})/(\\d{1,9})");
+    private static final int HASH_BITS = 128;
+
+    @Option(names = "--prefix", paramLabel = "KEY", description = "Only keys that begin with these bytes.")
+    private @Nullable String prefix;
+
+    @Option(names = "--existing", description = "Print the present keys first, unless the watch continues at a cursor.")
+    private boolean existing;
+
+    @Option(
+            names = "--cursor-file",
+            paramLabel = "FILE",
+            description = "Keep the position in this file, and continue there if it has one.")
+    private @Nullable Path cursorFile;
+
+    @Option(
+            names = "--part",
+            paramLabel = "INDEX/COUNT",
+            description = "Only one of several equal shares of the keys, for parallel consumers: 0/4 to 3/4.")
+    private @Nullable String part;
+
+    @Option(
+            names = "--until-complete",
+            description =
+                    "Exit once all writes that were acknowledged so far are printed. This waits for missing nodes.")
+    private boolean untilComplete;
+
+    @Option(
+            names = "--retries",
+            paramLabel = "NUMBER",
+            description =
+                    "How often a request is repeated if nodes are busy or unreachable. Default: 12, which takes a minute.")
+    private int retries = 12;
+
+    private List<String> missingNodes = List.of();
+
+    private record Page(List<ScanResponse.Entry> entries, FeedPosition position, boolean complete) {}
+
+    @Override
+    protected ExitCode run() throws InterruptedException {
+        ChangesRequest filters = filters();
+        Pace pace = Pace.retrying(retries);
+        try (ClusterConnection cluster = connect()) {
+            Levels.requireRunsAndChanges(cluster.topology(), "watch");
+        }
+        try (CursorFile file = cursorFile == null
+                        ? null
+                        : CursorFile.open(terminal().workingDirectory().resolve(cursorFile));
+                RotatingConnection cluster =
+                        new RotatingConnection(Endpoint.of(options()), options().timeout(), pace)) {
+            follow(cluster, filters, file);
+        } catch (IOException e) {
+            throw new CommandFailure(
+                    ExitCode.FAILURE,
+                    "cannot keep the cursor in " + cursorFile + ": " + DurableFiles.cause(e),
+                    "correct that; the same command continues at the last cursor that was stored",
+                    e);
+        }
+        return ExitCode.OK;
+    }
+
+    private ChangesRequest filters() {
+        ChangesRequest.Builder filters = ChangesRequest.newBuilder().setBucket(bucket());
+        if (prefix != null) {
+            filters.setPrefix(key(prefix).bytes());
+        }
+        if (part != null) {
+            Matcher numbers = PART.matcher(part);
+            CommandFailure.require(
+                    numbers.matches() && Integer.parseInt(numbers.group(1)) < Integer.parseInt(numbers.group(2)),
+                    "--part takes an index from 0 and a larger count, such as 0/4, not " + part);
+            BigInteger index = new BigInteger(numbers.group(1));
+            BigInteger count = new BigInteger(numbers.group(2));
+            BigInteger end = index.add(BigInteger.ONE).shiftLeft(HASH_BITS).divide(count);
+            filters.setFirstHash(hash(index.shiftLeft(HASH_BITS).divide(count)))
+                    .setLastHash(hash(end.subtract(BigInteger.ONE)));
+        }
+        return filters.build();
+    }
+
+    private static ByteString hash(BigInteger number) {
+        return ByteString.fromHex("%032x".formatted(number));
+    }
+
+    private void follow(RotatingConnection cluster, ChangesRequest filters, @Nullable CursorFile file)
+            throws IOException, InterruptedException {
+        FeedPosition stored = file == null ? null : file.read();
+        FeedPosition position = stored == null ? FeedPosition.start(existing) : stored;
+        for (boolean ended = false; !ended; ) {
+            Page page = read(cluster, filters, position);
+            print(page.entries().stream().map(this::lines).collect(Collectors.joining()));
+            // The reader has closed the pipe, or the disk is full. The cursor stays before this page.
+            if (terminal().out().checkError()) {
+                return;
+            }
+            ended = untilComplete && page.complete();
+            if (file != null) {
+                file.store(page.position(), page.entries().isEmpty() && !ended);
+            }
+            if (position.feed().isEmpty()) {
+                say("watching " + bucket() + (existing ? ", beginning with its present keys" : " from now on"));
+            }
+            position = page.position();
+        }
+    }
+
+    private Page read(RotatingConnection cluster, ChangesRequest filters, FeedPosition from)
+            throws InterruptedException {
+        try {
+            ScanRequest scan = from.scanRequest(filters);
+            if (scan != null) {
+                ScanResponse page = cluster.scan(scan);
+                return new Page(page.getEntriesList(), from.after(page), false);
+            }
+            ChangesResponse page = cluster.changes(
+                    from.changesRequest(filters, untilComplete && missingNodes.isEmpty() ? Duration.ZERO : WAIT));
+            noteMissing(page.getMissingNodesList());
+            return new Page(page.getEntriesList(), from.after(page), from.isCompletedBy(page));
+        } catch (CommandFailure failure) {
+            throw new CommandFailure(
+                    failure.exitCode(),
+                    failure.text(),
+                    nextStep(failure, !from.feed().isEmpty()),
+                    failure);
+        }
+    }
+
+    private @Nullable String nextStep(CommandFailure failure, boolean hasCursor) {
+        if (FeedFailures.isOff(failure)) {
+            return "turn the feed on: " + options().inSameCluster("kvctl bucket set") + " " + bucket()
+                    + " --changes 3d";
+        }
+        if (FeedFailures.isExpired(failure)) {
+            return "changes are missing: discard your copy" + (cursorFile == null ? "" : ", delete " + cursorFile)
+                    + ", and begin again with --existing";
+        }
+        return switch (failure.exitCode()) {
+            case USAGE ->
+                hasCursor
+                        ? "a cursor is valid only with the cluster, --bucket, --prefix and --part of the watch that stored it"
+                        : failure.nextStep();
+            case UNAVAILABLE, DEADLINE, CANNOT_CONNECT ->
+                "check the nodes with 'kvctl cluster status'; "
+                        + (cursorFile == null
+                                ? "only a watch with --cursor-file can continue without a gap"
+                                : "the same command continues without a gap");
+            default -> failure.nextStep();
+        };
+    }
+
+    private void noteMissing(List<String> now) {
+        if (!now.equals(missingNodes)) {
+            say(
+                    now.isEmpty()
+                            ? "all nodes answer again"
+                            : "warning: no answer from " + String.join(", ", now)
+                                    + "; changes that no other node holds come later");
+            missingNodes = now;
+        }
+    }
+
+    private String lines(ScanResponse.Entry entry) {
+        List<Sibling> siblings = Siblings.ordered(entry.getSiblingsList());
+        if (options().json()) {
+            JsonObject json = new Key(entry.getKey()).json(bucket());
+            json.addProperty("found", !siblings.isEmpty());
+            json.add("siblings", Json.array(siblings, Siblings::json));
+            if (entry.getPartial()) {
+                json.addProperty("partial", true);
+            }
+            json.addProperty("context", ContextToken.text(entry.getContext()));
+            return json + "\n";
+        }
+        if (entry.getPartial()) {
+            sayPartial(bucket(), new Key(entry.getKey()));
+        }
+        String key = ValueText.whole(entry.getKey());
+        if (siblings.isEmpty()) {
+            return "del\t" + key + "\n";
+        }
+        return siblings.stream()
+                .map(sibling -> "put\t" + key + "\t" + ValueText.whole(sibling.getValue())
+                        + (sibling.hasExpireTime() ? "\t" + Siblings.expires(sibling) : "") + "\n")
+                .collect(Collectors.joining());
+    }
+}
