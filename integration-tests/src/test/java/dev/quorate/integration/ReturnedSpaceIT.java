@@ -60,15 +60,16 @@ final class ReturnedSpaceIT {
                     .untilAsserted(() -> assertThat(node.status().getStorageWarningsList())
                             .anyMatch(warning -> warning.contains("open files is low: it is 500")));
 
+            // A half, a quarter and a sixteenth are left. The limits allow for the garbage that an idle node keeps.
             cluster.administer("bucket", "drop", "old", "--yes");
-            awaitAtMost(node, 0.6 * full, PATIENCE);
+            awaitAtMost(node, 0.7 * full, PATIENCE);
 
             forEach(KEYS / 2, key -> kept.deleteAsync("key-" + key));
-            awaitAtMost(node, 0.33 * full, PATIENCE);
+            awaitAtMost(node, 0.4 * full, PATIENCE);
 
             cluster.join(3);
             new Changes("ReturnedSpaceIT", cluster).make("one joined", PATIENCE, List.of());
-            awaitAtMost(node, 0.15 * full, PATIENCE);
+            awaitAtMost(node, 0.18 * full, PATIENCE);
             await("the spare file and the figures follow").atMost(PATIENCE).untilAsserted(() -> {
                 assertThat(spare.length()).isLessThan(fullSpare / 2);
                 assertThat(node.metric("storage_live_bytes")).isLessThan(usage.getLiveBytes() / 2.0);

@@ -366,7 +366,10 @@ final class SpaceKeeper implements MergeAdvisor {
         RunRange root = runs.root();
         if (nanos - nextLimitsNanos >= 0 && (root.runCount() > 0 || !warnings.isEmpty())) {
             nextLimitsNanos = nanos + LIMITS_PERIOD_NANOS;
-            List<String> now = MachineLimits.measure().warnings(MachineLimits.indexBytes(root), root.runCount());
+            List<String> now = MachineLimits.measure()
+                    .warnings(
+                            MachineLimits.indexBytes(root),
+                            root.runCount() + root.values().runCount());
             if (now.size() > warnings.size()) {
                 now.forEach(warning -> LOG.warn("{}", warning));
             }
