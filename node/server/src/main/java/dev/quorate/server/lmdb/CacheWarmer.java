@@ -22,10 +22,14 @@ final class CacheWarmer {
     private static final int CHUNK_BYTES = 256 << 10;
 
     private final RunStore runs;
+    private final long negligibleBytes;
     private boolean begun;
+    private boolean negligible;
     private @Nullable Thread thread;
 
-    CacheWarmer(RunStore runs) {
+    /** @param negligibleBytes runs up to this size are read so soon that they count as warm at once */
+    CacheWarmer(RunStore runs, long negligibleBytes) {
+        this.negligibleBytes = negligibleBytes;
         this.runs = runs;
     }
 
@@ -38,6 +42,7 @@ final class CacheWarmer {
         }
         if (!begun) {
             begun = true;
+            negligible = runs.root().fileBytes() <= negligibleBytes;
             List<Path> files = runs.root().allListed().stream()
                     .filter(run -> run.info().kind() == RunKind.FILE)
                     .map(run -> runs.file(run.info().id()))
@@ -46,8 +51,9 @@ final class CacheWarmer {
                 thread = Daemons.thread("quorate-warm-up", () -> read(files));
                 thread.start();
             }
+            return negligible;
         }
-        return thread == null || !thread.isAlive();
+        return negligible || thread == null || !thread.isAlive();
     }
 
     void stop() {

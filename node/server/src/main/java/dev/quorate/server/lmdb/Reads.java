@@ -36,6 +36,8 @@ final class Reads {
      */
     static final int UNTAKEN_BYTES = 4 << 20;
 
+    private static final long SOON_WARM_BYTES = 32 << 20;
+
     private final StorageConfig.ReadMode mode;
     private final LmdbTables tables;
     private final FatalErrors fatalErrors;
@@ -54,7 +56,7 @@ final class Reads {
         this.mode = config.reads();
         this.tables = tables;
         this.fatalErrors = fatalErrors;
-        this.warmer = new CacheWarmer(tables.runs());
+        this.warmer = new CacheWarmer(tables.runs(), SOON_WARM_BYTES);
         this.pool = new ReadPool(config.readThreads());
         this.readAhead = new ReadAhead(LmdbFile.in(config.directory()));
         this.onLoop = mode != StorageConfig.ReadMode.POOL;

@@ -87,14 +87,20 @@ class RunStorageTest {
     }
 
     @Test
-    void readsReturnToTheLoopWhenTheRunsAreInTheCache() {
+    void runsCountAsWarmOnlyAfterTheyWereRead() {
         try (RealStorageHost host = host(ReadMode.AUTO).withRuns()) {
             Bytes present = anyHash();
             host.commit(WriteBatch.put(Table.DATA, present, RECORD));
             host.restart();
 
-            until(() -> isAnsweredAtOnce(host, present));
-            assertThat(get(host, present)).isEqualTo(RECORD);
+            CacheWarmer warmer = new CacheWarmer(host.storage().shared().tables.runs(), 0);
+
+            assertThat(isAnsweredAtOnce(host, present)).as("little data").isTrue();
+            for (int timesShrunk = 0; timesShrunk < 2; timesShrunk++) {
+                assertThat(warmer.isWarm(true)).isFalse();
+                until(() -> warmer.isWarm(true));
+                assertThat(warmer.isWarm(false)).isFalse();
+            }
         }
     }
 
