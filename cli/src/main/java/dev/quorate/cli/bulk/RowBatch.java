@@ -8,6 +8,7 @@ import dev.quorate.cli.bucket.TypeName;
 import dev.quorate.cli.connect.ClusterConnection;
 import dev.quorate.cli.connect.ClusterConnection.Effect;
 import dev.quorate.cli.connect.NodeError;
+import dev.quorate.cli.connect.Pipelined;
 import dev.quorate.cli.key.Batches;
 import dev.quorate.cli.key.Key;
 import dev.quorate.cli.key.Lifetimes;
@@ -16,8 +17,6 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
-import dev.quorate.proto.kv.v1.MultiGetRequest;
-import dev.quorate.proto.kv.v1.MultiWriteRequest;
 import dev.quorate.proto.kv.v1.MultiWriteRequest.Write;
 import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.Sibling;
@@ -104,23 +103,29 @@ final class RowBatch {
     }
 
     private void read(ClusterConnection cluster, List<KeyState> batch, List<KeyWrite> writes) {
-        MultiGetRequest.Builder request =
-                MultiGetRequest.newBuilder().setBucket(bucket.name()).setOptions(readOptions);
-        batch.forEach(key -> request.addKeys(key.row.key()));
+        List<GetRequest> reads = batch.stream().map(key -> readOf(key.row)).toList();
         Instant now = Instant.now();
         cluster.call(Effect.READS, stubs -> {
-            stubs.kv().multiGet(request.build()).forEachRemaining(answer -> {
-                KeyState key = batch.get(answer.getIndex());
-                if (!answer.hasResponse()) {
+            Pipelined.read(stubs, reads, answer -> {
+                KeyState key = batch.get((int) answer.getId());
+                if (!answer.hasGet()) {
                     refused(key, answer.getError());
                 } else if (key.held == null) {
                     // Without its values: those of a whole batch may not fit into the heap.
-                    key.held = answer.getResponse().toBuilder().clearSiblings().build();
-                    plan(key, answer.getResponse(), now, writes);
+                    key.held = answer.getGet().toBuilder().clearSiblings().build();
+                    plan(key, answer.getGet(), now, writes);
                 }
             });
             return batch;
         });
+    }
+
+    private GetRequest readOf(Row row) {
+        return GetRequest.newBuilder()
+                .setBucket(bucket.name())
+                .setKey(row.key())
+                .setOptions(readOptions)
+                .build();
     }
 
     private void plan(KeyState key, GetResponse held, Instant now, List<KeyWrite> writes) {
@@ -150,12 +155,10 @@ final class RowBatch {
     }
 
     private void write(ClusterConnection cluster, List<KeyWrite> batch) {
-        MultiWriteRequest.Builder request = MultiWriteRequest.newBuilder();
-        batch.forEach(each -> request.addWrites(each.write()));
         // Each answer counts at once, so that a stream that breaks leaves only the others in doubt.
         cluster.call(Effect.WRITES, stubs -> {
-            stubs.kv().multiWrite(request.build()).forEachRemaining(answer -> {
-                KeyState key = batch.get(answer.getIndex()).key();
+            Pipelined.write(stubs, batch.stream().map(KeyWrite::write).toList(), answer -> {
+                KeyState key = batch.get((int) answer.getId()).key();
                 key.unansweredWrites--;
                 if (answer.hasError()) {
                     key.doubtful |= !REFUSALS.contains(
@@ -218,11 +221,7 @@ final class RowBatch {
         }
         long endSeconds = endSeconds(longest.values());
         if (bucket.isLongestSoFar(endSeconds - Instant.now().getEpochSecond())) {
-            GetRequest request = GetRequest.newBuilder()
-                    .setBucket(bucket.name())
-                    .setKey(longest.key())
-                    .setOptions(readOptions)
-                    .build();
+            GetRequest request = readOf(longest);
             List<Sibling> stored =
                     cluster.call(Effect.READS, stubs -> stubs.kv().get(request)).getSiblingsList();
             if (!stored.isEmpty() && endSeconds(stored) < endSeconds - 1) {
