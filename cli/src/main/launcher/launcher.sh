@@ -189,8 +189,11 @@ build() {
 #
 # The list has the path of each jar at the time of the build. Jars of the checkout itself are taken from where it is now: one that was moved or copied must
 # not run the classes of the old one. The others are in the local repository of Maven, which may belong to another user or machine.
+#
+# The libraries for CSV and Redis go into import_jars instead, each after a colon. The JVM opens every jar of its class path, which would slow all commands.
 find_jars() {
     classpath=$1
+    import_jars=
     newest=${unpacked:-$1}
     for entry in "$1" "$2"; do
         [ -f "$entry" ] || return 1
@@ -214,6 +217,13 @@ find_jars() {
         esac
         [ -f "$entry" ] || break
         [ ! "$entry" -nt "$newest" ] || newest=$entry
+        case ${entry##*/} in
+        commons-csv-* | commons-io-* | commons-codec-* | commons-pool2-* | jedis-* | redis-authx-* | json-2*)
+            if [ "${2##*/}" != kvnode.classpath ]; then
+                import_jars=$import_jars:$entry
+                continue
+            fi ;;
+        esac
         classpath=$classpath:$entry
     done
     unset IFS

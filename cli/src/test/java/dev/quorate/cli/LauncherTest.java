@@ -314,6 +314,21 @@ class LauncherTest {
     }
 
     @Test
+    void onlyImportAndExportOpenTheLibrariesForCsvAndRedis() throws Exception {
+        Path command = installed();
+        Path lib = command.resolveSibling("../lib").normalize();
+        jar(lib.resolve("jedis-1.jar"));
+        Files.writeString(lib.resolve("kvctl.classpath"), "./jedis-1.jar:./gson.jar");
+        assertThat(run(command).output()).contains("/gson.jar\n").doesNotContain("jedis");
+
+        Path importing = Files.writeString(folder.resolve("importing"), "#!/bin/sh\nexec '" + command + "' import\n");
+        assertThat(importing.toFile().setExecutable(true)).isTrue();
+        assertThat(run(importing).output())
+                .startsWith("-XX:SharedArchiveFile=")
+                .contains("/gson.jar:" + lib + "/jedis-1.jar\n");
+    }
+
+    @Test
     void installedToolsAreOnTheClassPath() throws Exception {
         Path command = installed();
         Path lib = command.resolveSibling("../lib").normalize();
