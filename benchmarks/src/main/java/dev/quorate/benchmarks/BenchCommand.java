@@ -50,7 +50,8 @@ import picocli.CommandLine.Option;
             BenchStorageCommand.class,
             BenchCompressionCommand.class,
             BenchTlsCommand.class,
-            BenchTypesCommand.class
+            BenchTypesCommand.class,
+            BenchChangesCommand.class
         },
         footer = {
             "",

@@ -202,7 +202,7 @@ final class BenchStorageCommand extends OwnNodesCommand {
             node.cluster().administer("bucket", "create", "removed");
             node.put("removed", 0, 9 * keys);
             node.cluster().administer("bucket", "drop", "removed", "--yes");
-            node.settle();
+            node.awaitSweep(9 * keys);
             return node.space(keys);
         }
 

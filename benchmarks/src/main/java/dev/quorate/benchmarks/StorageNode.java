@@ -22,6 +22,7 @@ final class StorageNode implements AutoCloseable {
     static final String HEAP = "768m";
 
     private static final Duration SETTLE_PATIENCE = Duration.ofMinutes(30);
+    private static final Duration UNTIL_COMPACTION = Duration.ofSeconds(5);
     private static final long POLL_MILLIS = 100;
 
     private final RunningCluster cluster;
@@ -98,7 +99,7 @@ final class StorageNode implements AutoCloseable {
         return measured;
     }
 
-    /** Waits until no flush, merge or sweep runs or is due. */
+    /** Waits until no flush or merge runs or is due. */
     void settle() throws InterruptedException {
         await(
                 "flushes and merges",
@@ -106,11 +107,20 @@ final class StorageNode implements AutoCloseable {
                                 "storage_frozen_tables",
                                 "storage_merges_running",
                                 "storage_awaiting_merge_bytes",
-                                "sweep_running")
+                                "storage_compaction_left_bytes")
                         == 0);
     }
 
-    void await(String work, BooleanSupplier ended) throws InterruptedException {
+    /** Waits until sweeps have removed so many records, and the node has returned their space by itself. */
+    void awaitSweep(long records) throws InterruptedException {
+        await("the sweep", () -> metric("sweep_records_removed_total") >= records);
+        double sweptLsn = metric("storage_synced_lsn");
+        await("the flush", () -> metric("storage_checkpoint_lsn") >= sweptLsn);
+        TimeUnit.NANOSECONDS.sleep(UNTIL_COMPACTION.toNanos());
+        settle();
+    }
+
+    private void await(String work, BooleanSupplier ended) throws InterruptedException {
         long giveUpAtNanos = System.nanoTime() + SETTLE_PATIENCE.toNanos();
         while (!ended.getAsBoolean()) {
             if (System.nanoTime() > giveUpAtNanos) {
