@@ -1,5 +1,6 @@
 package dev.quorate.simulation;
 
+import dev.quorate.simulation.plan.FeedPlans;
 import dev.quorate.simulation.plan.GrowthPlans;
 import dev.quorate.simulation.plan.LifecyclePlans;
 import dev.quorate.simulation.plan.LinkPlans;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Command;
             SimCommand.OfLifecycle.class,
             SimCommand.OfGrowth.class,
             SimCommand.OfTypes.class,
+            SimCommand.OfChanges.class,
             SimCommand.OfLinearizable.class
         },
         sortOptions = false,
@@ -129,6 +131,29 @@ public final class SimCommand extends SweepCommand {
         @Override
         Plan plan(long seed, int mostLoops) {
             return RegisterPlans.addTo(TypePlans.plan(seed, mostLoops));
+        }
+    }
+
+    /** {@code kvctl sim changes}. */
+    @Command(
+            name = "changes",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description =
+                    "Run clusters with faults, and check that a copy made from the change feed equals its bucket.")
+    static final class OfChanges extends SweepCommand {
+        OfChanges() {
+            super("sim changes", List.of("changes_", "sim_", "transfers_handed_over_total"));
+        }
+
+        @Override
+        Plan plan(long seed) {
+            return FeedPlans.plan(seed);
+        }
+
+        @Override
+        Plan plan(long seed, int mostLoops) {
+            return FeedPlans.plan(seed, mostLoops);
         }
     }
 

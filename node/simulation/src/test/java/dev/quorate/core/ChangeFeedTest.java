@@ -165,10 +165,9 @@ class ChangeFeedTest {
         world.setRetention(0);
         world.storeFor(50, world.a, world.b, world.c);
         world.setRetention(RETENTION_SECONDS);
-        startAgain();
-        world.copy.put(KEY, "scanned");
+        world.beginWithScan();
         world.pass(3);
-        assertThat(world.catchUp()).isEqualTo("scanned");
+        assertThat(world.catchUp()).isEqualTo("1");
         world.skip(50);
         assertThat(world.catchUp()).isEmpty();
     }

@@ -29,7 +29,8 @@ public enum FeedMistake {
     X7_THE_OWN_CLOCK_JUDGES_EXPIRY,
     X8_ENDED_RECORDS_GO_EARLY,
     X9_A_CURSOR_NEVER_GETS_TOO_OLD,
-    X9_A_TRIMMED_POSITION_IS_ACCEPTED;
+    X9_A_TRIMMED_POSITION_IS_ACCEPTED,
+    X11_THE_COORDINATOR_OF_A_SCAN_JUDGES_EXPIRY;
 
     public SafetyRules rules() {
         ChangeRules planted = planted();
@@ -173,6 +174,13 @@ public enum FeedMistake {
                 new ChangeRules() {
                     @Override
                     public boolean isTrimmed(long position, long trimmedTo) {
+                        return false;
+                    }
+                };
+            case X11_THE_COORDINATOR_OF_A_SCAN_JUDGES_EXPIRY ->
+                new ChangeRules() {
+                    @Override
+                    public boolean ownersJudgeExpiryInScans() {
                         return false;
                     }
                 };

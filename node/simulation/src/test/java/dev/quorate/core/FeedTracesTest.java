@@ -50,6 +50,7 @@ class FeedTracesTest {
             case X8_ENDED_RECORDS_GO_EARLY -> aDeleteOutlivesAllLogs(world);
             case X9_A_CURSOR_NEVER_GETS_TOO_OLD -> aConsumerSleepsTooLong(world);
             case X9_A_TRIMMED_POSITION_IS_ACCEPTED -> theLogsOverflow(world);
+            case X11_THE_COORDINATOR_OF_A_SCAN_JUDGES_EXPIRY -> aSlowNodeScansAfterAnExpiry(world);
         };
     }
 
@@ -200,6 +201,14 @@ class FeedTracesTest {
         }
         world.pass(1);
         return world.refusal() == Failure.Kind.CURSOR_EXPIRED || world.catchUp().equals("1");
+    }
+
+    private static boolean aSlowNodeScansAfterAnExpiry(FeedWorld world) {
+        world.d.clockAhead = SKEW.negated();
+        world.storeFor(40, world.a, world.b, world.c);
+        world.beginWithScan();
+        world.skip(100);
+        return world.catchUp().isEmpty();
     }
 
     private static void deleteWhileTheConsumerSleeps(FeedWorld world, int seconds) {

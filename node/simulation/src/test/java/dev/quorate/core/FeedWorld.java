@@ -11,6 +11,7 @@ import dev.quorate.core.node.LifecycleConfig;
 import dev.quorate.core.operation.ClientChanges;
 import dev.quorate.core.operation.ClientChanges.ChangesAnswer;
 import dev.quorate.core.operation.ClientScan;
+import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerReply;
@@ -36,6 +37,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -231,6 +233,29 @@ final class FeedWorld {
         }
         cursor = page.cursor();
         return page;
+    }
+
+    /** The consumer takes a new cursor, and then copies what a scan shows. */
+    void beginWithScan() {
+        cursor = Bytes.EMPTY;
+        page();
+        ClientScan scan = new ClientScan(
+                Bucket.DEFAULT_NAME,
+                Bytes.EMPTY,
+                ClientScan.Detail.ALL_VALUES,
+                KeyHash.LOWEST,
+                KeyHash.HIGHEST,
+                0,
+                Bytes.EMPTY,
+                Consistency.DEFAULT,
+                OptionalInt.empty());
+        var scanned = d.core().router().scan(scan, TIMEOUT).toCompletableFuture();
+        pass(2);
+        ((Result.Answered<ClientScan.ScanAnswer>) scanned.getNow(null))
+                .answer()
+                .keys()
+                .forEach(key ->
+                        copy.put(key.key().utf8(), key.siblings().get(0).value().utf8()));
     }
 
     /** Reads to the end of the logs, and returns the consumer's value of the key; empty if it has none. */

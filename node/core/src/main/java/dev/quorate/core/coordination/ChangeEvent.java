@@ -15,9 +15,9 @@ import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.ListedChange;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
+import dev.quorate.core.replica.Lifetimes;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.BucketType;
-import dev.quorate.core.version.CounterState;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.VersionedObject;
 import java.time.Duration;
@@ -218,12 +218,6 @@ final class ChangeEvent {
 
     /** The gate goes by this node's clock, which may be behind that of the round. */
     private VersionedObject withoutExpired(VersionedObject object, int seconds) {
-        if (seconds <= local.nowSeconds()) {
-            return object;
-        }
-        CounterState counter = object.counter();
-        return counter != null
-                ? counter.at(seconds).toObject(object.context().latestSeconds())
-                : object.map(sibling -> sibling.expirySeconds() <= seconds ? sibling.withExpiry(1) : sibling);
+        return seconds <= local.nowSeconds() ? object : Lifetimes.shownAt(object, seconds);
     }
 }

@@ -93,7 +93,9 @@ final class RegisterScan {
                 records.remove(hash);
             } else if (ofKey != null) {
                 RegisterState state = RegisterState.of(record.object());
-                boolean expired = state.isPresent() && state.expirySeconds() <= local.nowSeconds();
+                // With a change feed, an owner has to judge what may have expired by its clock (changes.md X11).
+                int marginSeconds = bucket.feed().isOn() ? local.lifetimes().marginSeconds() : 0;
+                boolean expired = state.isPresent() && state.expirySeconds() - marginSeconds <= local.nowSeconds();
                 if (!expired && isConfirmed(Ballots.of(record.object()).accepted(), ofKey, bucket)) {
                     show(hash, record.key(), state.shown());
                 } else {

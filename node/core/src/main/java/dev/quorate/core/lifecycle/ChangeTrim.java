@@ -23,6 +23,9 @@ import java.util.TreeMap;
 final class ChangeTrim {
     private static final int DEFAULT_PART_OF_STORAGE = 20;
 
+    /** The storage shrinks to the size of the data when another program fills the disk. */
+    private static final long SMALLEST_DEFAULT_BYTES = 4 << 20;
+
     /** A log may grow to this size even on a full disk, so that consumers that keep up see the deletes. */
     private static final long SMALLEST_LIMIT_BYTES = 1 << 20;
 
@@ -65,8 +68,10 @@ final class ChangeTrim {
 
     void tick() {
         long configured = local.lifetimes().config().maxChangeLogBytes();
-        long ofNode = configured != 0 ? configured : node.storage().space().limitBytes() / DEFAULT_PART_OF_STORAGE;
-        long usual = ofNode == 0 ? Long.MAX_VALUE : ChangeTable.shareOf(ofNode, local.range());
+        long ofNode = configured != 0
+                ? configured
+                : Math.max(SMALLEST_DEFAULT_BYTES, node.storage().space().limitBytes() / DEFAULT_PART_OF_STORAGE);
+        long usual = ChangeTable.shareOf(ofNode, local.range());
         boolean full = node.storage().refusal(Storage.WriteKind.BACKGROUND) == Storage.Pressure.STORAGE_FULL;
         if (!full) {
             fullDiskBytes = Long.MAX_VALUE;

@@ -6,6 +6,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.replica.ChangeLog;
+import dev.quorate.core.replica.Lifetimes;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ChangeFeed;
@@ -19,7 +20,9 @@ import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.StoredRecord;
+import dev.quorate.core.version.VersionedObject;
 import java.util.List;
 
 /**
@@ -146,12 +149,19 @@ final class FeedBackfill {
                 && (ChangeLog.nextExpiry(record) != DueTable.NEVER || wasMissed(record));
     }
 
-    /** Contexts have the wall time of their writes, which a restart does not move ahead as it does the hybrid time. */
+    /** A restart moves the hybrid time ahead, so the wall time of the context is the better one. Linearizable keys have none. */
+    private static int writtenSeconds(VersionedObject object) {
+        return Ballots.areIn(object)
+                ? object.siblings().stream()
+                        .mapToInt(Lifetimes::writtenSeconds)
+                        .max()
+                        .orElse(0)
+                : object.context().latestSeconds();
+    }
+
     private boolean wasMissed(StoredRecord record) {
         ChangeFeed feed = log.feedOf(record);
-        return feed.isOn()
-                && record.changedSeconds() == 0
-                && record.object().context().latestSeconds() > feed.sinceSeconds();
+        return feed.isOn() && record.changedSeconds() == 0 && writtenSeconds(record.object()) > feed.sinceSeconds();
     }
 
     private boolean mayWrite() {

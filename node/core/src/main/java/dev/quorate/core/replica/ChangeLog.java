@@ -11,10 +11,12 @@ import dev.quorate.core.storage.ChangeTable;
 import dev.quorate.core.storage.DueTable;
 import dev.quorate.core.storage.ExpiryTable;
 import dev.quorate.core.storage.WriteBatch;
+import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.CounterState;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.StoredRecord;
 import dev.quorate.core.version.Tally;
+import dev.quorate.core.version.VersionedObject;
 import org.jspecify.annotations.Nullable;
 
 /** Decides what one shard writes to its change log: changes, copies and expiries (changes.md X1, X5 and X7). Confined to the event loop. */
@@ -68,6 +70,12 @@ public final class ChangeLog {
     /** The listener runs after each new entry, before its batch is committed. */
     public void onGrowth(Runnable listener) {
         onGrowth = listener;
+    }
+
+    /** A record as a scan gets it. A coordinator with a slower clock must not show a value whose expiry was logged before the consumer's cursor (X11). */
+    VersionedObject toScan(StoredRecord record) {
+        boolean hides = feedOf(record).isOn() && rules.ownersJudgeExpiryInScans() && !Ballots.areIn(record.object());
+        return hides ? Lifetimes.shownAt(record.object(), lifetimes.nowSeconds()) : record.object();
     }
 
     /** A record as an exchange sends it. */

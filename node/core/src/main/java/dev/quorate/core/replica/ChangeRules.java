@@ -110,4 +110,9 @@ public class ChangeRules {
     public boolean isTrimmed(long position, long trimmedTo) {
         return position < trimmedTo;
     }
+
+    /** Whether a scan of a bucket with a feed shows a value only if it has not expired on some owner (X11). */
+    public boolean ownersJudgeExpiryInScans() {
+        return true;
+    }
 }

@@ -199,6 +199,17 @@ public final class Lifetimes {
                 && nowSeconds() > pastEnds + config.grace().toSeconds() + endedKeptSeconds(bucket.feed());
     }
 
+    /** The object as an answer in which every clock hides the values and shares that have expired by that second. Never store it. */
+    public static VersionedObject shownAt(VersionedObject object, int seconds) {
+        CounterState counter = object.counter();
+        if (counter != null) {
+            return counter.at(seconds).toObject(object.context().latestSeconds());
+        }
+        return object.siblings().stream().anyMatch(sibling -> sibling.expirySeconds() <= seconds)
+                ? object.map(sibling -> sibling.expirySeconds() <= seconds ? sibling.withExpiry(1) : sibling)
+                : object;
+    }
+
     /** Twice the tolerated difference between clocks. */
     public int marginSeconds() {
         return (int) config.grace().toSeconds();

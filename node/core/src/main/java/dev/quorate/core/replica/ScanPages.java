@@ -176,7 +176,7 @@ public final class ScanPages {
                 return new PeerReply.Refused(PeerReply.Refusal.CORRUPT);
             }
             if (matches(request, record.key())) {
-                VersionedObject object = record.object();
+                VersionedObject object = local.changes().toScan(record);
                 records.add(new KeyedObject(
                         record.key(), request.keysOnly() ? object.map(ScanPages::withoutValue) : object));
                 bytes += entry.value().length();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.ChangeFeed;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
 import dev.quorate.core.ring.Move;
@@ -120,6 +121,8 @@ class BucketChangesTest {
         ring = first.edit().level(5).build();
         assertThat(refusal(changes.create(second, true))).contains("LEVEL_TOO_LOW");
         assertThat(refusal(changes.create(CARTS.withLocal(true), true))).contains("LEVEL_TOO_LOW");
+        assertThat(refusal(changes.create(CARTS.withFeed(ChangeFeed.of(60)), true)))
+                .contains("LEVEL_TOO_LOW");
     }
 
     @Test

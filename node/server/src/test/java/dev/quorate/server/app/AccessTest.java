@@ -31,6 +31,7 @@ import dev.quorate.proto.admin.v1.UpdateUserRequest;
 import dev.quorate.proto.admin.v1.UpgradeClusterRequest;
 import dev.quorate.proto.admin.v1.User;
 import dev.quorate.proto.admin.v1.UserServiceGrpc;
+import dev.quorate.proto.kv.v1.ChangesRequest;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetTopologyRequest;
@@ -373,6 +374,12 @@ class AccessTest {
         assertThat(reads.stream().map(this::outcome)).containsOnly(read);
         assertThat(writes.stream().map(this::outcome)).containsOnly(write);
         assertThat(outcome(() -> kv.scan(scan))).isEqualTo(whole);
+        // Only a caller with the right learns that the bucket has no feed.
+        ChangesRequest changes = ChangesRequest.newBuilder().setBucket("carts").build();
+        assertThat(outcome(() -> kv.changes(changes))).isEqualTo(whole.replace(SERVED, "CHANGES_OFF"));
+        assertThat(outcome(() ->
+                        kv.changes(changes.toBuilder().setPrefix(utf8("eu-")).build())))
+                .isEqualTo(read.replace(SERVED, "CHANGES_OFF"));
         assertThat(outcome(() -> kv.scan(scan.toBuilder().setPrefix(utf8("eu")).build())))
                 .isEqualTo(whole);
         assertThat(outcome(() -> kv.scan(ScanRequest.newBuilder()

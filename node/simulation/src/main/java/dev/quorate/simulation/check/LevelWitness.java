@@ -54,6 +54,11 @@ final class LevelWitness {
             violated(message.from() + " sent " + request + " at level "
                     + ring.latest().level());
         }
+        boolean ofFeeds = request instanceof PeerRequest.ChangePage
+                || request instanceof PeerRequest.Replicate copy && copy.changedSeconds() != 0;
+        if (ofFeeds && !ring.latest().allows(Feature.CHANGES)) {
+            violated(message.from() + " sent " + request + " below the level of change feeds");
+        }
         if (localQuorum && !ring.latest().allows(Feature.LOCAL_QUORUM)) {
             violated(message.from() + " forwarded a local quorum at level "
                     + ring.latest().level());
@@ -78,6 +83,9 @@ final class LevelWitness {
             supports(machine, ring.latest());
         }
         for (WriteBatch.TableMutation change : batch.changes()) {
+            if (change.table() == Table.CHANGES && !ring.latest().allows(Feature.CHANGES)) {
+                violated("n" + machine + " logged a change below the level of change feeds");
+            }
             if (ring.latest().level() == Feature.FIRST_LEVEL && !FIRST_TABLES.contains(change.table())) {
                 violated("n" + machine + " wrote to table " + change.table() + " at the first level");
             }

@@ -42,7 +42,7 @@ public final class DamagePlans {
                 TypePlans.withMergingClients(plan.withCluster(damaged(plan.first(), random)), random));
     }
 
-    private static ClusterSpec damaged(ClusterSpec cluster, SimRandom random) {
+    static ClusterSpec damaged(ClusterSpec cluster, SimRandom random) {
         int machine = 1 + random.nextInt(cluster.setup().nodes());
         List<Fault> faults = new ArrayList<>(cluster.faults());
         List<Long> times = new ArrayList<>();

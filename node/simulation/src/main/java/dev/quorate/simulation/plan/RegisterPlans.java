@@ -74,7 +74,7 @@ public final class RegisterPlans {
                         .toList());
     }
 
-    private static Plan whileGrowing(long seed, int mostLoops) {
+    static Plan whileGrowing(long seed, int mostLoops) {
         Plan usual = GrowthPlans.plan(seed, mostLoops);
         GrowthWorkload growth = (GrowthWorkload) usual.workloads().get(0);
         // A bucket that keeps its one replica has no redundant disk, however far the ring has grown.

@@ -218,7 +218,8 @@ public final class NodeSettings {
                         Duration.ofMillis(random.between(300, 1000)),
                         spec.tuning().floorInterval(),
                         Duration.ofSeconds(2))
-                .withUnfoldedShares(random.nextInt(4));
+                .withUnfoldedShares(random.nextInt(4))
+                .withMaxChangeLogBytes(spec.tuning().maxChangeLogBytes());
     }
 
     /** Sometimes so slow that clients write during the whole transfer. Old data stays only for a moment. */

@@ -10,9 +10,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param floorInterval a cluster that collects changes its ring this often, even while nothing is deleted
  * @param antiEntropyInterval null leaves it to the seed, which may also switch anti-entropy off
+ * @param maxChangeLogBytes of each node in a cluster that collects; 0 for the default
  */
 public record Tuning(
-        LinkConfig links, Duration floorInterval, @Nullable Duration antiEntropyInterval) {
+        LinkConfig links, Duration floorInterval, @Nullable Duration antiEntropyInterval, long maxChangeLogBytes) {
     public static final Tuning DEFAULTS =
             new Tuning(LinkConfig.DEFAULTS, LifecycleConfig.DEFAULTS.floorInterval(), null);
+
+    public Tuning(LinkConfig links, Duration floorInterval, @Nullable Duration antiEntropyInterval) {
+        this(links, floorInterval, antiEntropyInterval, 0);
+    }
 }
