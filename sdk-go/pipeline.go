@@ -138,6 +138,7 @@ func (p *pipeline) add(a *attempt) {
 		operation.Op = &kvpb.PipelineRequest_Operation_UpdateSet{UpdateSet: request}
 	case *kvpb.ChangesRequest:
 		go p.invoke(a, changesMethod, &kvpb.ChangesResponse{})
+		return
 	case *kvpb.ScanRequest:
 		go p.invoke(a, scanMethod, &kvpb.ScanResponse{})
 		return

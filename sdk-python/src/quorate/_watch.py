@@ -1,7 +1,7 @@
 """Follows the changes of a bucket page by page."""
 
 import time
-from collections.abc import AsyncIterator, Callable, Iterable, Iterator
+from collections.abc import AsyncIterator, Callable, Iterator
 from dataclasses import dataclass
 from typing import Generic
 
@@ -74,7 +74,7 @@ class Feed(Generic[T]):
         call: Call[pb.ScanResponse] = Call("scan", request, target, PERSISTENT)
         page = await self.sessions.current().run(call)
         after = at._replace(scan_token=page.next_page_token or None)
-        return WatchPage(self._entries(page.entries), format_cursor(after)), after
+        return WatchPage(self._entries(page), format_cursor(after)), after
 
     async def _changes(self, at: WatchPosition) -> tuple[WatchPage[T], WatchPosition]:
         target = self.new_target()
@@ -87,10 +87,10 @@ class Feed(Generic[T]):
         page = await self.sessions.current().run(call)
         after = at._replace(feed=page.cursor)
         complete = page.complete and at.scan_token is None
-        return WatchPage(self._entries(page.entries), format_cursor(after), complete, tuple(page.missing_nodes)), after
+        return WatchPage(self._entries(page), format_cursor(after), complete, tuple(page.missing_nodes)), after
 
-    def _entries(self, sent: Iterable[pb.ScanResponse.Entry]) -> list[Versioned[T]]:
-        return [Versioned(self.codec, key_text(entry.key), entry.siblings, entry.context, entry.partial) for entry in sent]
+    def _entries(self, page: pb.ScanResponse | pb.ChangesResponse) -> list[Versioned[T]]:
+        return [Versioned(self.codec, key_text(entry.key), entry.siblings, entry.context, entry.partial) for entry in page.entries]
 
 
 class Watch(Iterator[WatchPage[T]]):
