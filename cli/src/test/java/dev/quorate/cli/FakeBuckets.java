@@ -113,6 +113,9 @@ final class FakeBuckets implements AutoCloseable {
     /** Whether each Pipeline stream ends as that of a node which stops. */
     volatile boolean drains;
 
+    /** Runs when the settings of a bucket change, which a restore does just before it writes. */
+    volatile Runnable onUpdate = () -> {};
+
     volatile int maxRecordBytes;
     volatile int pageKeys = 2;
     /** Scans that are answered before one fails. */
@@ -291,6 +294,7 @@ final class FakeBuckets implements AutoCloseable {
                 }),
                 unary(BucketServiceGrpc.getUpdateBucketMethod(), request -> {
                     requests.add(request);
+                    onUpdate.run();
                     Bucket.Builder merged =
                             buckets.get(request.getName()).toBuilder().mergeSettings(request.getSettings());
                     if (request.getSettings().hasExpireAfter()) {
@@ -419,6 +423,10 @@ final class FakeBuckets implements AutoCloseable {
         StatusRuntimeException refusal = putsLeft.getAndDecrement() <= 0
                 ? FakeNode.refusal(Status.Code.UNAVAILABLE, "QUORUM_NOT_MET", "1 of 2 replicas answered")
                 : refusals.remove(put.getKey().toStringUtf8());
+        if (put.getOptions().getIfAbsent()
+                && !siblings(put.getBucket(), put.getKey()).isEmpty()) {
+            refusal = FakeNode.refusal(Status.Code.ABORTED, "PRECONDITION_FAILED", "the key has a value");
+        }
         return refusal == null
                 ? MultiWriteResponse.newBuilder().setPut(put(put))
                 : MultiWriteResponse.newBuilder().setError(StatusProto.fromThrowable(refusal));

@@ -159,6 +159,16 @@ class IncrementalBackupTest {
         assertThat(restore("mon").out()).isEqualTo("4 keys written to carts, default\n");
     }
 
+    @Test
+    void aKeyThatAClientWritesDuringARestoreStaysAsItIs() {
+        target.onUpdate = () -> {
+            target.onUpdate = () -> {};
+            target.store("carts", "b", "newer");
+        };
+        assertThat(restore("mon").out()).contains("1 kept with other values");
+        assertThat(carts()).isEqualTo("[[old], [newer], [old], []]");
+    }
+
     private void assertRestored() {
         assertThat(carts()).isEqualTo("[[], [one, two], [old], []]");
         assertThat(target.values("default", "gone")).isEmpty();

@@ -111,11 +111,11 @@ public final class CopyTarget {
         }
     }
 
-    /** As {@link #store}, for keys that no earlier attempt has written. It saves the read wherever a wrong guess would destroy nothing. */
+    /** As {@link #store}, for keys that no earlier attempt has written. Where it can, it tries a conditional put, and reads the key only if that fails. */
     public void storeAbsent(List<ScanResponse.Entry> page) throws InterruptedException {
         List<KeyCopy> keys = page.stream().map(KeyCopy::new).toList();
         for (KeyCopy key : keys) {
-            if (writes.needsNoRead(key.entry.getSiblingsCount())) {
+            if (writes.canCreate(key.entry.getSiblingsCount())) {
                 key.unread = true;
                 key.held = GetResponse.getDefaultInstance();
             }
@@ -193,7 +193,10 @@ public final class CopyTarget {
         if (wanted.values().stream().anyMatch(Sibling::hasExpireTime)) {
             requireExpiry(key);
         }
-        for (MultiWriteRequest.Write write : writes.of(key.entry.getKey(), wanted, held, now)) {
+        List<MultiWriteRequest.Write> needed = key.unread
+                ? List.of(writes.creation(key.entry.getKey(), key.entry.getSiblings(0), now))
+                : writes.of(key.entry.getKey(), wanted, held, now);
+        for (MultiWriteRequest.Write write : needed) {
             values.add(new ValueCopy(key, write));
             key.unansweredWrites++;
         }

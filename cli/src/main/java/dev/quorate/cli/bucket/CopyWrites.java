@@ -59,9 +59,16 @@ public record CopyWrites(String bucket, TypeName type, Expiry expiry) {
                 .toList();
     }
 
-    /** Whether a write without a context leaves the values of other clients in place, and counts once however often it is sent. */
-    boolean needsNoRead(int values) {
-        return type == TypeName.set || (type == TypeName.siblings && values == 1);
+    /** Whether {@link #creation} can write a key with so many values. */
+    boolean canCreate(int values) {
+        return values == 1 && (type == TypeName.siblings || type == TypeName.linearizable);
+    }
+
+    /** A put that needs no read, because the owners refuse it if the key has a value. */
+    Write creation(ByteString key, Sibling value, Instant now) {
+        PutRequest.Builder put = put(key, value, GetResponse.getDefaultInstance(), now);
+        put.getOptionsBuilder().clearAttempt().setIfAbsent(true).setMode(Mode.MODE_STRICT);
+        return Write.newBuilder().setPut(put).build();
     }
 
     Write deletion(ByteString key, GetResponse held) {
