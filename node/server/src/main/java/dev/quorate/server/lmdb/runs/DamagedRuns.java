@@ -158,6 +158,9 @@ public final class DamagedRuns implements MergeAdvisor {
                             alone.outputLsn(),
                             alone::hasNothingOlder,
                             pace));
+            // The merger may be choosing from a tree that lists the run. It must count as damaged until that ends
+            // (rules.md R6).
+            merger.wake();
             LOG.info("replaced the damaged file {} by its readable records", run.file());
             return true;
         } catch (DamagedBlockException further) {

@@ -63,6 +63,16 @@ public final class Prefetch {
         }
     }
 
+    /** Reads ahead for a caller that goes through a map and keeps no state: of all parts within one step, only the last asks for the next step. */
+    static void after(ByteBuffer part) {
+        if (SYSTEM != null) {
+            long start = MemoryIO.getInstance().getDirectBufferAddress(part);
+            if (start / STEP_BYTES != (start + part.limit() + PAGE_BYTES - 1) / STEP_BYTES) {
+                from(part, part.limit() + STEP_BYTES);
+            }
+        }
+    }
+
     /** Sets whether a fault in this map also reads the pages around it. Returns false if the system refuses. */
     public static boolean setReadAhead(long address, long bytes, boolean on) {
         return SYSTEM != null && SYSTEM.madvise(address, bytes, on ? MADV_NORMAL : MADV_RANDOM) == 0;

@@ -119,6 +119,26 @@ public final class RunFile implements Run {
         throw new DamagedBlockException(this, hash);
     }
 
+    /** For gets in the order of their hashes, each of which would otherwise wait for the disk. */
+    void prefetchAfter(long high, long low) {
+        RunTable.SpanValue block = blocks.ceiling(high, low);
+        // A damaged page may give any length.
+        if (block != null && block.tagged().limit() <= RunWriter.SYNC_BYTES) {
+            Prefetch.after(block.tagged());
+        }
+    }
+
+    /** For samples: damage may make it wrong. */
+    long blockCount() {
+        return Math.max(1, Math.min(blocks.size(), info.entries()));
+    }
+
+    /** As {@link #blockFor}, by a number below {@link #blockCount}. */
+    Block blockAt(RunReader reader, long number) {
+        KeyHash last = blocks.keyAt(number);
+        return blockFor(reader, last.high(), last.low());
+    }
+
     private @Nullable Block listedBlock(long high, long low) {
         ByteBuffer value = valueFor(blocks, high, low);
         return value == null ? null : Block.verified(value);

@@ -95,20 +95,23 @@ public final class RunReader {
         RunRange root = enter();
         try {
             Bytes stored = newest(root, hash.high(), hash.low(), counts);
-            return stored == null ? null : resolved(root, hash.high(), hash.low(), stored);
+            return stored == null ? null : resolved(root, hash.high(), hash.low(), stored, false);
         } finally {
             exit();
         }
     }
 
     /** The record behind a reference. If it is lost, the reference stands for a damaged record (rules.md R8). */
-    private Bytes resolved(RunRange root, long high, long low, Bytes stored) {
+    private Bytes resolved(RunRange root, long high, long low, Bytes stored, boolean readAhead) {
         ValueReference reference = ValueReference.in(stored);
         if (reference == null) {
             return stored;
         }
         counts.valuesRead.increment();
         Run file = reference.fileAmong(root.values().runs());
+        if (readAhead && file instanceof RunFile values) {
+            values.prefetchAfter(high, low);
+        }
         try {
             Bytes record = file == null ? null : file.get(this, high, low);
             return record != null && reference.refersTo(record) ? record : stored;
@@ -197,7 +200,7 @@ public final class RunReader {
             at = cursor.hash().toBytes();
             bytes += KeyHash.LENGTH;
             if (!cursor.isMarker()) {
-                Bytes record = resolved(root, cursor.high(), cursor.low(), cursor.record());
+                Bytes record = resolved(root, cursor.high(), cursor.low(), cursor.record(), expectsDisk);
                 entries.add(new Entry(at, record));
                 bytes += record.length();
             }

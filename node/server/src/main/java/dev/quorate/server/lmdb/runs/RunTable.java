@@ -45,6 +45,7 @@ final class RunTable {
     /** Ends a cycle of damaged pages. A search descends at most twice, and the largest run has four levels. */
     private static final int MOST_PAGES = 16;
 
+    private static final int MOST_LEVELS = 6;
     private static final long NOWHERE = -1;
 
     /** A value, whose pages have not been touched yet, and the last hash of its span. */
@@ -93,12 +94,52 @@ final class RunTable {
             long value = (file.nativeShort(node + NODE_FLAGS_AT) & ON_OWN_PAGES) == 0
                     ? node + VALUE_AT
                     : file.nativeLong(node + VALUE_AT) * pageBytes + PAGE_HEADER_BYTES;
-            return new SpanValue(
-                    new KeyHash(file.bigEndianLong(node + KEY_AT), file.bigEndianLong(node + KEY_AT + Long.BYTES)),
-                    file.slice(value, file.nativeInt(node)));
+            return new SpanValue(keyOf(node), file.slice(value, file.nativeInt(node)));
         } catch (IndexOutOfBoundsException damaged) {
             return null;
         }
+    }
+
+    /** The number of entries. Damage gives any number. */
+    long size() {
+        try {
+            return size(root, MOST_LEVELS);
+        } catch (IndexOutOfBoundsException damaged) {
+            return 0;
+        }
+    }
+
+    /** The entries were appended, so all subtrees of a branch but the last are equally large. */
+    private long size(long page, int levels) {
+        int count = count(file, page);
+        return levels > 1 && isBranch(page)
+                ? (count - 1) * size(child(page, 0), levels - 1) + size(child(page, count - 1), levels - 1)
+                : count;
+    }
+
+    /** The key of the entry with that number, counted from 0. Damage gives any hash. */
+    KeyHash keyAt(long number) {
+        try {
+            long page = root;
+            long rest = number;
+            for (int levels = MOST_LEVELS; levels > 1 && isBranch(page); levels--) {
+                long each = Math.max(1, size(child(page, 0), levels - 1));
+                int index = (int) Math.min(rest / each, count(file, page) - 1);
+                rest -= index * each;
+                page = child(page, index);
+            }
+            return keyOf(node(file, page, (int) Math.min(rest, count(file, page) - 1)));
+        } catch (IndexOutOfBoundsException damaged) {
+            return KeyHash.HIGHEST;
+        }
+    }
+
+    private KeyHash keyOf(long node) {
+        return new KeyHash(file.bigEndianLong(node + KEY_AT), file.bigEndianLong(node + KEY_AT + Long.BYTES));
+    }
+
+    private boolean isBranch(long page) {
+        return (file.nativeShort(page + PAGE_FLAGS_AT) & BRANCH) != 0;
     }
 
     private long search(long high, long low) {
@@ -107,7 +148,7 @@ final class RunTable {
         long following = NOWHERE;
         for (int visited = 0; visited < MOST_PAGES; visited++) {
             int count = count(file, page);
-            if ((file.nativeShort(page + PAGE_FLAGS_AT) & BRANCH) != 0) {
+            if (isBranch(page)) {
                 // The first node of a branch has no key.
                 int index = firstNotBelow(page, 1, count, high, low);
                 following = index < count ? child(page, index) : following;

@@ -1,6 +1,5 @@
 package dev.quorate.server.lmdb.runs;
 
-import dev.quorate.core.model.KeyHash;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * would learn of a dead record only when a merge meets its reference, which may be days later. One thread calls {@link #estimate}, and any thread the rest.
  */
 public final class ValueGarbage {
-    private static final int STRETCHES = 16;
     private static final int SAMPLE = 64;
     private static final int THOROUGH_SAMPLE = 4096;
     private static final int FILES_PER_CALL = 4;
@@ -98,52 +96,55 @@ public final class ValueGarbage {
         long flushes = store.counts().flushes.sum();
         long allowed = spaceIsShort ? Long.MAX_VALUE : FILES_PER_CALL + FILES_PER_FLUSH * (flushes - seenFlushes);
         seenFlushes = flushes;
-        List<Run> files = new ArrayList<>(reader.enter().values().runs());
-        try {
-            Set<Long> ids = files.stream().map(file -> file.info().id()).collect(Collectors.toSet());
-            Stream.of(estimates.keySet(), damaged, toRewrite).forEach(known -> known.retainAll(ids));
-            files.sort(Comparator.comparingLong(file -> estimateOf(file).flushes()));
-            for (Run file : files) {
-                long before = estimateOf(file).flushes();
-                boolean thorough = awaitsExamination(file);
-                if (thorough || before < 0 || (before < flushes && allowed-- > 0)) {
-                    examine(file, thorough, flushes);
-                    if (System.nanoTime() - startNanos > mostNanos) {
-                        return;
-                    }
+        List<Run> files = new ArrayList<>(files());
+        Set<Long> ids = files.stream().map(file -> file.info().id()).collect(Collectors.toSet());
+        Stream.of(estimates.keySet(), damaged, toRewrite).forEach(known -> known.retainAll(ids));
+        files.sort(Comparator.comparingLong(file -> estimateOf(file).flushes()));
+        for (Run file : files) {
+            long before = estimateOf(file).flushes();
+            boolean thorough = awaitsExamination(file);
+            if (thorough || before < 0 || (before < flushes && allowed-- > 0)) {
+                examine(file, thorough, flushes);
+                if (System.nanoTime() - startNanos > mostNanos) {
+                    return;
                 }
             }
-        } finally {
-            reader.exit();
         }
     }
 
     private void examine(Run file, boolean thorough, long flushes) {
         long id = file.info().id();
-        double share = deadShare(file, thorough ? THOROUGH_SAMPLE : SAMPLE);
+        double share = deadShare((RunFile) file, thorough ? THOROUGH_SAMPLE : SAMPLE);
         if (thorough && share * WORTHWHILE_PART >= 1) {
             toRewrite.add(id);
         }
         estimates.put(id, new DeadEstimate(share, flushes, compactionId));
     }
 
-    /** Several stretches, because a move removes the keys of whole slots. */
-    private double deadShare(Run file, int sample) {
-        int stretches = file.info().entries() <= sample ? 1 : STRETCHES;
+    /**
+     * Takes blocks by their number and not by hash, because a move fills a file with few slots, and removes whole slots. Each block is a read of its own,
+     * so merges do not wait for the whole sample.
+     */
+    private double deadShare(RunFile file, int sample) {
+        long blocks = reader.read(root -> root.values().runs().contains(file) ? file.blockCount() : 0);
+        long parts = Math.min(blocks, sample * blocks / file.info().entries() + 1);
         long bytes = 0;
         long deadBytes = 0;
-        for (int stretch = 0; stretch < stretches; stretch++) {
-            long width = Long.divideUnsigned(-1, stretches);
-            long start = stretch == 0
-                    ? 0
-                    : stretch * width + ThreadLocalRandom.current().nextLong(width);
-            try (RunCursor cursor = file.cursor(reader, new KeyHash(start, 0), KeyHash.HIGHEST)) {
-                for (int left = sample / stretches; left > 0 && cursor.next(); left--) {
-                    bytes += cursor.length();
-                    deadBytes += reader.mayNeed(file, cursor.high(), cursor.low()) ? 0 : cursor.length();
+        for (long part = 0; part < parts; part++) {
+            long number = ThreadLocalRandom.current().nextLong(part * blocks / parts, (part + 1) * blocks / parts);
+            try {
+                if (!reader.enter().values().runs().contains(file)) {
+                    break;
+                }
+                Block block = file.blockAt(reader, number);
+                for (int entry = 0; entry < block.count(); entry++) {
+                    bytes += block.length(entry);
+                    deadBytes += reader.mayNeed(file, block.high(entry), block.low(entry)) ? 0 : block.length(entry);
                 }
             } catch (DamagedBlockException damage) {
                 foundDamage(file);
+            } finally {
+                reader.exit();
             }
         }
         return (double) deadBytes / Math.max(1, bytes);

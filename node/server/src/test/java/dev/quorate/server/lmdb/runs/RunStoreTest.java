@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -149,6 +150,48 @@ class RunStoreTest {
             assertThat(fatal.remove(0)).hasMessage("outcome unknown");
             assertThat(directory.resolve(RunFolder.NAME).toFile().list()).hasSize(3);
             assertThat(runs.scan(KeyRange.ALL)).hasSize(20);
+        }
+    }
+
+    @Test
+    void noMergeTakesADamagedRunThatWasReplacedWhileTheMergerChose() throws Exception {
+        CompletableFuture<Thread> replacing = new CompletableFuture<>();
+        CompletableFuture<Boolean> choosing = new CompletableFuture<>();
+        try (TestRuns runs = new TestRuns(directory) {
+            @Override
+            public void commit(List<RunInfo> removed, List<RunInfo> added) {
+                if (!removed.isEmpty()) {
+                    replacing.complete(Thread.currentThread());
+                    choosing.join();
+                }
+            }
+        }) {
+            runs.flush(TestRuns.anyEntries(random, 10, 10));
+            RunFile run = (RunFile) runs.store.root().runs().get(0);
+            Merger merger = start(runs);
+            DamagedRuns damaged = new DamagedRuns(runs.store, merger, (what, cause) -> fatal.add(cause));
+            AtomicBoolean repaired = new AtomicBoolean();
+            damaged.on(Runnable::run).watch(() -> repaired.set(true));
+            merger.advise(new MergeAdvisor() {
+                @Override
+                public @Nullable Merge propose(RunRange range, MergePolicy policy) {
+                    if (!replacing.isDone() || !choosing.complete(true)) {
+                        return null;
+                    }
+                    until(() -> repaired.get() || replacing.join().getState() == Thread.State.BLOCKED);
+                    return policy.whole(range);
+                }
+            });
+
+            runs.store.foundDamage(run);
+            until(replacing::isDone);
+            merger.wake();
+            until(repaired::get);
+            merger.stop();
+            damaged.close();
+
+            assertThat(run.file()).doesNotExist();
+            assertThat(runs.scan(KeyRange.ALL)).hasSize(10);
         }
     }
 

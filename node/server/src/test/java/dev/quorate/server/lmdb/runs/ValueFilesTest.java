@@ -84,6 +84,23 @@ class ValueFilesTest {
         assertThat(directory.resolve(RunFolder.NAME)).isEmptyDirectory();
     }
 
+    /** A move or a recovery delivers slot after slot, so its files span few hashes. */
+    @Test
+    void theEstimateSeesDeadRecordsAnywhereInAFileOfFewSlots() throws IOException {
+        Map<Bytes, Bytes> entries = new TreeMap<>();
+        random.longs(1500, 1L << 62, (1L << 62) + (1L << 50))
+                .forEach(high ->
+                        entries.put(new KeyHash(high, random.nextLong()).toBytes(), TestRuns.anyRecord(random, LARGE)));
+        runs.flush(entries);
+        runs.flush(entries.keySet().stream().skip(375).collect(Collectors.toMap(key -> key, key -> Run.DELETED)));
+
+        runs.store.valueGarbage().estimate(false, Long.MAX_VALUE);
+
+        assertThat((double) runs.store.valueGarbage().liveFileBytes()
+                        / runs.store.root().values().fileBytes())
+                .isBetween(0.15, 0.35);
+    }
+
     @Test
     void aDamagedBlockLosesOnlyItsRecordsAndShowsNoOlderOnes() throws IOException {
         Map<Bytes, Bytes> entries = TestRuns.anyEntries(random, 40, LARGE);
@@ -107,6 +124,22 @@ class ValueFilesTest {
         before.entrySet().removeAll(entries.entrySet());
         assertThat(before).containsKey(lost).hasSizeLessThan(9);
         assertThat(before.values()).allMatch(ValueReference::hasShape);
+    }
+
+    @Test
+    void aSampleCanReachEveryBlock() throws IOException {
+        flushAndSettle(TestRuns.anyEntries(random, 500, 3800));
+        RunFile file = (RunFile) runs.store.root().values().runs().get(0);
+
+        KeyHash next = KeyHash.LOWEST;
+        int records = 0;
+        for (long number = 0; number < file.blockCount(); number++) {
+            Block block = file.blockAt(runs.reader, number);
+            assertThat(block.from()).isEqualTo(next);
+            next = block.to().next();
+            records += block.count();
+        }
+        assertThat(records).isEqualTo(500);
     }
 
     @Test
