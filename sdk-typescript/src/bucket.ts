@@ -21,13 +21,14 @@ import {
   type Options,
   type ScanOptions,
   warnOfWriteOptions,
+  type WatchOptions,
 } from './options.js';
 import type { WriteResult } from './results.js';
 import type { Scope } from './scope.js';
 import type { Session } from './session.js';
 import { Store } from './store.js';
 import { Versioned } from './versioned.js';
-import type { WatchOptions, WatchPage } from './watch.js';
+import type { WatchPage } from './watch.js';
 
 /** A scan that keeps its place. After a `break` or an error, another loop over it continues with the next key. */
 export interface Cursor<T> extends AsyncIterable<Versioned<T>> {

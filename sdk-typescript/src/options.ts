@@ -2,7 +2,6 @@ import { types } from 'node:util';
 import { checkNames, count, flag, MAX_TIMEOUT_MILLIS, millis, oneOf, resembles, type Vocabulary } from './arguments.js';
 import type { LeaseOptions } from './lease.js';
 import { warnOnce } from './warnings.js';
-import type { WatchOptions } from './watch.js';
 
 /** The options of a call. A misspelt name is a TypeError, and any other unknown name causes a warning. */
 export interface Options {
@@ -43,6 +42,20 @@ export interface ScanOptions extends Options {
   pageSize?: number;
   /** The `position` of an earlier cursor with the same bucket, prefix and `keysOnly`. */
   resumeAfter?: string;
+}
+
+/** Which keys a watch follows, and where it begins. */
+export interface WatchOptions {
+  /** Delivers the present keys first. It has no effect on a watch that continues at a `cursor`. */
+  existing?: boolean;
+  /** Continues after a page of a watch with the same bucket, prefix and part. */
+  cursor?: string;
+  /** Takes one of `count` equal shares of the keys, numbered from 0, for parallel consumers. */
+  part?: readonly [index: number, count: number];
+  /** The milliseconds that each page may take, including its retries. */
+  timeout?: number;
+  /** Ends the watch with the reason INTERRUPTED. */
+  signal?: AbortSignal;
 }
 
 const MODES = ['strict', 'sloppy'] as const;

@@ -2,11 +2,12 @@ import { Call } from '../call.js';
 import type { AnyCodec } from '../codecs.js';
 import type { ChangesResponse, ScanResponse, ScanResponse_Entry } from '../generated/quorate/kv/v1/kv_service.js';
 import { Consistency, Mode } from '../generated/quorate/kv/v1/types.js';
+import type { WatchOptions } from '../options.js';
 import { EMPTY, toDuration } from '../protocol.js';
 import type { Scope } from '../scope.js';
 import type { Session } from '../session.js';
 import { Versioned } from '../versioned.js';
-import type { WatchOptions, WatchPage } from '../watch.js';
+import type { WatchPage } from '../watch.js';
 import { formatCursor, parseCursor, type WatchPosition } from './watch-position.js';
 
 /** A node that waited much longer for a change would look as if it hung. */
