@@ -147,6 +147,15 @@ final class Conversion implements MergeAdvisor {
         return !granted || OldTree.rangesAmong(range.runs()).isEmpty() ? null : policy.whole(range);
     }
 
+    /** While a range waits for room, the runs above its part of the tree are merged among themselves. They would otherwise pile up and stop all flushes. */
+    @Override
+    public Merge amend(Merge merge) {
+        int newer = merge.inputs().size() - 1;
+        return !granted && converts(merge) && newer > MergePolicy.USUAL_RUNS
+                ? new Merge(merge.range(), merge.inputs().subList(0, newer), false)
+                : merge;
+    }
+
     @Override
     public boolean allows(Merge merge, List<Merge> running) {
         return !converts(merge) || (granted && running.stream().noneMatch(Conversion::converts));

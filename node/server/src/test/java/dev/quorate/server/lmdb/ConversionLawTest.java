@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.server.lmdb.StorageStats.ConversionProgress;
+import dev.quorate.server.lmdb.runs.MergePolicy;
 import dev.quorate.server.lmdb.runs.RunDisk;
 import dev.quorate.server.log.CorruptStorageException;
 import java.io.IOException;
@@ -19,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -173,6 +176,34 @@ class ConversionLawTest {
             world.check();
 
             world.freeBytes += 1 << 20;
+            world.finish();
+        });
+    }
+
+    @Test
+    void aConversionThatWaitsForRoomStopsNoFlushes() {
+        inWorld(1, 20, world -> {
+            world.fill();
+            assertThat(world.upgrade()).isTrue();
+            world.freeBytes = 0;
+            // As in a shortage, each flush is merged down at once.
+            world.merger.setPolicy(new MergePolicy(1 << 20, 8 << 20, 1000, 0));
+            world.merger.start();
+            try {
+                for (int flush = 0; flush < 2 * MergePolicy.MOST_RUNS; flush++) {
+                    world.change(10);
+                    world.merger.wake();
+                    await().atMost(Duration.ofMinutes(1))
+                            .pollInterval(Duration.ofMillis(5))
+                            .until(() -> world.merger.running().isEmpty());
+                }
+            } finally {
+                assertThatCode(world.merger::stop).doesNotThrowAnyException();
+            }
+
+            assertThat(world.tables.runs().root().mostRuns()).isLessThan(MergePolicy.MOST_RUNS);
+            world.check();
+            world.freeBytes = ConversionWorld.SHORT_BYTES;
             world.finish();
         });
     }

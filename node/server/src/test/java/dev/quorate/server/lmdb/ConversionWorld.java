@@ -38,6 +38,7 @@ final class ConversionWorld implements AutoCloseable, ConversionDisk {
     final List<Bytes> keys;
     final SplittableRandom random;
     LmdbTables tables;
+    Merger merger;
     Conversion conversion;
     long freeBytes = SHORT_BYTES;
     boolean holes = true;
@@ -85,7 +86,9 @@ final class ConversionWorld implements AutoCloseable, ConversionDisk {
         };
         tables = LmdbTables.open(directory, DISK_BYTES, StorageConfig.ReadMode.POOL, disk);
         tables.startRun(1);
-        conversion = new Conversion(tables, new Merger(tables.runs(), policy, fatal), this, fatal);
+        merger = new Merger(tables.runs(), policy, fatal);
+        conversion = new Conversion(tables, merger, this, fatal);
+        merger.advise(conversion);
     }
 
     void restart() throws IOException {

@@ -14,6 +14,8 @@ import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.server.lmdb.runs.DamagedBlockException;
 import dev.quorate.server.lmdb.runs.DamagedRuns;
+import dev.quorate.server.lmdb.runs.Merge;
+import dev.quorate.server.lmdb.runs.MergeAdvisor;
 import dev.quorate.server.lmdb.runs.MergePolicy;
 import dev.quorate.server.lmdb.runs.Merger;
 import dev.quorate.server.lmdb.runs.Pace;
@@ -40,6 +42,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
@@ -184,6 +187,29 @@ class DamagedRunsLawTest {
             return tables.runs().root().runCount() == 1;
         });
         assertOnlyLost(erased, 1, false);
+    }
+
+    @Test
+    void aRepairGetsTheRoomThatIsKeptForMerges() throws Exception {
+        destroyBlockOf(writeRuns(new Random(1), 400, 100, 1, 0.5), 1);
+        AtomicBoolean full = new AtomicBoolean(true);
+        open(new RunDisk() {
+            @Override
+            public void syncDirectory(Path synced) throws IOException {
+                if (full.get()) {
+                    throw new IOException("No space left on device");
+                }
+            }
+        });
+        merger.advise(new MergeAdvisor() {
+            @Override
+            public boolean failed(Merge merge, Exception failure) {
+                return full.getAndSet(false);
+            }
+        });
+
+        assertOnlyLost(repair(), 1, false);
+        assertThat(full).isFalse();
     }
 
     @Test

@@ -173,6 +173,7 @@ public final class DamagedRuns implements MergeAdvisor {
                     "the disk has no room to replace the damaged file {}. Nothing was changed. Next: free {} bytes",
                     run.file(),
                     run.info().fileBytes());
+            merger.lackedRoom(alone, failure);
             return false;
         }
     }

@@ -196,6 +196,11 @@ public final class Merger {
         return handled;
     }
 
+    /** Tells the advisors, which may make room, of a merge that the caller has tried on its own thread. */
+    synchronized void lackedRoom(Merge merge, Exception failure) {
+        advisors.forEach(each -> each.failed(merge, failure));
+    }
+
     private synchronized void ended(Merge merge) {
         running.remove(merge);
         notifyAll();
