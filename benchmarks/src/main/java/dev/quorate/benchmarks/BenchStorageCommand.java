@@ -119,13 +119,13 @@ final class BenchStorageCommand extends OwnNodesCommand {
             data.note("bytes written for a put", data.load(), 1_800);
             data.note("space after loading", data.node.space(data.keys), 1.9);
             data.noteBlocks();
+            data.note("most space under overwrites", data.overwrite(), 2.5);
         }
     }
 
     private void smallValues() throws IOException, InterruptedException {
         try (DataSet data = new DataSet(400_000, SMALL_VALUE, MIB)) {
             data.note("bytes written for a put", data.load(), 2_600);
-            data.note("most space under overwrites", data.overwrite(), 2.5);
             data.note("space after removing 90 % of the keys", data.addNineTenthsAndRemoveThem(), 2.2);
         }
     }
