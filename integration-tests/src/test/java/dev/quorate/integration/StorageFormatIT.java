@@ -179,6 +179,20 @@ final class StorageFormatIT {
         assertThat(run(KVCTL, "bucket", "ls")).containsPattern("packed .* yes +siblings, local");
     }
 
+    /** Commit d680bf9e wrote one node. A newer run replaces {@code key-1} and deletes {@code key-2}. */
+    @Test
+    void keepsTheRunsAndTheFeedOfFormat7() throws Exception {
+        run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-7.tar.gz");
+        run(KVCTL, "dev", "up");
+
+        assertThat(run(KVCTL, "scan", "--prefix", "key-").lines())
+                .hasSize(399)
+                .contains("key-1\tnewer", "key-400\tvalue-400");
+        assertThat(run(KVCTL, "get", "large")).contains("large ".repeat(1000));
+        assertThat(run(KVCTL, "watch", "--bucket", "carts", "--existing", "--until-complete"))
+                .contains("book", "lamp");
+    }
+
     /** Raises the level, and writes and reads until all nodes have converted their records. */
     private void convert(String started) throws Exception {
         List<MatchResult> nodes = NODE.matcher(started).results().toList();
