@@ -148,6 +148,41 @@ class ChangeFeedTest {
     }
 
     @Test
+    void aKeyThatAFormerFeedHasLoggedIsLoggedAgain() {
+        world.store(1, world.a);
+        world.setRetention(0);
+        world.pass(2);
+        world.setRetention(RETENTION_SECONDS);
+        world.pass(2);
+        world.a.disconnect();
+        startAgain();
+        world.store(2, world.a);
+        world.a.reconnect();
+        world.pass(5);
+
+        assertThat(world.catchUp()).isEqualTo("2");
+    }
+
+    @Test
+    void aMemberWhoseClockIsFarAheadIsMissingAndDeletesNothing() {
+        world.storeFor(700, world.a, world.b);
+        world.c.clockAhead = Duration.ofSeconds(800);
+
+        assertThat(world.catchUp()).isEqualTo("1");
+        assertThat(world.page().missing()).containsExactly(world.c.id);
+    }
+
+    @Test
+    void aNodeWhoseClockIsFarAheadServesNoPage() {
+        world.storeFor(700, world.a, world.b, world.c);
+        world.d.clockAhead = Duration.ofSeconds(800);
+        assertThat(world.refusal()).isEqualTo(Failure.Kind.NODE_STARTING);
+
+        world.d.clockAhead = Duration.ZERO;
+        assertThat(world.catchUp()).isEqualTo("1");
+    }
+
+    @Test
     void aLongerRetentionKeepsValidCursorsAndRevivesNoOthers() {
         Bytes old = world.cursor;
         world.skip(600);

@@ -45,6 +45,9 @@ final class ChangeRound {
     /** A member that takes longer counts as missing, so that it does not hold up the changes of the others. */
     private static final Duration LONGEST_PATIENCE = Duration.ofSeconds(5);
 
+    /** Twice what the feed tolerates. Events go by the fastest clock, so a wrong one would report living values as expired (X7). */
+    private static final int MAX_CLOCK_DIFFERENCE_SECONDS = 600;
+
     record RoundPage(
             List<ScannedKey> keys, ChangeCursor cursor, boolean complete, boolean caughtUp, List<NodeId> missing) {}
 
@@ -69,6 +72,8 @@ final class ChangeRound {
     private final SortedSet<NodeId> missing = new TreeSet<>();
     // Those of them that have not even refused.
     private final SortedSet<NodeId> silent = new TreeSet<>();
+    // Those of them whose clocks are too far from this node's.
+    private final SortedSet<NodeId> skewed = new TreeSet<>();
     private final Map<Key, ScannedKey> delivered = new LinkedHashMap<>();
     private @Nullable Failure refusal;
     private int latestSeconds;
@@ -124,7 +129,11 @@ final class ChangeRound {
     }
 
     private void answered(NodeId member, @Nullable PeerReply reply) {
-        if (reply instanceof ChangesListed page) {
+        if (reply instanceof ChangesListed page
+                && Math.abs(page.wallSeconds() - beganSeconds) > MAX_CLOCK_DIFFERENCE_SECONDS) {
+            missing.add(member);
+            skewed.add(member);
+        } else if (reply instanceof ChangesListed page) {
             pages.put(member, page);
             latestSeconds = Math.max(latestSeconds, page.wallSeconds());
             hold(page.changes().stream().mapToLong(ListedChange::bytes).sum());
@@ -142,13 +151,26 @@ final class ChangeRound {
             }
         }
         if (pages.size() + missing.size() == members.size()) {
-            Failure failure = cursor == null ? unloggedWrites() : refusal;
+            Failure failure = obstacle();
             if (failure == null) {
                 deliver(events());
             } else {
                 finish(Result.failed(failure));
             }
         }
+    }
+
+    /** Why the pages must not be delivered; null if they may. */
+    private @Nullable Failure obstacle() {
+        if (!skewed.isEmpty() && skewed.size() >= pages.size()) {
+            return Failure.of(Failure.Kind.NODE_STARTING)
+                    .with("node", node.self())
+                    .with(
+                            "cause",
+                            "its clock differs from those of " + skewed + " by more than "
+                                    + MAX_CLOCK_DIFFERENCE_SECONDS + " s");
+        }
+        return cursor == null ? unloggedWrites() : refusal;
     }
 
     /** A first cursor has to wait while W members may not know of a new feed, since they could acknowledge a write that nobody logs. */

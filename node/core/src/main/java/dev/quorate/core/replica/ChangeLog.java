@@ -47,7 +47,13 @@ public final class ChangeLog {
         this.logged = node.metrics().counter("changes_logged_total", "Entries added to the change log");
         node.metrics().gauge("changes_log_bytes", "Size of the change log", table::bytes);
         followRing();
-        node.ring().onChange((before, now) -> followRing());
+        node.ring().onChange((before, now) -> {
+            if (!before.buckets().equals(now.buckets())) {
+                // The entries of a feed that is turned off go, and no longer stand for later changes.
+                loggedKeys.clear();
+            }
+            followRing();
+        });
     }
 
     private void followRing() {
