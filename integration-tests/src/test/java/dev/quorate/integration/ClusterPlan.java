@@ -64,7 +64,8 @@ record ClusterPlan(
                 "",
                 new Storage(
                         Path.of("data"),
-                        "{dir: %s, memoryTable: 2MiB, logSegment: 4MiB, logQueue: 1MiB, flushAfter: 2s, reserve: 16MiB, reservePercent: 0}"),
+                        "{dir: %s, memoryTable: " + System.getProperty("memoryTable", "2MiB")
+                                + ", logSegment: 4MiB, logQueue: 1MiB, flushAfter: 2s, reserve: 16MiB, reservePercent: 0}"),
                 Set.of(),
                 List.of());
     }
