@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Makes rows of the items of a full export in DynamoDB JSON, in which each attribute is an object that names its type: {@code {"N": "17"}}. */
-record DynamoRows(FileOptions options, Clock clock, RowSink sink) implements JsonLines.Mapping {
+final class DynamoRows implements JsonLines.Mapping {
     private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d+)?");
     /** DynamoDB never deletes an item whose TTL is further in the past. */
     private static final Duration OLDEST_TTL = Duration.ofDays(5 * 365 + 1);
@@ -23,6 +23,17 @@ record DynamoRows(FileOptions options, Clock clock, RowSink sink) implements Jso
     private static final int DEEPEST = 32;
     /** Ten times the 400 KB that an item may have, for escapes and the names of types. */
     private static final int LONGEST_ROW_CHARS = 4_000_000;
+
+    private final FileOptions options;
+    private final Clock clock;
+    private final RowSink sink;
+    private @Nullable ByteString previousKey;
+
+    DynamoRows(FileOptions options, Clock clock, RowSink sink) {
+        this.options = options;
+        this.clock = clock;
+        this.sink = sink;
+    }
 
     @Override
     public Row row(Row.Origin origin, String json) throws BadRowException {
@@ -56,7 +67,15 @@ record DynamoRows(FileOptions options, Clock clock, RowSink sink) implements Jso
         ByteString value = options.value != null
                 ? bytes(required(attributes, options.value))
                 : (options.keepTypes ? item : plainMap(attributes, 0)).utf8();
-        return Row.of(origin, options.key(parts), value, expiry(origin, attributes));
+        ByteString key = options.key(parts);
+        // No two items of a table have the same whole key. Comparing only neighbours keeps the memory constant.
+        if (key.equals(previousKey)) {
+            sink.warn(
+                    origin,
+                    "several items get the same key, and only the last is kept; if the table has a sort key, name it with a second --key-attribute");
+        }
+        previousKey = key;
+        return Row.of(origin, key, value, expiry(origin, attributes));
     }
 
     private @Nullable Instant expiry(Row.Origin origin, JsonValue.Members attributes) throws BadRowException {

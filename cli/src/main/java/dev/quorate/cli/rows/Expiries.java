@@ -49,7 +49,13 @@ final class Expiries {
             throw new BadRowException(
                     "it has both a TTL and a time of expiry; choose one with --ttl-column or --expires-column");
         }
-        return time(expires.strip());
+        Instant time = time(expires.strip());
+        // Go and .NET write the year 1 for a time that is not set, and others the beginning of 1970.
+        if (!time.isAfter(Instant.EPOCH)) {
+            throw new BadRowException("the expiry " + BadRowException.quote(expires)
+                    + " could mean 'never'; leave it empty for a value that does not expire");
+        }
+        return time;
     }
 
     private static Duration life(String text) throws BadRowException {

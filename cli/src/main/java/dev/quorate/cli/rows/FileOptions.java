@@ -5,6 +5,7 @@ import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.RawText;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -122,6 +123,15 @@ public final class FileOptions {
     private String defaultExpiryName(String name, @Nullable String otherForm) {
         boolean taken = name.equalsIgnoreCase(value) || keys.stream().anyMatch(name::equalsIgnoreCase);
         return taken || (otherForm != null && !otherForm.isEmpty()) ? "" : name;
+    }
+
+    /** In an application's own rows, these names may describe something else, such as a licence or a record of DNS. */
+    void warnOfUnchosenExpiry(Row.Origin origin, @Nullable Instant expiry, RowSink sink) {
+        if (rowAsJson && expiry != null && ttl == null && expires == null) {
+            sink.warn(
+                    origin,
+                    "keys expire as 'ttl' or 'expires' in their rows says; if that is only data, add --ttl-column '' --expires-column ''");
+        }
     }
 
     /** Joins the parts so that different parts never give the same key. */

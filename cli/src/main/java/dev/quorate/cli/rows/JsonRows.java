@@ -53,6 +53,9 @@ final class JsonRows implements JsonLines.Mapping {
         ByteString key = key(fields);
         Instant expiry = expiry(fields);
         if (options.rowAsJson) {
+            options.warnOfUnchosenExpiry(origin, expiry, sink);
+            warnIfMissing(origin, fields, options.ttl);
+            warnIfMissing(origin, fields, options.expires);
             return Row.of(origin, key, JsonValue.string(fields.json()).utf8(), expiry);
         }
         Row row = ownFormat
@@ -64,6 +67,13 @@ final class JsonRows implements JsonLines.Mapping {
             }
         }
         return row;
+    }
+
+    private void warnIfMissing(Row.Origin origin, JsonValue.Members fields, @Nullable String expiryName)
+            throws BadRowException {
+        if (expiryName != null && !expiryName.isEmpty() && Names.indexOf(fields.names(), expiryName) == Names.ABSENT) {
+            sink.warn(origin, "rows without the field '" + expiryName + "' get no expiry from it");
+        }
     }
 
     private ByteString key(JsonValue.Members fields) throws BadRowException {

@@ -77,11 +77,13 @@ final class TableColumns {
             }
             parts.add(ByteString.copyFromUtf8(part));
         }
+        Instant expiry = Expiries.of(cell(cells, ttl), cell(cells, expires), now);
+        options.warnOfUnchosenExpiry(origin, expiry, sink);
         return Row.of(
                 origin,
                 options.key(parts),
                 ByteString.copyFromUtf8(options.rowAsJson ? json(cells) : cell(cells, value)),
-                Expiries.of(cell(cells, ttl), cell(cells, expires), now));
+                expiry);
     }
 
     private void checkShape(Row.Origin origin, List<String> cells, RowSink sink) throws BadRowException {
@@ -112,6 +114,15 @@ final class TableColumns {
         if (likeHeader) {
             throw new BadRowException("it repeats the header");
         }
+        if (!options.noHeader && names.stream().allMatch(name -> name.isEmpty() || hasCell(cells, name))) {
+            sink.warn(
+                    origin,
+                    "this row is imported, but looks like a header in another order; if it is one, the rows below it are misread, and need a file of their own");
+        }
+    }
+
+    private static boolean hasCell(List<String> cells, String name) {
+        return cells.stream().anyMatch(cell -> Names.matches(cell.replace("\ufeff", ""), name));
     }
 
     private String json(List<String> cells) {

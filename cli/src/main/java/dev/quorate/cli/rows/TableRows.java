@@ -35,6 +35,7 @@ record TableRows(TextInput text, FileOptions options, Clock clock, RowSink sink)
         try (CSVParser parser = header.format().parse(limited)) {
             for (CSVRecord record : parser) {
                 if (options.noHeader || record.getRecordNumber() > 1) {
+                    warnOfJoinedRows(origin, record, header);
                     pass(origin, Arrays.asList(record.values()), columns);
                 }
                 limited.rowChars = 0;
@@ -68,6 +69,16 @@ record TableRows(TextInput text, FileOptions options, Clock clock, RowSink sink)
             return columns;
         } catch (BadRowException bad) {
             throw CommandFailure.usage(origin + ": " + bad.text());
+        }
+    }
+
+    /** Databases write TSV without quoting, so a quotation mark in their data can open a cell that one in a later row closes. */
+    private void warnOfJoinedRows(Row.Origin origin, CSVRecord record, TableHeader header) {
+        if (header.format().getDelimiterString().equals("\t")
+                && record.stream().anyMatch(cell -> cell.contains("\n") && cell.contains("\t"))) {
+            sink.warn(
+                    origin,
+                    "a cell in quotation marks holds line breaks and tabs; if those are rows of their own, add --no-quotes");
         }
     }
 

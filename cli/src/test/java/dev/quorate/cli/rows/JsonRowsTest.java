@@ -42,6 +42,8 @@ final class JsonRowsTest {
             {",'value':'\\ud800'}", "surrogate"},
             {",'siblings':[]}", "no value"},
             {",'siblings':[{'value':1}],'partial':true}", "only some"},
+            {",'value':1,'expires':'0001-01-01T00:00:00Z'}", "could mean 'never'"},
+            {",'value':1,'expires':'1970-01-01T00:00:00Z'}", "could mean 'never'"},
             {",'value':1,'expires':3600}", "--ttl-column"},
             {",'value':1,'expires':1893456000000}", "smaller unit"},
             {",'value':1,'expires':'01/02/2031'}", "with its zone"},
@@ -70,6 +72,24 @@ final class JsonRowsTest {
         read(ITEM).fails(1, "--key-attribute");
         read(ITEM, "--key-attribute=id").fails(1, "no attribute 'id'");
         read("{'Metadata':{'WriteTimestampMicros':{'N':'1'}},'Keys':{}}").fails(1, "incremental");
+    }
+
+    @Test
+    void aForgottenSortKeyGetsAWarning() throws Exception {
+        String items = ITEM + ITEM.replace("\"7\"", "\"8\"");
+        read(items, "--key-attribute=pk", "--ttl-attribute=end").warns("sort key");
+        assertThat(read(items, "--key-attribute=pk", "--key-attribute=sk", "--ttl-attribute=end").warnings)
+                .isEmpty();
+    }
+
+    @Test
+    void anExpiryThatMayNotBeMeantOrIsNotFoundGetsAWarning() throws Exception {
+        String row = "{'key':'a','ttl':300}";
+        read(row, "--row-as-json").warns("--ttl-column ''");
+        read(row, "--row-as-json", "--ttl-column=life").warns("without the field 'life'");
+        read(row, "--row-as-json", "--expires-column=end").warns("without the field 'end'");
+        assertThat(read(row, "--row-as-json", "--ttl-column=ttl").warnings).isEmpty();
+        assertThat(read(row, "--row-as-json", "--ttl-column", "").warnings).isEmpty();
     }
 
     @Test

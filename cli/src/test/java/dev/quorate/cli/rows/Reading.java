@@ -75,6 +75,10 @@ final class Reading implements RowSink {
         assertThat(values()).containsExactly(values);
     }
 
+    void warns(String text) {
+        assertThat(warnings).singleElement().asString().contains(text);
+    }
+
     void fails(int line, String cause) {
         assertThat(errors)
                 .singleElement()

@@ -103,6 +103,22 @@ final class TableRowsTest {
     }
 
     @Test
+    void anApplicationsColumnThatBecomesTheExpiryGetsAWarning() throws Exception {
+        Reading.of("key,expires\na,2031-01-01T00:00:00Z\n", "--row-as-json").warns("--expires-column ''");
+    }
+
+    @Test
+    void rowsBetweenTwoStrayQuotationMarksGetAWarning() throws Exception {
+        Reading.of("key\tvalue\na\t\"Hello\nb\tx\nc\tscreen 15\"\n").warns("--no-quotes");
+        assertThat(Reading.of(CLEAN.replace(',', '\t')).warnings).isEmpty();
+    }
+
+    @Test
+    void aSecondHeaderInAnotherOrderGetsAWarning() throws Exception {
+        Reading.of("key,value\na,1\n\ufeffValue,Key\n2,b\n").warns("another order");
+    }
+
+    @Test
     void aRowOfTotalsGetsAWarning() throws Exception {
         assertThat(Reading.of(CLEAN + "Total,,60").warnings)
                 .singleElement()
