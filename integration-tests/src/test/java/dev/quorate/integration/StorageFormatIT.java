@@ -179,7 +179,7 @@ final class StorageFormatIT {
         assertThat(run(KVCTL, "bucket", "ls")).containsPattern("packed .* yes +siblings, local");
     }
 
-    /** Commit d680bf9e wrote one node. A newer run replaces {@code key-1} and deletes {@code key-2}. */
+    /** Commit 7e80c1c7 wrote one node. A newer run replaces {@code key-1} and deletes {@code key-2}. */
     @Test
     void keepsTheRunsAndTheFeedOfFormat7() throws Exception {
         run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-7.tar.gz");
