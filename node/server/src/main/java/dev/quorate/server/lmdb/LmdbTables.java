@@ -474,7 +474,7 @@ final class LmdbTables {
         }
         database.put(txn, key, valueBuffer(bytes));
         if (change.table() == Table.META && change.key().equals(Storage.FORMAT_ENTRY)) {
-            putFact(txn, FORMAT_KEY, bytes.at(0) + (severalLoops ? SEVERAL_LOOPS : 0));
+            putFact(txn, FORMAT_KEY, Math.max(level(txn), bytes.at(0)) + (severalLoops ? SEVERAL_LOOPS : 0));
         }
     }
 

@@ -108,6 +108,23 @@ class LmdbStorageTest {
                 .hasMessageContainingAll("has storage format " + (Feature.LATEST_LEVEL + 1), "install the release");
     }
 
+    /** The switch to runs raises the format at once, while a memory table may still hold a lower one. */
+    @Test
+    void aLateFlushDoesNotLowerTheFormat(@TempDir Path other) throws IOException {
+        LmdbTables tables = LmdbTables.open(other, 64 << 20, StorageConfig.ReadMode.LOOP);
+        try {
+            for (byte level : new byte[] {7, 5}) {
+                tables.commit(
+                        WriteBatch.put(Table.META, Storage.FORMAT_ENTRY, Bytes.owning(new byte[] {level}))
+                                .changes(),
+                        null);
+            }
+            assertThat(tables.level()).isEqualTo(7);
+        } finally {
+            tables.close(0, List.of());
+        }
+    }
+
     /** A file that has data cannot get the attribute, on any file system. */
     @Test
     void aDataFileThatIsCopiedOnWriteIsNamedWithTheRemedy() throws IOException {
