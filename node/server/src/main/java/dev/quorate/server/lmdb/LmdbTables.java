@@ -5,7 +5,6 @@ import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.LeafDelta;
 import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
-import dev.quorate.core.storage.Storage.Entry;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.storage.WriteBatch.TableMutation;
@@ -31,7 +30,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -60,15 +58,6 @@ final class LmdbTables {
 
     /** The file grows in steps of this many bytes, without using disk for them. */
     private static final long GROWTH_BYTES = 64L << 20;
-
-    /** A stretch that is packed at once: some hundred pages when they are full. */
-    private static final long PACKED_BYTES = 512L << 10;
-
-    /** Bounds the pages that a stretch lies on, when each holds one small entry. */
-    private static final int PACKED_ENTRIES = 4096;
-
-    /** What LMDB adds to an entry. */
-    private static final int NODE_BYTES = 10;
 
     private static final Bytes FORMAT_KEY = Bytes.utf8("format");
     private static final Bytes CHECKPOINT_KEY = Bytes.utf8("checkpoint");
@@ -685,10 +674,7 @@ final class LmdbTables {
         return mapBytes;
     }
 
-    /**
-     * Puts the small entries of a stretch of {@link Table#DATA} close together. Values that shrink, as deleted ones do, leave pages nearly empty, and
-     * LMDB never joins those by itself. Changes nothing where that would free less than a third of the pages.
-     */
+    /** Packs the {@link TreeStretch} that begins there. Changes nothing where that would free less than a third of its pages. */
     synchronized Packed pack(Bytes from) throws IOException {
         if (usesRuns()) {
             // rules.md U2
@@ -696,26 +682,13 @@ final class LmdbTables {
         }
         writes.enter();
         try (Txn<ByteBuffer> txn = env.txnWrite()) {
-            Dbi<ByteBuffer> data = database(Table.DATA);
-            List<Entry> stretch = new ArrayList<>();
-            @Nullable Bytes end = stretch(txn, data, from, stretch);
-            long before = data.stat(txn).leafPages;
-            long bytes = 0;
-            for (Entry entry : stretch) {
-                data.delete(txn, keyBuffer(entry.key()));
-                bytes += entry.key().length() + entry.value().length() + NODE_BYTES;
-            }
-            // In order: LMDB fills a page to its end when each entry comes after the last.
-            for (Entry entry : stretch) {
-                data.put(txn, keyBuffer(entry.key()), valueBuffer(entry.value()));
-            }
-            long freed = before - data.stat(txn).leafPages;
-            boolean worthIt = freed > 1 && 2 * freed > bytes / pageBytes;
+            TreeStretch stretch = TreeStretch.read(txn, database(Table.DATA), direct(from), pageBytes);
+            boolean worthIt = stretch.pack(txn, database(Table.DATA), pageBytes);
             if (worthIt) {
-                growFile(stretch.size(), bytes);
+                growFile(stretch.entries().size(), stretch.bytes());
                 commitAndMeasure(txn);
             }
-            return new Packed(worthIt, end);
+            return new Packed(worthIt, stretch.end());
         } finally {
             writes.exit();
         }
@@ -723,27 +696,6 @@ final class LmdbTables {
 
     /** Whether that freed pages, and where the stretch ended; null at the end of the table. */
     record Packed(boolean freed, @Nullable Bytes end) {}
-
-    private @Nullable Bytes stretch(Txn<ByteBuffer> txn, Dbi<ByteBuffer> data, Bytes from, List<Entry> stretch) {
-        try (Cursor<ByteBuffer> cursor = data.openCursor(txn)) {
-            long bytes = 0;
-            boolean found = cursor.get(direct(from), GetOp.MDB_SET_RANGE);
-            while (found) {
-                Bytes at = Bytes.copyOf(cursor.key());
-                if (bytes >= PACKED_BYTES || stretch.size() >= PACKED_ENTRIES) {
-                    return at;
-                }
-                int length = cursor.val().remaining();
-                // Larger ones fill half a page, or have pages of their own.
-                if (length <= pageBytes / 4) {
-                    stretch.add(new Entry(at, Bytes.copyOf(cursor.val())));
-                }
-                bytes += at.length() + NODE_BYTES + (length <= pageBytes / 2 ? length : 0);
-                found = cursor.next();
-            }
-            return null;
-        }
-    }
 
     /** As that transaction sees it. */
     static long checkpoint(MainEnvironment of, Txn<ByteBuffer> txn) {
