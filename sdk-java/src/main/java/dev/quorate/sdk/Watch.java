@@ -1,6 +1,9 @@
 package dev.quorate.sdk;
 
+import com.google.protobuf.ByteString;
 import dev.quorate.proto.kv.v1.ChangesRequest;
+import dev.quorate.proto.kv.v1.Consistency;
+import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.sdk.transport.FeedPosition;
@@ -69,21 +72,32 @@ public final class Watch<T> implements Iterable<WatchPage<T>> {
         FeedPosition from = position;
         long nowNanos = System.nanoTime();
         long deadlineNanos = engine.deadlineNanos(nowNanos, timeout);
-        ScanRequest scan = from.scanRequest(filters);
-        if (scan != null) {
+        ByteString token = from.dueScan();
+        if (token != null) {
+            ScanRequest scan = ScanRequest.newBuilder()
+                    .setBucket(filters.getBucket())
+                    .setPrefix(filters.getPrefix())
+                    .setFirstHash(filters.getFirstHash())
+                    .setLastHash(filters.getLastHash())
+                    .setOptions(ReadOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_QUORUM))
+                    .setPageToken(token)
+                    .build();
             ScanCall call = new ScanCall(engine, scan, false, nowNanos, deadlineNanos);
             engine.submit(call, scan.getSerializedSize(), mayBlock);
-            return call.result.thenApply(
-                    page -> new WatchPage<>(entries(page.getEntriesList()), from.after(page), false, List.of()));
+            return call.result.thenApply(page -> new WatchPage<>(
+                    entries(page.getEntriesList()), from.afterScan(page.getNextPageToken()), false, List.of()));
         }
-        ChangesRequest request =
-                from.changesRequest(filters, Duration.ofNanos(Math.min(WAIT_NANOS, (deadlineNanos - nowNanos) / 4)));
+        ChangesRequest.Builder next = filters.toBuilder().setCursor(from.feed());
+        if (!from.feed().isEmpty()) {
+            next.getWaitBuilder().setNanos((int) Math.min(WAIT_NANOS, (deadlineNanos - nowNanos) / 4));
+        }
+        ChangesRequest request = next.build();
         ChangesCall call = new ChangesCall(engine, request, nowNanos, deadlineNanos);
         engine.submit(call, request.getSerializedSize(), mayBlock);
         return call.result.thenApply(page -> new WatchPage<>(
                 entries(page.getEntriesList()),
-                from.after(page),
-                from.isCompletedBy(page),
+                from.afterChanges(page.getCursor()),
+                page.getComplete() && !from.awaitsExistingKeys(),
                 page.getMissingNodesList()));
     }
 

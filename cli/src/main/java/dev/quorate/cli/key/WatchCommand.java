@@ -14,6 +14,8 @@ import dev.quorate.cli.terminal.ExitCode;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.proto.kv.v1.ChangesRequest;
 import dev.quorate.proto.kv.v1.ChangesResponse;
+import dev.quorate.proto.kv.v1.Consistency;
+import dev.quorate.proto.kv.v1.ReadOptions;
 import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Sibling;
@@ -157,15 +159,29 @@ public final class WatchCommand extends KeyCommand {
     private Page read(RotatingConnection cluster, ChangesRequest filters, FeedPosition from)
             throws InterruptedException {
         try {
-            ScanRequest scan = from.scanRequest(filters);
-            if (scan != null) {
+            ByteString token = from.dueScan();
+            if (token != null) {
+                ScanRequest scan = ScanRequest.newBuilder()
+                        .setBucket(filters.getBucket())
+                        .setPrefix(filters.getPrefix())
+                        .setFirstHash(filters.getFirstHash())
+                        .setLastHash(filters.getLastHash())
+                        .setOptions(ReadOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_QUORUM))
+                        .setPageToken(token)
+                        .build();
                 ScanResponse page = cluster.scan(scan);
-                return new Page(page.getEntriesList(), from.after(page), false);
+                return new Page(page.getEntriesList(), from.afterScan(page.getNextPageToken()), false);
             }
-            ChangesResponse page = cluster.changes(
-                    from.changesRequest(filters, untilComplete && missingNodes.isEmpty() ? Duration.ZERO : WAIT));
+            ChangesRequest.Builder request = filters.toBuilder().setCursor(from.feed());
+            if (!from.feed().isEmpty() && !(untilComplete && missingNodes.isEmpty())) {
+                request.getWaitBuilder().setSeconds(WAIT.toSeconds()).setNanos(WAIT.toNanosPart());
+            }
+            ChangesResponse page = cluster.changes(request.build());
             noteMissing(page.getMissingNodesList());
-            return new Page(page.getEntriesList(), from.after(page), from.isCompletedBy(page));
+            return new Page(
+                    page.getEntriesList(),
+                    from.afterChanges(page.getCursor()),
+                    page.getComplete() && !from.awaitsExistingKeys());
         } catch (CommandFailure failure) {
             throw new CommandFailure(
                     failure.exitCode(),

@@ -1,15 +1,8 @@
 package dev.quorate.sdk.transport;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.proto.kv.v1.ChangesRequest;
-import dev.quorate.proto.kv.v1.ChangesResponse;
-import dev.quorate.proto.kv.v1.Consistency;
-import dev.quorate.proto.kv.v1.ReadOptions;
-import dev.quorate.proto.kv.v1.ScanRequest;
-import dev.quorate.proto.kv.v1.ScanResponse;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * 'f', feed cursor                                                      while the feed is followed
  * 's', length of the feed cursor (4 bytes), feed cursor, page token     while the existing keys are scanned
  * </pre>
+ *
+ * <p>Its methods take no messages of the protocol, because the SDK has its own copy of these classes, and kvctl another.
  *
  * @param feed is empty before the first page
  * @param scanToken fetches the next page of existing keys; null if none is due
@@ -61,40 +56,21 @@ public record FeedPosition(ByteString feed, @Nullable ByteString scanToken) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
     }
 
-    /** Null if the next page comes from the feed. The feed's cursor is taken before the scan, so that it covers the changes during the scan. */
-    public @Nullable ScanRequest scanRequest(ChangesRequest filters) {
-        if (scanToken == null || feed.isEmpty()) {
-            return null;
-        }
-        return ScanRequest.newBuilder()
-                .setBucket(filters.getBucket())
-                .setPrefix(filters.getPrefix())
-                .setFirstHash(filters.getFirstHash())
-                .setLastHash(filters.getLastHash())
-                .setOptions(ReadOptions.newBuilder().setConsistency(Consistency.CONSISTENCY_QUORUM))
-                .setPageToken(scanToken)
-                .build();
+    /** The token of the next page, or null if that comes from the feed. The feed's cursor is taken before the scan, so that it covers the changes during the scan. */
+    public @Nullable ByteString dueScan() {
+        return feed.isEmpty() ? null : scanToken;
     }
 
-    /** The first request does not wait, since it only takes a cursor. */
-    public ChangesRequest changesRequest(ChangesRequest filters, Duration wait) {
-        ChangesRequest.Builder request = filters.toBuilder().setCursor(feed);
-        if (!feed.isEmpty()) {
-            request.getWaitBuilder().setSeconds(wait.toSeconds()).setNanos(wait.toNanosPart());
-        }
-        return request.build();
+    public FeedPosition afterScan(ByteString nextPageToken) {
+        return new FeedPosition(feed, nextPageToken.isEmpty() ? null : nextPageToken);
     }
 
-    public FeedPosition after(ScanResponse page) {
-        return new FeedPosition(feed, page.getNextPageToken().isEmpty() ? null : page.getNextPageToken());
+    public FeedPosition afterChanges(ByteString cursor) {
+        return new FeedPosition(cursor, scanToken);
     }
 
-    public FeedPosition after(ChangesResponse page) {
-        return new FeedPosition(page.getCursor(), scanToken);
-    }
-
-    /** Whether a consumer is up to date after this page, which it is not while existing keys are due. */
-    public boolean isCompletedBy(ChangesResponse page) {
-        return page.getComplete() && scanToken == null;
+    /** While existing keys are due, even a complete page of the feed does not bring a consumer up to date. */
+    public boolean awaitsExistingKeys() {
+        return scanToken != null;
     }
 }

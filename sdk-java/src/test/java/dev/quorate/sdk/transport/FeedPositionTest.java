@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import dev.quorate.proto.kv.v1.ChangesRequest;
-import dev.quorate.proto.kv.v1.ChangesResponse;
-import dev.quorate.proto.kv.v1.ScanResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -33,12 +30,12 @@ class FeedPositionTest {
 
     @Test
     void noPageIsCompleteBeforeTheExistingKeys() {
-        ChangesResponse page =
-                ChangesResponse.newBuilder().setCursor(FEED).setComplete(true).build();
         FeedPosition start = FeedPosition.start(true);
-        assertThat(start.scanRequest(ChangesRequest.getDefaultInstance())).isNull();
-        assertThat(start.isCompletedBy(page)).isFalse();
-        assertThat(start.after(page).after(ScanResponse.getDefaultInstance()).isCompletedBy(page))
-                .isTrue();
+        assertThat(start.dueScan()).isNull();
+        assertThat(start.awaitsExistingKeys()).isTrue();
+        assertThat(start.afterChanges(ByteString.copyFromUtf8("cursor"))
+                        .afterScan(ByteString.EMPTY)
+                        .awaitsExistingKeys())
+                .isFalse();
     }
 }
