@@ -13,6 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The change feed under faults. {@code FeedTracesTest} has a story for every planted mistake; those here show that the checks of the simulation work. */
 class FeedSimulationTest {
@@ -37,6 +38,14 @@ class FeedSimulationTest {
                     .allSatisfy(counter ->
                             assertThat(sweep.counter(counter)).as(counter).isPositive());
         }
+    }
+
+    /** A restart puts the hybrid clocks ahead. The last two seeds have a bucket with a longest life. */
+    @ParameterizedTest
+    @ValueSource(longs = {7000561, 7002541, 7002046, 7002901})
+    void recordsThatWereWrittenAfterARestartAreCollected(long seed) {
+        assertThat(Simulation.run(FeedPlans.plan(seed), new Subject()).violations())
+                .isEmpty();
     }
 
     @ParameterizedTest

@@ -227,7 +227,12 @@ public final class Lifetimes {
     /** Whether an ended record has to stay, so that a transfer can pass its end on to the readers of a feed (changes.md X8). */
     public boolean isKeptForFeed(StoredRecord record) {
         long kept = endedKeptSeconds(keyspace.feedOf(record.key().bucketId()));
-        return kept != 0 && nowSeconds() < Math.max(record.changedSeconds(), endSeconds(record.object())) + kept;
+        return kept != 0 && nowSeconds() < lastEventSeconds(record) + kept;
+    }
+
+    /** The last change or the expiry. The hybrid time of the write does not count, since a restart puts it ahead. */
+    private static int lastEventSeconds(StoredRecord record) {
+        return Math.max(record.changedSeconds(), record.object().endSeconds());
     }
 
     /** The first hybrid time of a second since 2020. */
@@ -258,7 +263,7 @@ public final class Lifetimes {
         long pastEnds =
                 bucket == null || bucket.longestLifeSeconds() == 0 ? 0 : rules.pastEndsSeconds(bucket, record.object());
         long kept = bucket == null ? 0 : endedKeptSeconds(bucket.feed());
-        long due = Math.max(Math.max(end, pastEnds), record.changedSeconds()) + kept;
+        long due = Math.max(end, Math.max(pastEnds, lastEventSeconds(record)) + kept);
         return (int) Math.min(Math.max(due, nowSeconds()), DueTable.NEVER - 1);
     }
 }

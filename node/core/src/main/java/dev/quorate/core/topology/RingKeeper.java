@@ -206,6 +206,10 @@ final class RingKeeper {
             taken = committed;
         }
         waiting.add(new AwaitedVersion(committed.version(), then));
+        if (committed.version().compareTo(latest.version()) < 0) {
+            // A later state is on its way to the disk, and this one would overwrite it.
+            return;
+        }
         RingState planned = next;
         if (planned == null || committed.version().compareTo(planned.version()) > 0) {
             next = committed;

@@ -20,11 +20,15 @@ class RingKeeperTest {
     private final ManualStorage storage = new ManualStorage();
     private final RingState second = SingleNode.RING.edit().paused(true).build();
     private final RingState split = second.edit().split().build();
-    private final RingKeeper keeper = new RingKeeper(
-            SingleNode.ports(time, time, storage, time, new Capacity(1, 1, time))
-                    .context(SingleNode.ID, SingleNode.RING),
-            new RegisterRules());
+    private final RingKeeper keeper = newKeeper();
     private final List<RingVersion> oldCopies = new ArrayList<>();
+
+    private RingKeeper newKeeper() {
+        return new RingKeeper(
+                SingleNode.ports(time, time, storage, time, new Capacity(1, 1, time))
+                        .context(SingleNode.ID, SingleNode.RING),
+                new RegisterRules());
+    }
 
     @BeforeEach
     void load() {
@@ -42,6 +46,19 @@ class RingKeeperTest {
         synced.complete(true);
 
         assertThat(whenAdopted).containsExactly(split);
+    }
+
+    @Test
+    void anEarlierOneDoesNotReplaceTheSplitOnTheDisk() {
+        CompletableFuture<Boolean> synced = storage.holdSyncs();
+        keeper.adopt(split, () -> {});
+        keeper.adopt(second, () -> {});
+        synced.complete(true);
+
+        RingKeeper restarted = newKeeper();
+        assertThat(restarted.load()).isCompleted();
+
+        assertThat(restarted.version()).isEqualTo(split.version());
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.quorate.simulation.check;
 
 import dev.quorate.core.model.Bytes;
+import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.storage.Table;
 import dev.quorate.core.version.RecordCodec;
@@ -25,6 +26,9 @@ public final class Settling {
 
     /** The time in which all hints must be delivered, or all ended records collected. */
     private static final long PATIENCE_NANOS = 60 * SECOND;
+
+    /** How far a restart puts a hybrid clock ahead. */
+    private static final int MOST_SECONDS_AHEAD = 20;
 
     private static final RecordCodec RECORDS = new RecordCodec();
 
@@ -95,13 +99,29 @@ public final class Settling {
         if (!cluster.deployment().collects()) {
             return;
         }
-        await(cluster, "I19", SECOND / 2, PATIENCE_NANOS, () -> {
+        await(cluster, "I19", SECOND / 2, PATIENCE_NANOS + secondsAhead(cluster) * SECOND, () -> {
             Optional<String> left = leftover(cluster);
             if (left.isPresent() && !cluster.ring().latest().allows(Feature.COLLECTING)) {
                 cluster.upgrade();
             }
             return left;
         });
+    }
+
+    /** A longest life and then a feed's retention count from the time of the write (T4 and X8). Returns how far in the future the latest such time is. */
+    private static int secondsAhead(SimCluster cluster) {
+        int ahead = 0;
+        for (SimProcess process : cluster.serving()) {
+            var replica = process.core().shards().get(0).replica();
+            for (Bytes stored : process.storage().content(Table.DATA).values()) {
+                StoredRecord record = RECORDS.decode(stored);
+                Bucket bucket = replica.keyspace().bucketOf(record.key());
+                if (bucket != null && bucket.feed().isOn() && bucket.longestLifeSeconds() != 0) {
+                    ahead = Math.max(ahead, record.object().context().latestSeconds() - replica.nowSeconds());
+                }
+            }
+        }
+        return Math.min(ahead, MOST_SECONDS_AHEAD);
     }
 
     /** Names a record that has ended or will, or a reminder. */
