@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "The rates are estimates: under load, each node keeps about 2500 of the operations that clients send to it. So a key is"
-                    + " found if it has about 0.3 % of a node's operations. Scans do not count. Exits with 5 if a node does not answer."
+                    + " found if it has about 0.3 %% of a node's operations. Scans do not count. Exits with 5 if a node does not answer."
         })
 public final class KeyHotCommand extends KvctlCommand {
     private static final int MOST = 100;
