@@ -129,7 +129,7 @@ final class BenchChangesCommand extends OwnNodesCommand {
         long events = 0;
         try (QuorateClient client = cluster.access()
                         .sdk()
-                        .requestTimeout(options().timeout())
+                        .requestTimeout(PipelineTarget.bounded(options().timeout()))
                         .build();
                 PatientTarget patient = new PatientTarget(feed)) {
             Watch<byte[]> watch = client.bucket(FEED, Codec.of(value -> value, bytes -> bytes))

@@ -263,7 +263,7 @@ public final class BenchCommand extends KvctlCommand {
                 .credentials()
                 .configure(QuorateClient.builder()
                         .seeds(endpoints.stream().map(Endpoint::toString).toList()))
-                .requestTimeout(options().timeout());
+                .requestTimeout(PipelineTarget.bounded(options().timeout()));
         WriteLedger ledger = new WriteLedger((int) keyCount);
         WaveResult result;
         try (ClusterWatch cluster = new ClusterWatch(endpoints, options().timeout(), this::say);

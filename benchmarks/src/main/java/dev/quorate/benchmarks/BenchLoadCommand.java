@@ -170,7 +170,7 @@ final class BenchLoadCommand extends OwnNodesCommand {
         try (QuorateClient client = node.cluster()
                 .access()
                 .sdk()
-                .requestTimeout(options().timeout())
+                .requestTimeout(PipelineTarget.bounded(options().timeout()))
                 .build()) {
             long beganNanos = System.nanoTime();
             long found = client.bucket(SMALL_BUCKET, Codec.of(value -> value, bytes -> bytes)).scan().stream()

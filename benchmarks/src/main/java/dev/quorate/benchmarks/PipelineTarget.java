@@ -19,6 +19,8 @@ final class PipelineTarget implements Target {
     /** Below this, the client refuses nothing itself, so that every refusal comes from a node. */
     static final int MOST_IN_FLIGHT = 1 << 16;
 
+    private static final Duration LONGEST_TIMEOUT = Duration.ofSeconds(30);
+
     private final QuorateClient client;
     private final Bucket<byte[]> bucket;
     private final UnaryOperator<byte[]> values;
@@ -48,7 +50,7 @@ final class PipelineTarget implements Target {
             boolean missingIsFailure,
             ReadOptions reads,
             WriteOptions writes) {
-        client = cluster.requestTimeout(timeout)
+        client = cluster.requestTimeout(bounded(timeout))
                 .transport(Transport.PIPELINE)
                 .maxInFlight(MOST_IN_FLIGHT)
                 .maxInFlightBytes(Integer.MAX_VALUE)
@@ -59,6 +61,11 @@ final class PipelineTarget implements Target {
         this.missingIsFailure = missingIsFailure;
         this.reads = reads;
         this.writes = writes;
+    }
+
+    /** kvctl takes longer timeouts than the SDK does. */
+    static Duration bounded(Duration timeout) {
+        return timeout.compareTo(LONGEST_TIMEOUT) > 0 ? LONGEST_TIMEOUT : timeout;
     }
 
     /** Call it before the first operation. */

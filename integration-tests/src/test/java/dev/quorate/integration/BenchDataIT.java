@@ -44,7 +44,7 @@ final class BenchDataIT {
     private String bench(String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of(System.getProperty("repository") + "/kvctl", "bench"));
         command.addAll(List.of(arguments));
-        command.add("--timeout=30s");
+        command.add("--timeout=60s");
         Ended ended = Programs.run(command, Map.of("KVCTL_BUILD", "never"), folder, Duration.ofMinutes(5));
         assertThat(ended.exitCode()).as("%s", ended).isZero();
         return ended.out();
