@@ -4,6 +4,7 @@ import static dev.quorate.benchmarks.Text.format;
 import static dev.quorate.cli.terminal.CommandFailure.require;
 
 import com.google.gson.JsonObject;
+import dev.quorate.benchmarks.StorageNode.Until;
 import dev.quorate.benchmarks.Text.Markdown;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
@@ -27,10 +28,10 @@ import picocli.CommandLine.Option;
         description = "Fill one node with new keys, and measure each tenth of the load.",
         footer = {
             "",
-            "Values are random, and 128 puts are in flight. A tenth ends when its flushes and merges have ended. Then the command scans a bucket"
+            "Values are random, and 128 puts are in flight. The load has no pause between its tenths. When the merges have ended, the command scans a bucket"
                     + " of 1000 keys, kills the node, drops its files from the page cache, starts it, and reads random keys. Needs Linux and GNU dd.",
             "",
-            "With --versus, a node of another build takes turns with this one, and only the load is measured.",
+            "With --versus, a node of another build takes turns with this one, and only the load is measured. A turn includes its flushes and merges.",
             "",
             "Examples:",
             "  kvctl bench load --keys 100000000",
@@ -95,10 +96,18 @@ final class BenchLoadCommand extends OwnNodesCommand {
             List<Measurement> tenths = new ArrayList<>();
             for (int part = 0; part < PARTS; part++) {
                 // So that runs of every age hold some.
-                node.put(SMALL_BUCKET, (long) SMALL_KEYS * part / PARTS, SMALL_KEYS * (part + 1L) / PARTS);
-                tenths.add(putPart(node, part));
+                node.put(
+                        SMALL_BUCKET,
+                        (long) SMALL_KEYS * part / PARTS,
+                        SMALL_KEYS * (part + 1L) / PARTS,
+                        Until.ANSWERED);
+                tenths.add(putPart(node, part, Until.ANSWERED));
             }
+            long loadedNanos = System.nanoTime();
+            node.settle();
+            double mergeSeconds = (System.nanoTime() - loadedNanos) / 1e9;
             describe("ours", node, tenths);
+            note("mergeSeconds", "Merges after the last put: %.0f s", mergeSeconds);
             scan(node);
             restartCold(node);
             getCold(node);
@@ -122,8 +131,8 @@ final class BenchLoadCommand extends OwnNodesCommand {
             List<Measurement> ourTenths = new ArrayList<>();
             List<Measurement> theirTenths = new ArrayList<>();
             for (int part = 0; part < PARTS; part++) {
-                ourTenths.add(putPart(ours, part));
-                theirTenths.add(putPart(theirs, part));
+                ourTenths.add(putPart(ours, part, Until.SETTLED));
+                theirTenths.add(putPart(theirs, part, Until.SETTLED));
             }
             text.append("This build:\n\n");
             describe("ours", ours, ourTenths);
@@ -142,8 +151,8 @@ final class BenchLoadCommand extends OwnNodesCommand {
         node.cluster().measure(Loads.uniform(target, 64, mix, Math.min(keys, SMALL_KEYS)), duration);
     }
 
-    private Measurement putPart(StorageNode node, int part) throws InterruptedException {
-        Measurement tenth = node.put(StorageNode.DEFAULT_BUCKET, keys * part / PARTS, keys * (part + 1) / PARTS);
+    private Measurement putPart(StorageNode node, int part, Until until) throws InterruptedException {
+        Measurement tenth = node.put(StorageNode.DEFAULT_BUCKET, keys * part / PARTS, keys * (part + 1) / PARTS, until);
         say(format("tenth %d: %,.0f puts/s, p99 %.1f ms", part + 1, tenth.throughput(), tenth.p99Micros() / 1e3));
         return tenth;
     }

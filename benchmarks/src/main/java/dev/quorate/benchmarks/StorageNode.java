@@ -63,32 +63,46 @@ final class StorageNode implements AutoCloseable {
         return value;
     }
 
-    /** Writes each key once. The time includes the flushes and merges that this causes, and that of a put includes its refusals for overload. */
+    /** The end of a measurement. */
+    enum Until {
+        /** The last operation has its answer. */
+        ANSWERED,
+        /** The flushes and merges have ended as well. */
+        SETTLED
+    }
+
     Measurement put(String bucket, long first, long endExclusive) throws InterruptedException {
+        return put(bucket, first, endExclusive, Until.SETTLED);
+    }
+
+    /** Writes each key once. The time of a put includes its refusals for overload. */
+    Measurement put(String bucket, long first, long endExclusive, Until until) throws InterruptedException {
         Loads.awaitAnswer(bucket(bucket));
         try (PatientTarget patient = new PatientTarget(bucket(bucket))) {
-            return once(Operation.PUT, patient, first, endExclusive);
+            return once(Operation.PUT, patient, first, endExclusive, until);
         }
     }
 
     void get(long first, long endExclusive) throws InterruptedException {
-        once(Operation.GET, bucket(DEFAULT_BUCKET), first, endExclusive);
+        once(Operation.GET, bucket(DEFAULT_BUCKET), first, endExclusive, Until.SETTLED);
     }
 
     void getAbsent(long first, long endExclusive) throws InterruptedException {
         try (Target target = client(DEFAULT_BUCKET, false)) {
             Loads.awaitAnswer(target);
-            once(Operation.GET, target, first, endExclusive);
+            once(Operation.GET, target, first, endExclusive, Until.SETTLED);
         }
     }
 
-    private Measurement once(Operation operation, Target target, long first, long endExclusive)
+    private Measurement once(Operation operation, Target target, long first, long endExclusive, Until until)
             throws InterruptedException {
         ClosedLoop load = Loads.onEveryKey(operation, target, first, endExclusive);
         Measurement.Begun begun = Measurement.begin(load, cluster.processes());
         load.start();
         load.awaitEnd();
-        settle();
+        if (until == Until.SETTLED) {
+            settle();
+        }
         Measurement measured = begun.end();
         if (measured.failed() > 0) {
             throw new CommandFailure(
