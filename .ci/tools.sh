@@ -1,7 +1,7 @@
 # Read by .ci/run. Tests skip themselves when a tool is missing, so CI must have them all before it begins.
 
 tools=$PWD/target/tools
-PATH=$tools/usr/bin:$tools/kubectl/bin:$PATH:/usr/sbin:/sbin
+PATH=$tools/usr/bin:$tools/kubectl/bin:$PATH:/usr/sbin:/sbin:$PWD/benchmarks/target/peers/bin
 jdk=${JAVA_HOME:+$JAVA_HOME/bin/}
 
 # Prints the Debian packages of the tools that are missing.
@@ -59,6 +59,8 @@ need_tools() {
     if ! has_kubectl && has micromamba; then
         micromamba create -q -y -p "$tools/kubectl" -c conda-forge kubernetes-client
     fi
+    # The Redis of Debian 12 has no WAITAOF, which the comparison needs.
+    ! has micromamba || benchmarks/fetch valkey etcd
     local missing
     missing=$(
         missing_packages

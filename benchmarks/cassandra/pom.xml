@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Not a module of the build: it only names the Cassandra that the script beside it fetches. -->
+<!-- Not a module of the build: it only names the Cassandra that benchmarks/fetch fetches. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.quorate</groupId>

@@ -38,6 +38,7 @@ import picocli.CommandLine.Option;
             BenchSuiteCommand.class,
             BenchVersusCommand.class,
             BenchLoopsCommand.class,
+            BenchCompareCommand.class,
             BenchCassandraCommand.class,
             BenchOutageCommand.class,
             BenchJoinCommand.class,

@@ -75,7 +75,7 @@ final class BenchTypesCommand extends OwnNodesCommand {
                 shape().level() >= Feature.BUCKET_TYPES.level(),
                 "bucket types need the latest level: leave out --first-level");
         LoadOptions.checkInFlight(inFlight);
-        try (EtcdCluster etcd = startEtcd();
+        try (EtcdCluster etcd = etcd();
                 RunningCluster cluster = start(NODES)) {
             try {
                 addCases(cluster, etcd);
@@ -87,16 +87,16 @@ final class BenchTypesCommand extends OwnNodesCommand {
         }
     }
 
-    private @Nullable EtcdCluster startEtcd() throws IOException, InterruptedException {
+    private @Nullable EtcdCluster etcd() throws InterruptedException {
         if (etcdProgram == null) {
             return null;
         }
         Path folder = directory("types");
-        String program = etcdProgram.contains("/") ? path(Path.of(etcdProgram)).toString() : etcdProgram;
-        return EtcdCluster.start(folder.resolveSibling(folder.getFileName() + "-etcd"), program);
+        return new EtcdCluster(
+                folder.resolveSibling(folder.getFileName() + "-etcd"), OtherStore.program(terminal(), etcdProgram));
     }
 
-    private void addCases(RunningCluster cluster, @Nullable EtcdCluster etcd) throws InterruptedException {
+    private void addCases(RunningCluster cluster, @Nullable EtcdCluster etcd) throws IOException, InterruptedException {
         for (TypeName type : TypeName.values()) {
             addMixes(type.name(), bucket(cluster, type.name(), type).writing(WriteCall.of(type)), cluster.processes());
         }
@@ -104,7 +104,8 @@ final class BenchTypesCommand extends OwnNodesCommand {
         cases.add(new TypeCase(
                 "linearizable, increments of one key", hot, cluster.processes(), Mix.WRITES, 1, new ArrayList<>()));
         if (etcd != null) {
-            Target target = new EtcdTarget(etcd.addresses(), options().timeout(), VALUE);
+            etcd.start();
+            Target target = new EtcdTarget(etcd.addresses(), options().timeout(), key -> VALUE);
             targets.add(target);
             addMixes(etcd.version(), target, etcd.processes());
         }

@@ -1,5 +1,6 @@
 package dev.quorate.benchmarks;
 
+import dev.quorate.cli.terminal.CommandFailure;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -7,15 +8,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
  * Three nodes of Cassandra on 127.0.0.1 to 127.0.0.3, with the defaults of its release: so its log is synced every ten seconds, not before an
  * answer. Their data is removed at the end, also after an interrupt.
  */
-final class CassandraCluster implements AutoCloseable {
-    private static final int NODES = 3;
-
+final class CassandraCluster extends OtherStore {
     /** What Cassandra's own launcher opens on Java 17. */
     private static final List<String> OPENED = List.of(
             "java.base/java.io",
@@ -40,39 +41,23 @@ final class CassandraCluster implements AutoCloseable {
             "java.sql/java.sql",
             "jdk.management/com.sun.management.internal");
 
-    private final OtherStore store;
-    private final int clientPort;
-    private final int peerPort;
+    private final String classPath;
+    private final String heap;
 
-    private CassandraCluster(Path folder) throws IOException {
-        List<Integer> ports = OtherStore.freePorts(2);
-        this.store = new OtherStore("Cassandra", folder);
-        this.clientPort = ports.get(0);
-        this.peerPort = ports.get(1);
-    }
-
-    /** Returns when all nodes take connections of clients. */
-    static CassandraCluster start(Path folder, String classPath, String heap) throws IOException, InterruptedException {
-        CassandraCluster cluster = new CassandraCluster(folder);
-        try {
-            for (int node = 1; node <= NODES; node++) {
-                cluster.launch(node, classPath, heap);
-            }
-            for (int node = 1; node <= NODES; node++) {
-                cluster.store.awaitPort(
-                        node,
-                        new InetSocketAddress(host(node), cluster.clientPort),
-                        "it needs Java 17, and the address " + host(node));
-            }
-            return cluster;
-        } catch (IOException | InterruptedException | RuntimeException failed) {
-            cluster.close();
-            throw failed;
+    CassandraCluster(Path folder, Map<String, String> environment, String heap) {
+        super("Cassandra", folder, "it needs Java 17, and the addresses 127.0.0.1 to 127.0.0.3");
+        this.classPath = environment.getOrDefault("KVCTL_CLASSPATH", "");
+        this.heap = heap;
+        if (!classPath.contains("cassandra-all")) {
+            throw CommandFailure.usage(
+                    "Cassandra is not in KVCTL_CLASSPATH",
+                    "run benchmarks/compare in a checkout of Quorate, which fetches it");
         }
     }
 
-    private void launch(int node, String classPath, String heap) throws IOException {
-        Path home = store.home(node);
+    @Override
+    List<String> command(int node) throws IOException {
+        Path home = home(node);
         Path configuration = Files.writeString(home.resolve("cassandra.yaml"), configuration(node));
         // Without a file, it would log at the level DEBUG.
         Path logging = Files.writeString(home.resolve("logback.xml"), """
@@ -98,7 +83,7 @@ final class CassandraCluster implements AutoCloseable {
                 .forEach(jar -> command.add("-javaagent:" + jar));
         OPENED.forEach(each -> command.add("--add-opens=" + each + "=ALL-UNNAMED"));
         command.addAll(List.of("-cp", classPath, "org.apache.cassandra.service.CassandraDaemon"));
-        store.launch(command);
+        return command;
     }
 
     private String configuration(int node) {
@@ -118,32 +103,23 @@ final class CassandraCluster implements AutoCloseable {
                 seed_provider:
                   - class_name: org.apache.cassandra.locator.SimpleSeedProvider
                     parameters: [{seeds: "127.0.0.1,127.0.0.2,127.0.0.3"}]
-                """.formatted((node - 2) * (Long.MAX_VALUE / NODES * 2), host(node), host(node), peerPort, clientPort);
+                """.formatted(
+                        (node - 2) * (Long.MAX_VALUE / NODES * 2), host(node), host(node), peerPort(1), clientPort(1));
     }
 
     private static String host(int node) {
         return "127.0.0." + node;
     }
 
-    /** For minutes after a load, its compilers would take the cores from whatever is measured next. It does not take a pause of all nodes for a failure. */
-    void pause() throws InterruptedException {
-        store.signal("-STOP");
-    }
-
-    void resume() throws InterruptedException {
-        store.signal("-CONT");
-    }
-
-    InetSocketAddress contactPoint() {
-        return new InetSocketAddress(host(1), clientPort);
-    }
-
-    ServerProcesses processes() {
-        return store.processes();
-    }
-
+    /** All nodes have the same ports. */
     @Override
-    public void close() {
-        store.close();
+    InetSocketAddress address(int node) {
+        return new InetSocketAddress(host(node), clientPort(1));
+    }
+
+    /** The caller closes its target. */
+    Contender connect(UnaryOperator<byte[]> values) {
+        CassandraTarget driver = new CassandraTarget(address(1), values);
+        return new Contender("Cassandra " + driver.release(), StoreSetting.CASSANDRA, driver, processes());
     }
 }

@@ -3,6 +3,7 @@ package dev.quorate.benchmarks;
 import com.datastax.driver.core.BoundStatement;
 import com.datastax.driver.core.Cluster;
 import com.datastax.driver.core.ConsistencyLevel;
+import com.datastax.driver.core.PoolingOptions;
 import com.datastax.driver.core.PreparedStatement;
 import com.datastax.driver.core.QueryOptions;
 import com.datastax.driver.core.ResultSetFuture;
@@ -11,6 +12,7 @@ import com.datastax.driver.core.exceptions.DriverException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Cassandra through its own driver: prepared statements, sent to an owner of the key, at QUORUM of three replicas. */
@@ -20,15 +22,17 @@ final class CassandraTarget implements Target {
     private final PreparedStatement get;
     private final PreparedStatement put;
     private final PreparedStatement delete;
-    private final byte[] value;
+    private final UnaryOperator<byte[]> values;
 
     /** Creates the table. */
-    CassandraTarget(InetSocketAddress contactPoint, byte[] value) {
-        this.value = value;
+    CassandraTarget(InetSocketAddress contactPoint, UnaryOperator<byte[]> values) {
+        this.values = values;
         cluster = Cluster.builder()
                 .addContactPointsWithPorts(List.of(contactPoint))
                 .withPort(contactPoint.getPort())
                 .withQueryOptions(new QueryOptions().setConsistencyLevel(ConsistencyLevel.QUORUM))
+                // Paused nodes answer no heartbeat, and the driver would mark them down.
+                .withPoolingOptions(new PoolingOptions().setHeartbeatIntervalSeconds(0))
                 .withoutMetrics()
                 .build();
         session = cluster.connect();
@@ -48,7 +52,7 @@ final class CassandraTarget implements Target {
     public void start(Operation operation, byte[] key, Completion completion) {
         BoundStatement statement = switch (operation) {
             case GET -> get.bind(ByteBuffer.wrap(key));
-            case PUT -> put.bind(ByteBuffer.wrap(key), ByteBuffer.wrap(value));
+            case PUT -> put.bind(ByteBuffer.wrap(key), ByteBuffer.wrap(values.apply(key)));
             case DELETE -> delete.bind(ByteBuffer.wrap(key));
         };
         ResultSetFuture answer = session.executeAsync(statement);

@@ -7,6 +7,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** etcd, through its gRPC API, whose reads are linearizable by default. It needs only three fields of etcd's messages, and names them by number. */
 final class EtcdTarget implements Target {
@@ -19,11 +20,11 @@ final class EtcdTarget implements Target {
     private static final MethodDescriptor<Empty, Empty> DELETE_RANGE = method("DeleteRange");
 
     private final UnaryClient client;
-    private final UnknownFieldSet.Field value;
+    private final UnaryOperator<byte[]> values;
 
-    EtcdTarget(List<String> addresses, Duration timeout, byte[] value) {
+    EtcdTarget(List<String> addresses, Duration timeout, UnaryOperator<byte[]> values) {
         this.client = new UnaryClient(addresses, timeout);
-        this.value = field(value);
+        this.values = values;
     }
 
     @Override
@@ -36,7 +37,12 @@ final class EtcdTarget implements Target {
                         message(request),
                         answer -> answer.getUnknownFields().hasField(RESPONSE_PAIRS) ? null : "MISSING",
                         completion);
-            case PUT -> client.call(PUT, message(request.addField(REQUEST_VALUE, value)), answer -> null, completion);
+            case PUT ->
+                client.call(
+                        PUT,
+                        message(request.addField(REQUEST_VALUE, field(values.apply(key)))),
+                        answer -> null,
+                        completion);
             case DELETE -> client.call(DELETE_RANGE, message(request), answer -> null, completion);
         }
     }

@@ -2,6 +2,7 @@ package dev.quorate.benchmarks;
 
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Terminal;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,28 +16,74 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** The processes and files of a store that Quorate is compared with. Both are removed at the end, also after an interrupt. Nodes count from 1. */
-final class OtherStore implements AutoCloseable {
-    private static final Duration START_PATIENCE = Duration.ofMinutes(5);
+abstract class OtherStore implements AutoCloseable {
+    static final int NODES = 3;
+    static final String HOST = "127.0.0.1";
+    static final Duration START_PATIENCE = Duration.ofMinutes(5);
     private static final long POLL_MILLIS = 200;
 
     private final String name;
     private final Path folder;
+    private final String advice;
     private final List<Process> processes = new CopyOnWriteArrayList<>();
+    private List<Integer> ports = List.of();
 
-    OtherStore(String name, Path folder) {
+    /** @param advice the next step for the user if a node does not start */
+    OtherStore(String name, Path folder, String advice) {
         if (Files.exists(folder)) {
             throw CommandFailure.precondition(
                     folder + " exists: another measurement runs, or one was killed", "if none runs, remove it");
         }
         this.name = name;
         this.folder = folder;
-        Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+        this.advice = advice;
     }
 
-    static List<Integer> freePorts(int count) throws IOException {
+    /** Runs in the node's home. */
+    abstract List<String> command(int node) throws IOException;
+
+    /** For clients. */
+    InetSocketAddress address(int node) {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort(node));
+    }
+
+    final int clientPort(int node) {
+        return ports.get(node - 1);
+    }
+
+    final int peerPort(int node) {
+        return ports.get(NODES + node - 1);
+    }
+
+    /** Returns when all nodes take connections of clients. */
+    void start() throws IOException, InterruptedException {
+        Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+        ports = freePorts(2 * NODES);
+        for (int node = 1; node <= NODES; node++) {
+            launch(node);
+        }
+        for (int node = 1; node <= NODES; node++) {
+            InetSocketAddress address = address(node);
+            await(node, () -> listens(address));
+        }
+    }
+
+    /** Nodes run in other folders, so a relative path becomes absolute. A name stays, for the PATH. */
+    static String program(Terminal terminal, String given) {
+        return given.contains("/") ? terminal.workingDirectory().resolve(given).toString() : given;
+    }
+
+    final String versionLine(String program) throws InterruptedException {
+        return Programs.output(Path.of("."), program, "--version")
+                .flatMap(text -> text.lines().findFirst())
+                .orElseThrow(() -> CommandFailure.usage("cannot run " + program + "; nothing was measured", advice));
+    }
+
+    private static List<Integer> freePorts(int count) throws IOException {
         List<ServerSocket> held = new ArrayList<>();
         try {
             while (held.size() < count) {
@@ -54,20 +101,18 @@ final class OtherStore implements AutoCloseable {
         return Files.createDirectories(folder.resolve("n" + node));
     }
 
-    /** Starts the next node in its home. */
-    void launch(List<String> command) throws IOException {
-        Path home = home(processes.size() + 1);
-        processes.add(new ProcessBuilder(command)
+    private void launch(int node) throws IOException {
+        Path home = home(node);
+        processes.add(new ProcessBuilder(command(node))
                 .directory(home.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(home.resolve("output").toFile())
                 .start());
     }
 
-    /** @param advice the next step for the user if the node does not start */
-    void awaitPort(int node, InetSocketAddress address, String advice) throws IOException, InterruptedException {
+    final void await(int node, BooleanSupplier started) throws IOException, InterruptedException {
         long giveUpAtNanos = System.nanoTime() + START_PATIENCE.toNanos();
-        while (!listens(address)) {
+        while (!started.getAsBoolean()) {
             if (!processes.get(node - 1).isAlive() || System.nanoTime() > giveUpAtNanos) {
                 List<String> lines = Files.readAllLines(home(node).resolve("output"));
                 throw new CommandFailure(
@@ -88,10 +133,10 @@ final class OtherStore implements AutoCloseable {
         }
     }
 
-    void signal(String option) throws InterruptedException {
+    static void signal(ServerProcesses nodes, String option) throws InterruptedException {
         List<String> command = new ArrayList<>(List.of("kill", option));
-        processes.forEach(process -> command.add(Long.toString(process.pid())));
-        if (Programs.output(folder, command.toArray(String[]::new)).isEmpty()) {
+        nodes.pids().forEach(pid -> command.add(Long.toString(pid)));
+        if (Programs.output(Path.of("."), command.toArray(String[]::new)).isEmpty()) {
             throw new CommandFailure(
                     ExitCode.FAILURE, String.join(" ", command) + " failed", "install the program kill");
         }
@@ -103,7 +148,12 @@ final class OtherStore implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        processes.forEach(process -> process.destroyForcibly().onExit().join());
+        for (Process process : processes) {
+            // Valkey forks to write its files.
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly().onExit().join();
+        }
+        processes.clear();
         if (Files.exists(folder)) {
             try (Stream<Path> files = Files.walk(folder)) {
                 for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

@@ -67,12 +67,14 @@ final class WaveOptions {
                 "with --wave, --value-size must be at least " + LedgerTarget.STAMP_BYTES
                         + ": each value holds the number of its write");
         Path file = workingDirectory.resolve(picture);
-        Path folder = file.toAbsolutePath().getParent();
-        require(
-                Files.exists(file)
-                        ? !Files.isDirectory(file) && Files.isWritable(file)
-                        : folder != null && Files.isDirectory(folder) && Files.isWritable(folder),
-                "cannot write the picture to " + file + "; name another file with --picture");
+        require(canWrite(file), "cannot write the picture to " + file + "; name another file with --picture");
         return new WaveTrial.Plan(new Wave(rate, factor, period), load.warmUp(), settle, file);
+    }
+
+    static boolean canWrite(Path file) {
+        Path folder = file.toAbsolutePath().getParent();
+        return Files.exists(file)
+                ? !Files.isDirectory(file) && Files.isWritable(file)
+                : folder != null && Files.isDirectory(folder) && Files.isWritable(folder);
     }
 }
