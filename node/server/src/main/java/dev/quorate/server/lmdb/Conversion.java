@@ -109,7 +109,7 @@ final class Conversion implements MergeAdvisor {
         } else {
             holes = disk.punchesHoles();
             long missing = missingToBegin(ranges);
-            report.update(0, tables.oldTreeBytes(), missing);
+            report.update(0, tables.sizes().oldTreeBytes(), missing);
             if (missing > 0) {
                 return false;
             }
@@ -119,7 +119,8 @@ final class Conversion implements MergeAdvisor {
 
     private long missingToBegin(List<RunInfo> ranges) {
         return disk.measure(holes)
-                .missingToBegin(ranges, tables.reusableBytes(), merger.policy().tableBytes());
+                .missingToBegin(
+                        ranges, tables.sizes().reusableBytes(), merger.policy().tableBytes());
     }
 
     /** One transaction raises the format and lists the old tree (rules.md U2). */
@@ -213,9 +214,10 @@ final class Conversion implements MergeAdvisor {
         if (!tables.usesRuns()) {
             return PERIOD_NANOS;
         }
-        long copyBytes = ConversionRoom.fileBytes(tables.otherTablesBytes());
-        if (tables.oldTreeBytes() == 0) {
-            boolean bloated = tables.reusableBytes() > TOLERATED_FREE_BYTES + 4 * tables.otherTablesBytes();
+        long copyBytes = ConversionRoom.fileBytes(tables.sizes().otherTablesBytes());
+        if (tables.sizes().oldTreeBytes() == 0) {
+            boolean bloated = tables.sizes().reusableBytes()
+                    > TOLERATED_FREE_BYTES + 4 * tables.sizes().otherTablesBytes();
             return bloated && disk.measure(false).missingFor(copyBytes, copyBytes) == 0 ? replaceFile() : PERIOD_NANOS;
         }
         if (!holes && workingSinceNanos - probeAtNanos >= 0) {
@@ -250,9 +252,9 @@ final class Conversion implements MergeAdvisor {
 
     private void account(long missingBytes) throws IOException {
         double left = (double) remaining().stream().mapToLong(RunInfo::entries).sum() / tables.oldTreeEntries();
-        long converted = (long) (tables.oldTreeBytes() * Math.max(0, 1 - left));
-        tables.accountForConversion(converted);
-        report.update(converted, tables.oldTreeBytes(), missingBytes);
+        long converted = (long) (tables.sizes().oldTreeBytes() * Math.max(0, 1 - left));
+        tables.sizes().accountForConversion(tables.file(), converted);
+        report.update(converted, tables.sizes().oldTreeBytes(), missingBytes);
     }
 
     /** Returns false if nothing is left to punch. */
@@ -261,7 +263,7 @@ final class Conversion implements MergeAdvisor {
             unpunched = ConversionPlan.of(tables, merger.policy());
         }
         try {
-            if (!freePagesPunched && tables.reusableBytes() > nextBytes) {
+            if (!freePagesPunched && tables.sizes().reusableBytes() > nextBytes) {
                 puncher.punchFreePages();
                 freePagesPunched = true;
                 return true;

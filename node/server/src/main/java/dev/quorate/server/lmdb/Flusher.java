@@ -118,7 +118,7 @@ final class Flusher {
 
     /** Call before {@link #start}: the next start of the node needs that space, and the disk may fill before the thread is idle. */
     void setFirstSpaceAside() throws IOException {
-        if (tables.setAsideBytes() == 0) {
+        if (tables.sizes().setAsideBytes() == 0) {
             var unused = attempt(() -> tables.setAside(Math.min(setAsideBytes, SET_ASIDE_STEP_BYTES)));
         }
     }
@@ -275,9 +275,9 @@ final class Flusher {
     }
 
     /** As {@link #flushBeforeStart}. */
-    void startRun(long run) throws IOException {
+    void recordStart(long startId) throws IOException {
         try {
-            untilThereIsRoom(() -> tables.startRun(run));
+            untilThereIsRoom(() -> tables.recordStart(startId));
         } catch (InterruptedException stopped) {
             throw interrupted();
         }
@@ -356,7 +356,7 @@ final class Flusher {
             return;
         }
         boolean first = isAllSetAside();
-        if (tables.setAsideBytes() > 0 && tryOnce(() -> tables.giveBack(SET_ASIDE_STEP_BYTES)) == null) {
+        if (tables.sizes().setAsideBytes() > 0 && tryOnce(() -> tables.giveBack(SET_ASIDE_STEP_BYTES)) == null) {
             if (first) {
                 LOG.warn("{} is full: LMDB now uses the space that was set aside for this case", disk.directory());
             }
@@ -388,7 +388,7 @@ final class Flusher {
     }
 
     private boolean isAllSetAside() {
-        return tables.setAsideBytes() >= setAsideBytes;
+        return tables.sizes().setAsideBytes() >= setAsideBytes;
     }
 
     /** Returns after how many milliseconds to call it again. */
@@ -398,7 +398,7 @@ final class Flusher {
             room.refused(null);
         } else if (roundsWithoutSpace++ % FULL_RETRY_ROUNDS == 0) {
             // An attempt writes until the disk is full, so not every time.
-            long missing = setAsideBytes - tables.setAsideBytes();
+            long missing = setAsideBytes - tables.sizes().setAsideBytes();
             @Nullable Exception full = attempt(() -> tables.setAside(Math.min(missing, SET_ASIDE_STEP_BYTES)));
             if (full == null) {
                 roundsWithoutSpace = 0;
@@ -415,7 +415,8 @@ final class Flusher {
             return false;
         }
         lastPacked = null;
-        if (attempt(() -> lastPacked = tables.pack(packFrom)) != null && tables.setAsideBytes() > 0) {
+        if (attempt(() -> lastPacked = tables.pack(packFrom)) != null
+                && tables.sizes().setAsideBytes() > 0) {
             // It frees more than it takes.
             roundsWithoutSpace = 1;
             return attempt(() -> tables.giveBack(SET_ASIDE_STEP_BYTES)) == null;

@@ -147,7 +147,7 @@ final class Headroom {
     }
 
     private long freeBytes() {
-        return disk.freeBytes() + (tables.usesRuns() ? 0 : tables.reusableBytes());
+        return disk.freeBytes() + (tables.usesRuns() ? 0 : tables.sizes().reusableBytes());
     }
 
     /** Free space that belongs to flushes and merges. */
@@ -161,7 +161,7 @@ final class Headroom {
 
     /** The pages in use of the main file, and all runs. */
     private long mapUseBytes() {
-        return tables.usedBytes() + tables.setAsideBytes();
+        return tables.usedBytes() + tables.sizes().setAsideBytes();
     }
 
     /** Bytes that a merge may write. Merges may use the reserve, and exceed {@code storage.map} until they delete their inputs. */

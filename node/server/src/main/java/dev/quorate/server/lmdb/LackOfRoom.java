@@ -81,7 +81,7 @@ final class LackOfRoom {
     }
 
     private @Nullable Exception evidence(Exception failure) {
-        if (failure instanceof LmdbTables.CannotGrowException || DiskSpace.isLackOfDescriptors(failure)) {
+        if (failure instanceof FileGrowth.CannotGrowException || DiskSpace.isLackOfDescriptors(failure)) {
             return failure;
         }
         if (failure.getCause() instanceof LmdbException cause && DiskSpace.isLackOfDescriptors(cause)) {

@@ -85,7 +85,7 @@ final class LmdbReader {
             MainEnvironment main = tables.environment();
             Txn<ByteBuffer> txn = renewedIn(main);
             try (Cursor<ByteBuffer> cursor = main.database(table).openCursor(txn)) {
-                long checkpoint = table.combining() ? LmdbTables.checkpoint(main, txn) : 0;
+                long checkpoint = table.combining() ? Fact.CHECKPOINT.get(main, txn) : 0;
                 return scan(cursor, range, budget, checkpoint);
             } finally {
                 txn.reset();

@@ -111,7 +111,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
                 "1 while puts are refused for lack of disk space",
                 () -> room.shortage() == null ? 0 : 1);
         shared.space.publish(metrics);
-        metrics.gauge("storage_reusable_bytes", "Free space within LMDB's file", tables::reusableBytes);
+        metrics.gauge("storage_reusable_bytes", "Free space within LMDB's file", tables.sizes()::reusableBytes);
         metrics.gauge("storage_free_disk_bytes", "Free space on the disk", disk::freeBytes);
         metrics.gauge("storage_disk_bytes", "Size of the disk", disk::totalBytes);
         metrics.gauge("storage_limit_bytes", "Data at which puts are refused", room::limitBytes);

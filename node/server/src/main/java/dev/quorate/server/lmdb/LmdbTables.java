@@ -2,11 +2,9 @@ package dev.quorate.server.lmdb;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.ring.Feature;
-import dev.quorate.core.storage.LeafDelta;
 import dev.quorate.core.storage.ShardEntries;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.core.storage.Table;
-import dev.quorate.core.storage.WriteBatch;
 import dev.quorate.core.storage.WriteBatch.TableMutation;
 import dev.quorate.server.lmdb.runs.Run;
 import dev.quorate.server.lmdb.runs.RunDisk;
@@ -18,15 +16,11 @@ import dev.quorate.server.lmdb.runs.RunKind;
 import dev.quorate.server.lmdb.runs.RunStore;
 import dev.quorate.server.log.CorruptStorageException;
 import dev.quorate.server.log.DiskLogFiles;
-import dev.quorate.server.system.DamageAdvice;
 import dev.quorate.server.system.NativeLibraries;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -36,44 +30,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
-import org.lmdbjava.Env;
 import org.lmdbjava.GetOp;
 import org.lmdbjava.LmdbException;
-import org.lmdbjava.Stat;
 import org.lmdbjava.Txn;
 
 /**
- * The tables on disk: one LMDB environment with a database per {@link Table}, and one named {@code storage} for facts of the storage itself
- * (format, checkpoint, run, whether it was closed in good order), and for values that only take space: {@link #setAside}.
+ * The tables on disk: one LMDB environment with a database per {@link Table}, and one named {@code storage} for each {@link Fact} and for the
+ * {@link SetAsidePages}.
  *
  * <p>Every commit is fully synchronous. The flusher and the merges write, one at a time. From the level of runs on, the records are in
  * {@link #runs}, and this environment has their {@link Manifest}. Reads go
  * through {@link LmdbReader}s; closing waits for those that are under way, since LMDB unmaps its file under them otherwise.
  */
 final class LmdbTables {
-    private static final int FIRST_FORMAT = 1;
-
     /** Added to the format while META may have entries of several loops, so that releases with one loop refuse the data. */
     private static final int SEVERAL_LOOPS = 1000;
-
-    /** The file grows in steps of this many bytes, without using disk for them. */
-    private static final long GROWTH_BYTES = 64L << 20;
-
-    private static final Bytes FORMAT_KEY = Bytes.utf8("format");
-    private static final Bytes CHECKPOINT_KEY = Bytes.utf8("checkpoint");
-    private static final Bytes RUN_KEY = Bytes.utf8("run");
-    private static final Bytes CLOSED_CLEANLY_KEY = Bytes.utf8("closed-cleanly");
-
-    /** The last keys of their table, and the only ones whose values have pages of their own. */
-    private static final String SET_ASIDE_KEYS = "set-aside-%06d";
-
-    /** Left free whenever space is set aside: to use it takes a transaction, which copies a few pages itself. */
-    private static final int LOOSE_PAGES = 32;
-
-    /** Pages 0 and 1. */
-    private static final int META_PAGES = 2;
-
-    private static final int PAGE_HEADER_BYTES = 16;
 
     static {
         NativeLibraries.prepare();
@@ -83,7 +54,7 @@ final class LmdbTables {
     private final long mapBytes;
     private final boolean readAhead;
     private final OldTree oldTree;
-    private final int pageBytes;
+    private final TableSizes sizes;
     private final NativeCalls calls = new NativeCalls();
     private final NativeCalls.Gate writes = calls.newGate();
 
@@ -91,14 +62,6 @@ final class LmdbTables {
     private LmdbDamage.@Nullable AssertionHandler assertionHandler;
 
     private volatile boolean severalLoops;
-    // Up to the last page that was ever used, and of that what the trees hold.
-    private volatile long extentBytes;
-    private volatile long treeBytes;
-    private volatile long setAsideBytes;
-
-    private volatile long oldTreeBytes;
-    private volatile long convertedBytes;
-    private volatile long holeBytes;
 
     // Written under this. Without the lock, only a read that RunStore.awaitReaders waits for may use it.
     private volatile MainEnvironment main;
@@ -107,13 +70,12 @@ final class LmdbTables {
     private final LackOfRoom roomErrors;
 
     // Guarded by this.
-    private Env<ByteBuffer> env;
-    private Dbi<ByteBuffer> facts;
     private Consumer<TableMutation> observer = change -> {};
     private @Nullable Consumer<CorruptStorageException> onAssertion;
     private final Manifest manifest;
-    private final ByteBuffer key = ByteBuffer.allocateDirect(WriteBatch.MAX_KEY_LENGTH);
-    private ByteBuffer value = ByteBuffer.allocateDirect(1 << 16);
+    private final FileGrowth growth;
+    private final SetAsidePages setAside;
+    private final MutationWriter writer = new MutationWriter();
 
     private LmdbTables(Path directory, long mapBytes, boolean readAhead, RunDisk disk) throws IOException {
         this.file = directory.resolve(LmdbFile.NAME);
@@ -123,16 +85,15 @@ final class LmdbTables {
         this.runs = new RunStore(new RunFolder(directory, disk), new HostOfRuns());
         this.readAhead = readAhead;
         this.main = new MainEnvironment(directory, mapBytes, readAhead);
-        this.env = main.env;
-        this.facts = main.facts;
         this.oldTree = new OldTree(main, runs, file);
         try {
-            this.pageBytes = env.stat().pageSize;
-            measure();
+            this.sizes = new TableSizes(main);
         } catch (RuntimeException failure) {
-            env.close();
+            main.env.close();
             throw failure;
         }
+        this.growth = new FileGrowth(file, mapBytes, sizes);
+        this.setAside = new SetAsidePages(sizes, growth);
     }
 
     /**
@@ -161,11 +122,11 @@ final class LmdbTables {
             throw LmdbDamage.cannotOpen(file, failure);
         }
         DiskLogFiles.syncDirectory(directory);
-        long format = tables.fact(FORMAT_KEY, FIRST_FORMAT);
+        long format = tables.fact(Fact.FORMAT);
         tables.severalLoops = format > SEVERAL_LOOPS;
         format -= tables.severalLoops ? SEVERAL_LOOPS : 0;
-        if (format < FIRST_FORMAT || format > Feature.LATEST_LEVEL) {
-            tables.env.close();
+        if (format < Fact.FIRST_FORMAT || format > Feature.LATEST_LEVEL) {
+            tables.main.env.close();
             throw new CorruptStorageException(
                     directory + " has storage format " + format + ", and this release reads formats up to "
                             + Feature.LATEST_LEVEL + ". Next: install the release that wrote it");
@@ -180,11 +141,11 @@ final class LmdbTables {
     }
 
     private void openRuns() throws IOException {
-        try (Txn<ByteBuffer> txn = env.txnRead()) {
-            runs.open(manifest.read(txn, facts), manifest.exists(txn, facts));
+        try (Txn<ByteBuffer> txn = main.env.txnRead()) {
+            runs.open(manifest.read(txn, main.facts), manifest.exists(txn, main.facts));
         }
         // A new environment beside runs has replaced a lost one, which an operator may still put back.
-        if (run() != 0) {
+        if (lastStartId() != 0) {
             runs.deleteUnlisted();
         }
     }
@@ -244,24 +205,19 @@ final class LmdbTables {
 
     /** The stored format, which is the level of the ring. */
     long level() {
-        return fact(FORMAT_KEY, FIRST_FORMAT) % SEVERAL_LOOPS;
+        return fact(Fact.FORMAT) % SEVERAL_LOOPS;
     }
 
     boolean isTreeEmpty() {
-        return oldTreeBytes == 0;
+        return sizes.oldTreeBytes() == 0;
     }
 
     OldTree oldTree() {
         return oldTree;
     }
 
-    /** The pages of the B-tree of records, converted or not. From any thread. */
-    long oldTreeBytes() {
-        return oldTreeBytes;
-    }
-
     synchronized long oldTreeEntries() {
-        try (Txn<ByteBuffer> txn = env.txnRead()) {
+        try (Txn<ByteBuffer> txn = main.env.txnRead()) {
             return database(Table.DATA).stat(txn).entries;
         }
     }
@@ -273,30 +229,15 @@ final class LmdbTables {
     }
 
     TreePages openPages() throws IOException {
-        return new TreePages(file, pageBytes);
-    }
-
-    long otherTablesBytes() {
-        return Math.max(0, treeBytes - oldTreeBytes);
-    }
-
-    /** That much of the old tree no longer counts as data. */
-    void accountForConversion(long bytes) throws IOException {
-        convertedBytes = bytes;
-        holeBytes = Math.max(0, extentBytes - FileHoles.allocatedBytes(file));
-    }
-
-    /** What the conversion has punched out of the file. From any thread. */
-    long holeBytes() {
-        return holeBytes;
+        return new TreePages(file, sizes.pageBytes());
     }
 
     Path file() {
         return file;
     }
 
-    int pageBytes() {
-        return pageBytes;
+    TableSizes sizes() {
+        return sizes;
     }
 
     MainEnvironment environment() {
@@ -317,11 +258,7 @@ final class LmdbTables {
         var unused = attributes();
         Files.move(copyFile, file, StandardCopyOption.ATOMIC_MOVE);
         main = copy;
-        env = copy.env;
-        facts = copy.facts;
-        measure();
-        convertedBytes = 0;
-        holeBytes = 0;
+        sizes.measureAnew(copy);
         if (onAssertion != null) {
             onFailedAssertion(onAssertion);
         }
@@ -337,35 +274,35 @@ final class LmdbTables {
     /** {@code stop} has to end the process, or LMDB aborts it. */
     synchronized void onFailedAssertion(Consumer<CorruptStorageException> stop) {
         onAssertion = stop;
-        assertionHandler = LmdbDamage.onAssertion(env, file, stop);
+        assertionHandler = LmdbDamage.onAssertion(main.env, file, stop);
     }
 
     /** The LSN up to which these tables hold every batch; 0 when new. */
     long checkpoint() {
-        return fact(CHECKPOINT_KEY, 0);
+        return fact(Fact.CHECKPOINT);
     }
 
-    /** Of the last start; 0 when new. */
-    long run() {
-        return fact(RUN_KEY, 0);
+    /** 0 when new. */
+    long lastStartId() {
+        return fact(Fact.START_ID);
     }
 
     /** Whether the checkpoint covers all that was ever appended to the log. */
     boolean closedCleanly() {
-        return fact(CLOSED_CLEANLY_KEY, 0) != 0;
+        return fact(Fact.CLOSED_CLEANLY) != 0;
     }
 
     /** From now on the log may hold more than these tables. */
-    synchronized void startRun(long run) throws IOException {
-        boolean isNew = run() == 0;
-        growFile(0, 0);
-        try (Txn<ByteBuffer> txn = env.txnWrite()) {
+    synchronized void recordStart(long startId) throws IOException {
+        boolean isNew = lastStartId() == 0;
+        growth.makeRoom(main);
+        try (Txn<ByteBuffer> txn = main.env.txnWrite()) {
             if (isNew) {
-                putFact(txn, FORMAT_KEY, FIRST_FORMAT);
+                Fact.FORMAT.put(main, txn, Fact.FIRST_FORMAT);
             }
-            putFact(txn, RUN_KEY, run);
-            putFact(txn, CLOSED_CLEANLY_KEY, 0);
-            commitAndMeasure(txn);
+            Fact.START_ID.put(main, txn, startId);
+            Fact.CLOSED_CLEANLY.put(main, txn, 0);
+            sizes.commitAndMeasure(main, txn);
         }
         if (isNew) {
             // At least what the next start needs: the disk may be full before there is time to set more aside.
@@ -382,10 +319,10 @@ final class LmdbTables {
     synchronized void markSeveralLoops() throws IOException {
         writes.enter();
         try {
-            growFile(0, 0);
-            try (Txn<ByteBuffer> txn = env.txnWrite()) {
-                putFact(txn, FORMAT_KEY, level(txn) + SEVERAL_LOOPS);
-                commitAndMeasure(txn);
+            growth.makeRoom(main);
+            try (Txn<ByteBuffer> txn = main.env.txnWrite()) {
+                Fact.FORMAT.put(main, txn, level(txn) + SEVERAL_LOOPS);
+                sizes.commitAndMeasure(main, txn);
             }
             severalLoops = true;
         } finally {
@@ -394,12 +331,12 @@ final class LmdbTables {
     }
 
     private long level(Txn<ByteBuffer> txn) {
-        return fact(txn, FORMAT_KEY, FIRST_FORMAT) % SEVERAL_LOOPS;
+        return Fact.FORMAT.get(main, txn) % SEVERAL_LOOPS;
     }
 
     private boolean hasEntriesOfLoops(Txn<ByteBuffer> txn) {
         try (Cursor<ByteBuffer> cursor = database(Table.META).openCursor(txn)) {
-            return cursor.get(direct(ShardEntries.OF_LOOPS.from()), GetOp.MDB_SET_RANGE)
+            return cursor.get(MainEnvironment.direct(ShardEntries.OF_LOOPS.from()), GetOp.MDB_SET_RANGE)
                     && ShardEntries.OF_LOOPS.contains(Bytes.copyOf(cursor.key()));
         }
     }
@@ -412,7 +349,7 @@ final class LmdbTables {
     /** As {@link #commit}, with a change of the manifest. Only for {@link RunStore#commit}. */
     void commitRuns(List<RunInfo> removed, List<RunInfo> added, List<TableMutation> changes, @Nullable Long checkpoint)
             throws IOException {
-        commit(changes, checkpoint, false, txn -> manifest.change(txn, facts, removed, added));
+        commit(changes, checkpoint, false, txn -> manifest.change(txn, main.facts, removed, added));
     }
 
     /** The last transaction: the log holds nothing that these tables do not. */
@@ -428,20 +365,20 @@ final class LmdbTables {
             throws IOException {
         writes.enter();
         try {
-            growFile(changes);
-            try (Txn<ByteBuffer> txn = env.txnWrite()) {
+            growth.makeRoom(main, changes);
+            try (Txn<ByteBuffer> txn = main.env.txnWrite()) {
                 for (TableMutation change : changes) {
                     write(txn, change);
                 }
                 more.accept(txn);
                 if (checkpoint != null) {
-                    putFact(txn, CHECKPOINT_KEY, checkpoint);
-                    putFact(txn, CLOSED_CLEANLY_KEY, closedCleanly ? 1 : 0);
+                    Fact.CHECKPOINT.put(main, txn, checkpoint);
+                    Fact.CLOSED_CLEANLY.put(main, txn, closedCleanly ? 1 : 0);
                 }
                 if (closedCleanly && severalLoops && !hasEntriesOfLoops(txn)) {
-                    putFact(txn, FORMAT_KEY, level(txn));
+                    Fact.FORMAT.put(main, txn, level(txn));
                 }
-                commitAndMeasure(txn);
+                sizes.commitAndMeasure(main, txn);
             }
         } finally {
             writes.exit();
@@ -450,159 +387,29 @@ final class LmdbTables {
 
     private void write(Txn<ByteBuffer> txn, TableMutation change) {
         observer.accept(change);
-        Dbi<ByteBuffer> database = database(change.table());
-        keyBuffer(change.key());
+        writer.write(main, txn, change);
         Bytes bytes = change.value();
-        if (bytes != null && change.table().combining()) {
-            ByteBuffer present = database.get(txn, key);
-            bytes = LeafDelta.combine(present == null ? null : Bytes.copyOf(present), bytes);
-        }
-        if (bytes == null) {
-            database.delete(txn, key);
-            return;
-        }
-        database.put(txn, key, valueBuffer(bytes));
-        if (change.table() == Table.META && change.key().equals(Storage.FORMAT_ENTRY)) {
-            putFact(txn, FORMAT_KEY, Math.max(level(txn), bytes.at(0)) + (severalLoops ? SEVERAL_LOOPS : 0));
+        if (bytes != null && change.table() == Table.META && change.key().equals(Storage.FORMAT_ENTRY)) {
+            Fact.FORMAT.put(main, txn, Math.max(level(txn), bytes.at(0)) + (severalLoops ? SEVERAL_LOOPS : 0));
         }
     }
 
-    private ByteBuffer keyBuffer(Bytes bytes) {
-        bytes.putInto(key.clear());
-        return key.flip();
-    }
-
-    private ByteBuffer valueBuffer(Bytes bytes) {
-        if (value.capacity() < bytes.length()) {
-            value = ByteBuffer.allocateDirect(Integer.highestOneBit(bytes.length()) * 2);
-        }
-        bytes.putInto(value.clear());
-        return value.flip();
-    }
-
-    /**
-     * Extends the file, sparsely, beyond what the next transaction can use. LMDB does not write pages that a transaction allocated and freed
-     * again, so the last page in use may lie beyond the end of the file; then a sound file would look truncated.
-     */
-    private void growFile(List<TableMutation> changes) throws IOException {
-        long scattered = 0;
-        long bytes = 0;
-        for (TableMutation change : changes) {
-            // Leaves are small and few: all of them fill fewer pages than are added in any case.
-            scattered += change.table().combining() ? 0 : 1;
-            bytes += MemoryTable.payloadBytes(change);
-        }
-        growFile(scattered, bytes);
-    }
-
-    private void growFile(long scattered, long bytes) throws IOException {
-        long pages = 4 * scattered + 2 * (bytes / pageBytes) + 2048;
-        long needed = Math.min(extentBytes + pages * pageBytes, mapBytes);
-        if (attributes().size() < needed) {
-            long grown = Math.min((needed / GROWTH_BYTES + 1) * GROWTH_BYTES, mapBytes);
-            try (RandomAccessFile extended = new RandomAccessFile(file.toFile(), "rw")) {
-                extended.setLength(grown);
-            } catch (IOException full) {
-                throw new CannotGrowException("cannot extend " + file + " to " + grown + " bytes: " + full, full);
-            }
-        }
-    }
-
-    /** From any thread. Of the file that LMDB has open; if that is not in its place any more, what goes on being written would be gone with the process. */
+    /** From any thread. Fails if the file that LMDB has open is no longer in its place. */
     BasicFileAttributes attributes() throws IOException {
         try {
-            return attributesOfOpenFile();
+            return main.attributesAt(file);
         } catch (CorruptStorageException perhapsInstalling) {
             synchronized (this) {
-                return attributesOfOpenFile();
+                return main.attributesAt(file);
             }
         }
     }
 
-    private BasicFileAttributes attributesOfOpenFile() throws IOException {
-        try {
-            BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-            if (Objects.equals(attributes.fileKey(), main.fileKey)) {
-                return attributes;
-            }
-        } catch (NoSuchFileException gone) {
-            // The same as another file in its place.
-        }
-        throw new CorruptStorageException(file
-                + " was moved, deleted or replaced while the node ran. Next: if it was moved, put it back and start the"
-                + " node. Otherwise " + DamageAdvice.START_EMPTY);
-    }
-
-    /** Even an empty stretch of the file was too much for the file system. */
-    static final class CannotGrowException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        CannotGrowException(String message, Throwable cause) {
-            super(message, cause);
-        }
-    }
-
-    private void commitAndMeasure(Txn<ByteBuffer> txn) {
-        long used = treeBytes(txn);
-        long setAside = setAsideBytes(txn);
-        long records = pages(database(Table.DATA).stat(txn)) * pageBytes;
-        txn.commit();
-        oldTreeBytes = records;
-        treeBytes = used;
-        setAsideBytes = setAside;
-        measureExtent();
-    }
-
-    private void measure() {
-        measureExtent();
-        try (Txn<ByteBuffer> txn = env.txnRead()) {
-            treeBytes = treeBytes(txn);
-            setAsideBytes = setAsideBytes(txn);
-            oldTreeBytes = pages(database(Table.DATA).stat(txn)) * pageBytes;
-        }
-    }
-
-    private void measureExtent() {
-        extentBytes = (env.info().lastPageNumber + 1) * pageBytes;
-    }
-
-    /** Not the list of free pages, which takes a five-hundredth of what it lists. */
-    private long treeBytes(Txn<ByteBuffer> txn) {
-        long pages = META_PAGES + pages(env.stat()) + pages(facts.stat(txn));
-        for (Table table : Table.values()) {
-            pages += pages(database(table).stat(txn));
-        }
-        return pages * pageBytes;
-    }
-
-    private static long pages(Stat tree) {
-        return tree.branchPages + tree.leafPages + tree.overflowPages;
-    }
-
-    private long setAsideBytes(Txn<ByteBuffer> txn) {
-        return facts.stat(txn).overflowPages * pageBytes;
-    }
-
-    /**
-     * Fills that much more of the file with values that mean nothing. LMDB copies pages in order to change them, deletions included, and there may
-     * come a time when the disk has none left: then these are used. Also leaves a few pages free, which the smallest transactions need. Fails like
-     * every transaction when there is no room.
-     */
+    /** Adds that much to the {@link SetAsidePages}. Fails like every transaction when there is no room. */
     synchronized void setAside(long bytes) throws IOException {
         writes.enter();
         try {
-            long loose = LOOSE_PAGES * pageBytes;
-            growFile(0, bytes + loose);
-            // Each takes one page: where deletions have made the room, pages in a row are rare.
-            ByteBuffer page = ByteBuffer.allocateDirect(pageBytes - PAGE_HEADER_BYTES);
-            try (Txn<ByteBuffer> txn = env.txnWrite()) {
-                for (long added = 0; added < bytes + loose; added += pageBytes) {
-                    facts.put(txn, setAsideKey(setAsideBytes(txn) / pageBytes), page);
-                }
-                commitAndMeasure(txn);
-            }
-            removeSetAside(loose);
-            ageFreedPages();
+            setAside.add(main, bytes);
         } finally {
             writes.exit();
         }
@@ -612,62 +419,15 @@ final class LmdbTables {
     synchronized void giveBack(long bytes) throws IOException {
         writes.enter();
         try {
-            growFile(0, 0);
-            ageFreedPages();
-            removeSetAside(bytes);
-            ageFreedPages();
+            setAside.giveBack(main, bytes);
         } finally {
             writes.exit();
         }
     }
 
-    private void removeSetAside(long bytes) {
-        try (Txn<ByteBuffer> txn = env.txnWrite()) {
-            long least = Math.max(0, setAsideBytes(txn) - bytes);
-            try (Cursor<ByteBuffer> cursor = facts.openCursor(txn)) {
-                while (setAsideBytes(txn) > least && cursor.last()) {
-                    cursor.delete();
-                }
-            }
-            commitAndMeasure(txn);
-        }
-    }
-
-    /** LMDB uses pages again two transactions after the one that freed them, and one that changes nothing does not count. */
-    private void ageFreedPages() {
-        try (Txn<ByteBuffer> txn = env.txnWrite()) {
-            putFact(txn, RUN_KEY, fact(txn, RUN_KEY, 0));
-            commitAndMeasure(txn);
-        }
-    }
-
-    private ByteBuffer setAsideKey(long number) {
-        return keyBuffer(Bytes.utf8(SET_ASIDE_KEYS.formatted(number)));
-    }
-
-    /** From any thread. */
-    long setAsideBytes() {
-        return setAsideBytes;
-    }
-
     /** Bytes of the file that hold data, and the files of the runs, from any thread. */
     long usedBytes() {
-        return liveMainBytes() + runs.root().fileBytes();
-    }
-
-    /** Bytes of the file that were used and are free: they take data without any free disk. From any thread. */
-    long reusableBytes() {
-        return Math.max(0, extentBytes - treeBytes);
-    }
-
-    /** Bytes of the file that hold data, from any thread. */
-    long liveMainBytes() {
-        return Math.max(0, treeBytes - convertedBytes - setAsideBytes);
-    }
-
-    /** What the file takes on the disk, from any thread. */
-    long mainFileBytes() {
-        return Math.max(0, extentBytes - holeBytes());
+        return sizes.liveMainBytes() + runs.root().fileBytes();
     }
 
     long mapBytes() {
@@ -681,12 +441,13 @@ final class LmdbTables {
             return new Packed(false, null);
         }
         writes.enter();
-        try (Txn<ByteBuffer> txn = env.txnWrite()) {
-            TreeStretch stretch = TreeStretch.read(txn, database(Table.DATA), direct(from), pageBytes);
-            boolean worthIt = stretch.pack(txn, database(Table.DATA), pageBytes);
+        try (Txn<ByteBuffer> txn = main.env.txnWrite()) {
+            TreeStretch stretch =
+                    TreeStretch.read(txn, database(Table.DATA), MainEnvironment.direct(from), sizes.pageBytes());
+            boolean worthIt = stretch.pack(txn, database(Table.DATA), sizes.pageBytes());
             if (worthIt) {
-                growFile(stretch.entries().size(), stretch.bytes());
-                commitAndMeasure(txn);
+                growth.makeRoom(main, stretch.entries().size(), stretch.bytes());
+                sizes.commitAndMeasure(main, txn);
             }
             return new Packed(worthIt, stretch.end());
         } finally {
@@ -696,11 +457,6 @@ final class LmdbTables {
 
     /** Whether that freed pages, and where the stretch ended; null at the end of the table. */
     record Packed(boolean freed, @Nullable Bytes end) {}
-
-    /** As that transaction sees it. */
-    static long checkpoint(MainEnvironment of, Txn<ByteBuffer> txn) {
-        return fact(of.facts, txn, CHECKPOINT_KEY, 0);
-    }
 
     LmdbReader newReader() {
         return new LmdbReader(this, calls.newGate());
@@ -728,29 +484,9 @@ final class LmdbTables {
         return true;
     }
 
-    private synchronized long fact(Bytes name, long absent) {
-        try (Txn<ByteBuffer> txn = env.txnRead()) {
-            return fact(txn, name, absent);
+    private synchronized long fact(Fact fact) {
+        try (Txn<ByteBuffer> txn = main.env.txnRead()) {
+            return fact.get(main, txn);
         }
-    }
-
-    private long fact(Txn<ByteBuffer> txn, Bytes name, long absent) {
-        return fact(facts, txn, name, absent);
-    }
-
-    private static long fact(Dbi<ByteBuffer> facts, Txn<ByteBuffer> txn, Bytes name, long absent) {
-        ByteBuffer found = facts.get(txn, direct(name));
-        return found == null ? absent : found.order(ByteOrder.BIG_ENDIAN).getLong();
-    }
-
-    private void putFact(Txn<ByteBuffer> txn, Bytes name, long fact) {
-        ByteBuffer bytes = ByteBuffer.allocateDirect(Long.BYTES).putLong(fact).flip();
-        facts.put(txn, direct(name), bytes);
-    }
-
-    private static ByteBuffer direct(Bytes bytes) {
-        ByteBuffer buffer = ByteBuffer.allocateDirect(bytes.length());
-        bytes.putInto(buffer);
-        return buffer.flip();
     }
 }

@@ -1,9 +1,13 @@
 package dev.quorate.server.lmdb;
 
+import dev.quorate.core.model.Bytes;
 import dev.quorate.core.storage.Table;
+import dev.quorate.server.log.CorruptStorageException;
+import dev.quorate.server.system.DamageAdvice;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.EnumMap;
@@ -28,8 +32,8 @@ final class MainEnvironment {
 
     final Env<ByteBuffer> env;
     final Dbi<ByteBuffer> facts;
-    final @Nullable Object fileKey;
 
+    private final @Nullable Object fileKey;
     private final Map<Table, Dbi<ByteBuffer>> databases = new EnumMap<>(Table.class);
     private final Queue<Txn<ByteBuffer>> reusedTransactions = new ConcurrentLinkedQueue<>();
 
@@ -60,8 +64,30 @@ final class MainEnvironment {
         return table.name().toLowerCase(Locale.ROOT);
     }
 
+    /** A copy outside the heap, as LMDB needs it. */
+    static ByteBuffer direct(Bytes bytes) {
+        ByteBuffer buffer = ByteBuffer.allocateDirect(bytes.length());
+        bytes.putInto(buffer);
+        return buffer.flip();
+    }
+
     Dbi<ByteBuffer> database(Table table) {
         return Objects.requireNonNull(databases.get(table));
+    }
+
+    /** Fails if the open file is no longer at this path, since all further writes would be lost when the process ends. */
+    BasicFileAttributes attributesAt(Path file) throws IOException {
+        try {
+            BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+            if (Objects.equals(attributes.fileKey(), fileKey)) {
+                return attributes;
+            }
+        } catch (NoSuchFileException gone) {
+            // The same as another file in its place.
+        }
+        throw new CorruptStorageException(file
+                + " was moved, deleted or replaced while the node ran. Next: if it was moved, put it back and start the"
+                + " node. Otherwise " + DamageAdvice.START_EMPTY);
     }
 
     /** A read transaction that is reset. The caller renews and resets it for each read, and it is closed with the environment. */

@@ -135,7 +135,7 @@ final class PagePuncher {
     /** Neighbours make one hole. */
     private void punch(LongStream numbers, Pace between) throws IOException {
         long[] pages = numbers.sorted().toArray();
-        long pageBytes = tables.pageBytes();
+        long pageBytes = tables.sizes().pageBytes();
         try (FileHoles holes = new FileHoles(tables.file())) {
             // Fails if another file has taken the place of the open one.
             var unused = tables.attributes();

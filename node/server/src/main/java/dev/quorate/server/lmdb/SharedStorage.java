@@ -98,23 +98,24 @@ final class SharedStorage {
             this.damagedRuns = new DamagedRuns(tables.runs(), merger, this::fatal);
             this.flusher = new Flusher(tables, disk, new FlushEvents());
             this.room = flusher.room();
-            this.conversion = new Conversion(tables, merger, ConversionDisk.of(disk, tables.pageBytes()), this::fatal);
+            this.conversion = new Conversion(
+                    tables, merger, ConversionDisk.of(disk, tables.sizes().pageBytes()), this::fatal);
             merger.advise(conversion);
             room.reportConversion(conversion.report()::progress);
             if (config.mapBytes() == 0) {
                 room.letMapFollowDisk();
             }
             CommitLog.Recovery recovery = newLog == null
-                    ? recover(logFiles, tables.checkpoint(), tables.run() != 0, tables.closedCleanly())
+                    ? recover(logFiles, tables.checkpoint(), tables.lastStartId() != 0, tables.closedCleanly())
                     : result(newLog);
             if (recovery.lacksSegment()) {
                 // What LMDB takes over, the log can write over.
                 flushReplayed();
                 recovery.checkpointed(tables.checkpoint());
             }
-            long run = nextRun(Math.max(tables.run() >>> 32, recovery.highestRun() >>> 32));
-            flusher.startRun(run);
-            this.log = recovery.start(run, this::fatal);
+            long startId = nextStartId(Math.max(tables.lastStartId() >>> 32, recovery.highestRun() >>> 32));
+            flusher.recordStart(startId);
+            this.log = recovery.start(startId, this::fatal);
             this.reads = new Reads(config, tables, this::fatal);
             LOG.info(
                     "opened storage {}: checkpoint {}, replayed to LSN {} from {} segments, {} bytes in LMDB",
@@ -278,7 +279,7 @@ final class SharedStorage {
         return Math.min(MOST_MAP_BYTES, Math.max(LEAST_MAP_BYTES, disk.totalBytes()));
     }
 
-    private static long nextRun(long highestStart) {
+    private static long nextStartId(long highestStart) {
         return (highestStart + 1) << 32 | new SecureRandom().nextInt() & 0xffffffffL;
     }
 }

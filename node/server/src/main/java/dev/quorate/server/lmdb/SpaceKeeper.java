@@ -157,12 +157,12 @@ final class SpaceKeeper implements MergeAdvisor {
         long logBytes = storage.log.segments() * storage.config.segmentBytes();
         long spareBytes = room.spare().bytes();
         return new FileUsage(
-                tables.liveMainBytes()
+                tables.sizes().liveMainBytes()
                         + Math.min(liveRunBytes, runFileBytes(root))
                         + runs.valueGarbage().liveFileBytes(),
-                tables.mainFileBytes() + root.fileBytes() + logBytes + spareBytes,
+                tables.sizes().mainFileBytes() + root.fileBytes() + logBytes + spareBytes,
                 logBytes,
-                spareBytes + tables.setAsideBytes(),
+                spareBytes + tables.sizes().setAsideBytes(),
                 root.runCount());
     }
 

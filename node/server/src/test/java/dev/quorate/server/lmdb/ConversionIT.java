@@ -151,7 +151,9 @@ class ConversionIT {
                 world.step();
             }
             assertThat(world.isConverted()).isFalse();
-            assertThat(world.tables.holeBytes()).as("punched after the failure").isGreaterThan(100_000);
+            assertThat(world.tables.sizes().holeBytes())
+                    .as("punched after the failure")
+                    .isGreaterThan(100_000);
 
             Files.delete(mount.resolve("ballast"));
             world.finish();

@@ -237,7 +237,7 @@ class ConversionLawTest {
             world.step();
 
             assertThat(FileHoles.allocatedBytes(world.tables.file())).isLessThan(before / 4);
-            assertThat(world.tables.holeBytes()).isGreaterThan(before / 2);
+            assertThat(world.tables.sizes().holeBytes()).isGreaterThan(before / 2);
             world.step();
             assertThat(progress().waitsFor()).contains("lacks");
             world.change(100);
@@ -281,7 +281,7 @@ class ConversionLawTest {
 
             world.step();
 
-            assertThat(world.tables.reusableBytes()).isLessThan(2 << 20);
+            assertThat(world.tables.sizes().reusableBytes()).isLessThan(2 << 20);
             world.check();
         }
     }

@@ -85,7 +85,7 @@ final class ConversionWorld implements AutoCloseable, ConversionDisk {
             throw new AssertionError(what, cause);
         };
         tables = LmdbTables.open(directory, DISK_BYTES, StorageConfig.ReadMode.POOL, disk);
-        tables.startRun(1);
+        tables.recordStart(1);
         merger = new Merger(tables.runs(), policy, fatal);
         conversion = new Conversion(tables, merger, this, fatal);
         merger.advise(conversion);
@@ -98,7 +98,7 @@ final class ConversionWorld implements AutoCloseable, ConversionDisk {
 
     @Override
     public boolean punchesHoles() throws IOException {
-        return holes && FileHoles.workIn(directory, tables.pageBytes());
+        return holes && FileHoles.workIn(directory, tables.sizes().pageBytes());
     }
 
     @Override

@@ -364,7 +364,7 @@ class DamagedRunsLawTest {
 
     private void open(RunDisk disk) throws IOException {
         tables = LmdbTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.POOL, disk);
-        tables.startRun(1);
+        tables.recordStart(1);
         reader = tables.runs().newReader();
         merger = new Merger(tables.runs(), MergePolicy.of(1 << 20, MAP_BYTES, 1), (what, cause) -> fatal.add(cause));
         damaged = new DamagedRuns(tables.runs(), merger, (what, cause) -> fatal.add(cause));

@@ -82,7 +82,7 @@ class FlusherTest {
     @Test
     void onlyTheLastTransactionStoresTheCheckpoint() throws IOException {
         LmdbTables tables = LmdbTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.AUTO);
-        tables.startRun(1);
+        tables.recordStart(1);
         tables.commit(List.of(), null);
         assertThat(tables.checkpoint()).isZero();
         tables.commit(List.of(), 5L);
@@ -90,7 +90,7 @@ class FlusherTest {
         assertThat(tables.closedCleanly()).isFalse();
         tables.commitClosedCleanly(List.of(), 6);
         assertThat(tables.closedCleanly()).isTrue();
-        tables.startRun(2);
+        tables.recordStart(2);
         assertThat(tables.closedCleanly()).isFalse();
         assertThat(tables.checkpoint()).isEqualTo(6);
         assertThat(tables.close(1_000, List.of())).isTrue();
@@ -100,21 +100,21 @@ class FlusherTest {
     @Test
     void theNextTransactionUsesTheSpaceThatWasSetAside() throws IOException {
         LmdbTables tables = LmdbTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.AUTO);
-        tables.startRun(1);
+        tables.recordStart(1);
         tables.setAside(MIB);
         fill(tables, 900);
         List<TableMutation> large = puts("large", 50, 10_000);
         assertThatThrownBy(() -> tables.commit(large, null)).isInstanceOf(Env.MapFullException.class);
         tables.giveBack(MIB);
         tables.commit(large, null);
-        assertThat(tables.setAsideBytes()).isZero();
+        assertThat(tables.sizes().setAsideBytes()).isZero();
         assertThat(tables.close(1_000, List.of())).isTrue();
     }
 
     @Test
     void scatteredRoomOfDeletionsCanBeSetAside() throws IOException {
         LmdbTables tables = LmdbTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.AUTO);
-        tables.startRun(1);
+        tables.recordStart(1);
         List<TableMutation> filled = fill(tables, 3000);
         WriteBatch everySecond = new WriteBatch();
         for (int i = 0; i < filled.size(); i += 2) {
@@ -124,13 +124,13 @@ class FlusherTest {
             tables.commit(List.of(deletion), null);
         }
         tables.setAside(MIB);
-        assertThat(tables.setAsideBytes()).isEqualTo(MIB);
+        assertThat(tables.sizes().setAsideBytes()).isEqualTo(MIB);
         assertThat(tables.close(1_000, List.of())).isTrue();
         tables = LmdbTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.AUTO);
-        assertThat(tables.setAsideBytes()).isEqualTo(MIB);
+        assertThat(tables.sizes().setAsideBytes()).isEqualTo(MIB);
         tables.giveBack(MIB / 2);
-        assertThat(tables.setAsideBytes()).isEqualTo(MIB / 2);
-        assertThat(tables.run()).isEqualTo(1);
+        assertThat(tables.sizes().setAsideBytes()).isEqualTo(MIB / 2);
+        assertThat(tables.lastStartId()).isEqualTo(1);
         assertThat(tables.close(1_000, List.of())).isTrue();
     }
 

@@ -39,7 +39,7 @@ final class ModelledRuns implements AutoCloseable {
         this.directory = Files.createDirectories(directory);
         this.disk = disk;
         this.tables = LmdbTables.open(directory, 64 << 20, StorageConfig.ReadMode.LOOP, disk);
-        tables.startRun(1);
+        tables.recordStart(1);
     }
 
     static Bytes key(int number) {

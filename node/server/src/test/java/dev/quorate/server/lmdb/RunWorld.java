@@ -73,7 +73,7 @@ class RunWorld implements AutoCloseable {
 
     private LmdbTables open() throws IOException {
         LmdbTables opened = LmdbTables.open(directory, MAP_BYTES, StorageConfig.ReadMode.POOL, disk);
-        opened.startRun(1);
+        opened.recordStart(1);
         images.begin();
         return opened;
     }
