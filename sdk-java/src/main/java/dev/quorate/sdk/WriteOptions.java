@@ -3,6 +3,7 @@ package dev.quorate.sdk;
 import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,196 +102,96 @@ public record WriteOptions(
     }
 
     public WriteOptions withConsistency(Consistency consistency) {
-        return new WriteOptions(
-                consistency,
-                w,
-                pw,
-                timeout,
-                ifAbsent,
-                returnSiblings,
-                allowDuplicates,
-                carryContext,
-                mode,
-                expireAfter,
-                ifCurrent,
-                keepTtl);
+        return with(copy -> copy.consistency = consistency);
     }
 
     public WriteOptions withW(int replicas) {
-        return new WriteOptions(
-                consistency,
-                replicas,
-                pw,
-                timeout,
-                ifAbsent,
-                returnSiblings,
-                allowDuplicates,
-                carryContext,
-                mode,
-                expireAfter,
-                ifCurrent,
-                keepTtl);
+        return with(copy -> copy.w = replicas);
     }
 
     public WriteOptions withPw(int owners) {
-        return new WriteOptions(
-                consistency,
-                w,
-                owners,
-                timeout,
-                ifAbsent,
-                returnSiblings,
-                allowDuplicates,
-                carryContext,
-                mode,
-                expireAfter,
-                ifCurrent,
-                keepTtl);
+        return with(copy -> copy.pw = owners);
     }
 
     /** Null for the client's. */
     public WriteOptions withTimeout(@Nullable Duration timeout) {
-        return new WriteOptions(
-                consistency,
-                w,
-                pw,
-                timeout,
-                ifAbsent,
-                returnSiblings,
-                allowDuplicates,
-                carryContext,
-                mode,
-                expireAfter,
-                ifCurrent,
-                keepTtl);
+        return with(copy -> copy.timeout = timeout);
     }
 
     public WriteOptions withIfAbsent(boolean only) {
-        return new WriteOptions(
-                consistency,
-                w,
-                pw,
-                timeout,
-                only,
-                returnSiblings,
-                allowDuplicates,
-                carryContext,
-                mode,
-                expireAfter,
-                ifCurrent,
-                keepTtl);
+        return with(copy -> copy.ifAbsent = only);
     }
 
     public WriteOptions withReturnSiblings(boolean wanted) {
-        return new WriteOptions(
-                consistency,
-                w,
-                pw,
-                timeout,
-                ifAbsent,
-                wanted,
-                allowDuplicates,
-                carryContext,
-                mode,
-                expireAfter,
-                ifCurrent,
-                keepTtl);
+        return with(copy -> copy.returnSiblings = wanted);
     }
 
     public WriteOptions withAllowDuplicates(boolean allowed) {
-        return new WriteOptions(
-                consistency,
-                w,
-                pw,
-                timeout,
-                ifAbsent,
-                returnSiblings,
-                allowed,
-                carryContext,
-                mode,
-                expireAfter,
-                ifCurrent,
-                keepTtl);
+        return with(copy -> copy.allowDuplicates = allowed);
     }
 
     public WriteOptions withCarryContext(boolean carried) {
-        return new WriteOptions(
-                consistency,
-                w,
-                pw,
-                timeout,
-                ifAbsent,
-                returnSiblings,
-                allowDuplicates,
-                carried,
-                mode,
-                expireAfter,
-                ifCurrent,
-                keepTtl);
+        return with(copy -> copy.carryContext = carried);
     }
 
     public WriteOptions withMode(Mode mode) {
-        return new WriteOptions(
-                consistency,
-                w,
-                pw,
-                timeout,
-                ifAbsent,
-                returnSiblings,
-                allowDuplicates,
-                carryContext,
-                mode,
-                expireAfter,
-                ifCurrent,
-                keepTtl);
+        return with(copy -> copy.mode = mode);
     }
 
     /** Null for the bucket's default, if it has one. */
     public WriteOptions withExpireAfter(@Nullable Duration expireAfter) {
-        return new WriteOptions(
-                consistency,
-                w,
-                pw,
-                timeout,
-                ifAbsent,
-                returnSiblings,
-                allowDuplicates,
-                carryContext,
-                mode,
-                expireAfter,
-                ifCurrent,
-                keepTtl);
+        return with(copy -> copy.expireAfter = expireAfter);
     }
 
     public WriteOptions withIfCurrent(boolean only) {
-        return new WriteOptions(
-                consistency,
-                w,
-                pw,
-                timeout,
-                ifAbsent,
-                returnSiblings,
-                allowDuplicates,
-                carryContext,
-                mode,
-                expireAfter,
-                only,
-                keepTtl);
+        return with(copy -> copy.ifCurrent = only);
     }
 
     public WriteOptions withKeepTtl(boolean kept) {
+        return with(copy -> copy.keepTtl = kept);
+    }
+
+    private WriteOptions with(Consumer<Copy> change) {
+        Copy copy = new Copy();
+        change.accept(copy);
         return new WriteOptions(
-                consistency,
-                w,
-                pw,
-                timeout,
-                ifAbsent,
-                returnSiblings,
-                allowDuplicates,
-                carryContext,
-                mode,
-                expireAfter,
-                ifCurrent,
-                kept);
+                copy.consistency,
+                copy.w,
+                copy.pw,
+                copy.timeout,
+                copy.ifAbsent,
+                copy.returnSiblings,
+                copy.allowDuplicates,
+                copy.carryContext,
+                copy.mode,
+                copy.expireAfter,
+                copy.ifCurrent,
+                copy.keepTtl);
+    }
+
+    /** The components of this record, to be changed by name. */
+    private final class Copy {
+        Consistency consistency = consistency();
+
+        @Nullable
+        Integer w = w();
+
+        @Nullable
+        Integer pw = pw();
+
+        @Nullable
+        Duration timeout = timeout();
+
+        boolean ifAbsent = ifAbsent();
+        boolean returnSiblings = returnSiblings();
+        boolean allowDuplicates = allowDuplicates();
+        boolean carryContext = carryContext();
+        Mode mode = mode();
+
+        @Nullable
+        Duration expireAfter = expireAfter();
+
+        boolean ifCurrent = ifCurrent();
+        boolean keepTtl = keepTtl();
     }
 }
