@@ -1,0 +1,36 @@
+package dev.quorate.sdk;
+
+import com.google.protobuf.MessageLite;
+
+/** Reads one page of a bucket. It has no key, so any node may answer it. */
+abstract class PageCall<R> extends Call<R> {
+    private final MessageLite request;
+
+    PageCall(Engine engine, String bucket, MessageLite request, long startNanos, long deadlineNanos) {
+        super(engine, bucket, new byte[0], false, startNanos, deadlineNanos);
+        this.request = request;
+        persistent = true;
+        // Twice the attempt timeout: a node works on a page for 200 ms or more, and may wait for a first change.
+        rounds = 1;
+    }
+
+    @Override
+    boolean isWrite() {
+        return false;
+    }
+
+    @Override
+    boolean allowsDuplicates() {
+        return true;
+    }
+
+    @Override
+    boolean isObserved() {
+        return false;
+    }
+
+    @Override
+    protected MessageLite request() {
+        return request;
+    }
+}
