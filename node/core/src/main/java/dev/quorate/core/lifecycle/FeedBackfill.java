@@ -11,7 +11,6 @@ import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.ChangeFeed;
 import dev.quorate.core.ring.ShardRange;
-import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.DueTable;
@@ -31,7 +30,6 @@ import java.util.List;
  */
 final class FeedBackfill {
     private static final Bytes KEY = Bytes.utf8("changes-backfill");
-    private static final Storage.ScanBudget PAGE = new Storage.ScanBudget(512, 256 << 10);
 
     /**
      * Feeds are named by the ring since which they exist.
@@ -128,7 +126,7 @@ final class FeedBackfill {
         }
         Storage.KeyRange rest =
                 state.position().isEmpty() ? Storage.KeyRange.ALL : Storage.KeyRange.ALL.after(state.position());
-        Watched.whenComplete(node.storage().scan(Table.DATA, rest, PAGE), node.loop(), (page, failure) -> {
+        Watched.whenComplete(node.storage().scan(Table.DATA, rest, SweepPace.PAGE), node.loop(), (page, failure) -> {
             if (page == null) {
                 running = false;
                 return;
@@ -193,12 +191,6 @@ final class FeedBackfill {
                 ? new BackfillState(state.goal(), state.goal(), Bytes.EMPTY)
                 : new BackfillState(state.reached(), state.goal(), last);
         node.commitWithoutWaiting(WriteBatch.put(Table.META, KEY, state.encode()));
-        throttle.after(
-                BackgroundActivity.SWEEP,
-                page.entries().size(),
-                page.entries().stream()
-                        .mapToLong(entry -> entry.value().length())
-                        .sum(),
-                this::nextPage);
+        SweepPace.after(page, throttle, this::nextPage);
     }
 }

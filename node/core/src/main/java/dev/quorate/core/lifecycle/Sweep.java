@@ -5,7 +5,6 @@ import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.ring.ShardRange;
-import dev.quorate.core.runtime.BackgroundActivity;
 import dev.quorate.core.runtime.BackgroundThrottle;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.core.runtime.Watched;
@@ -28,7 +27,6 @@ import java.util.concurrent.CompletionStage;
  */
 final class Sweep {
     private static final Bytes KEY = Bytes.utf8("sweep");
-    private static final Storage.ScanBudget PAGE = new Storage.ScanBudget(512, 256 << 10);
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     private final LocalReplica local;
@@ -95,8 +93,8 @@ final class Sweep {
         }
         progress = progress.towards(wanted);
         CompletionStage<Storage.Page> read = givesReminders()
-                ? node.storage().scan(Table.DATA, progress.rest(), PAGE)
-                : node.storage().scanBuckets(new TreeSet<>(dropped), progress.rest(), PAGE);
+                ? node.storage().scan(Table.DATA, progress.rest(), SweepPace.PAGE)
+                : node.storage().scanBuckets(new TreeSet<>(dropped), progress.rest(), SweepPace.PAGE);
         Watched.whenComplete(read, node.loop(), (page, failure) -> {
             if (page == null) {
                 node.timers().after(RETRY, this::nextPage);
@@ -153,12 +151,6 @@ final class Sweep {
             node.storage().removed(Storage.KeyRange.ALL, removedBytes);
             removedBytes = 0;
         }
-        throttle.after(
-                BackgroundActivity.SWEEP,
-                page.entries().size(),
-                page.entries().stream()
-                        .mapToLong(entry -> entry.value().length())
-                        .sum(),
-                this::nextPage);
+        SweepPace.after(page, throttle, this::nextPage);
     }
 }
