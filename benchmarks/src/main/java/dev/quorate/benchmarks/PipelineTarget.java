@@ -19,8 +19,6 @@ final class PipelineTarget implements Target {
     /** Below this, the client refuses nothing itself, so that every refusal comes from a node. */
     static final int MOST_IN_FLIGHT = 1 << 16;
 
-    private static final Duration LONGEST_TIMEOUT = Duration.ofSeconds(30);
-
     private final QuorateClient client;
     private final Bucket<byte[]> bucket;
     private final UnaryOperator<byte[]> values;
@@ -65,7 +63,7 @@ final class PipelineTarget implements Target {
 
     /** kvctl takes longer timeouts than the SDK does. */
     static Duration bounded(Duration timeout) {
-        return timeout.compareTo(LONGEST_TIMEOUT) > 0 ? LONGEST_TIMEOUT : timeout;
+        return timeout.compareTo(QuorateClient.LONGEST_TIMEOUT) > 0 ? QuorateClient.LONGEST_TIMEOUT : timeout;
     }
 
     /** Call it before the first operation. */

@@ -5,9 +5,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks and wire form of the options. What needs N, such as R above N, is the server's to refuse. */
 final class Options {
-    /** Beyond this the server would cut the deadline anyway. */
-    static final Duration LONGEST_TIMEOUT = Duration.ofSeconds(30);
-
     private static final Duration SHORTEST_LIFETIME = Duration.ofSeconds(1);
     private static final Duration LONGEST_LIFETIME = Duration.ofDays(3650);
 
@@ -20,9 +17,10 @@ final class Options {
     }
 
     static void checkTimeout(@Nullable Duration timeout) {
-        if (timeout != null && (timeout.isNegative() || timeout.isZero() || timeout.compareTo(LONGEST_TIMEOUT) > 0)) {
+        if (timeout != null
+                && (timeout.isNegative() || timeout.isZero() || timeout.compareTo(QuorateClient.LONGEST_TIMEOUT) > 0)) {
             throw new IllegalArgumentException(
-                    "timeout is " + timeout + ", not above 0 and at most " + LONGEST_TIMEOUT);
+                    "timeout is " + timeout + ", not above 0 and at most " + QuorateClient.LONGEST_TIMEOUT);
         }
     }
 

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class QuorateClient implements AutoCloseable {
+    /** The longest timeout of a call, which is 30 s. Nodes would cut a longer one. */
+    public static final Duration LONGEST_TIMEOUT = Duration.ofSeconds(30);
+
     private static final int MOST_NAME_LENGTH = 1024;
 
     private final Engine engine;

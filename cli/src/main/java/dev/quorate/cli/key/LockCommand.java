@@ -34,9 +34,6 @@ import picocli.CommandLine.Parameters;
             "  kvctl lock nightly --bucket names --ttl 30s -- ./job"
         })
 public final class LockCommand extends KeyCommand {
-    /** The SDK takes no longer one. */
-    private static final Duration LONGEST_TIMEOUT = Duration.ofSeconds(30);
-
     private static final Duration LONGEST_GRACE = Duration.ofSeconds(10);
 
     @Parameters(index = "0", paramLabel = "KEY", description = "The key of the lease.")
@@ -87,7 +84,7 @@ public final class LockCommand extends KeyCommand {
             return credentials
                     .configure(QuorateClient.builder())
                     .seeds(endpoints.stream().map(Endpoint::toString).toList())
-                    .requestTimeout(Collections.min(List.of(options().timeout(), LONGEST_TIMEOUT)))
+                    .requestTimeout(Collections.min(List.of(options().timeout(), QuorateClient.LONGEST_TIMEOUT)))
                     .build();
         } catch (IllegalArgumentException unusable) {
             throw new CommandFailure(
