@@ -130,6 +130,14 @@ final class Changes {
                         .build()));
     }
 
+    /** Collection changes the ring too, which makes a plan stale. So this plans again until a commit succeeds. */
+    void commitBesideCollection(List<StagedChange> changes, Duration patience) {
+        await("the commit")
+                .atMost(patience)
+                .ignoreException(StatusRuntimeException.class)
+                .untilAsserted(() -> commit(plan(changes)));
+    }
+
     /** Waits until no living member knows of a move or of a leaving node. */
     Duration awaitDone(Duration patience) {
         long began = System.nanoTime();

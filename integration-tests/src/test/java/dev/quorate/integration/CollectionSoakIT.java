@@ -70,13 +70,14 @@ final class CollectionSoakIT {
         ClusterNode last = cluster.nodes().get(cluster.nodes().size() - 1);
         if (minuteOfVisit == 0) {
             cluster.join(0.25, TOKEN);
-            changes.commit(changes.plan(List.of()));
+            changes.commitBesideCollection(List.of(), PATIENCE);
             changes.awaitDone(PATIENCE);
         } else if (minuteOfVisit < VISIT_MINUTES - 2) {
-            changes.commit(changes.plan(List.of(Changes.weight(last, minuteOfVisit % 2 == 0 ? 0.25 : 0.35))));
+            changes.commitBesideCollection(
+                    List.of(Changes.weight(last, minuteOfVisit % 2 == 0 ? 0.25 : 0.35)), PATIENCE);
             changes.awaitDone(PATIENCE);
         } else if (minuteOfVisit == VISIT_MINUTES - 2) {
-            changes.commit(changes.plan(List.of(Changes.leave(last))));
+            changes.commitBesideCollection(List.of(Changes.leave(last)), PATIENCE);
             changes.awaitDone(PATIENCE);
             assertThat(last.metric(REFUSED)).as("refusals of %s", last.id()).isZero();
             collectedByFormerNodes += last.metric(COLLECTED);

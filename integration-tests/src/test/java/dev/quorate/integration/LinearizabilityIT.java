@@ -184,11 +184,7 @@ final class LinearizabilityIT {
 
     private void change(String what, List<StagedChange> staged) throws IOException {
         Changes changes = new Changes("LinearizabilityIT", cluster);
-        // Collection changes the ring too, which makes a plan stale.
-        await("the commit")
-                .atMost(PATIENCE)
-                .ignoreException(StatusRuntimeException.class)
-                .untilAsserted(() -> changes.commit(changes.plan(staged)));
+        changes.commitBesideCollection(staged, PATIENCE);
         goOn(what);
         changes.awaitDone(PATIENCE);
     }
