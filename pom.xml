@@ -91,6 +91,7 @@
     <all.tags>any() | none()</all.tags>
     <!-- Scales the number of seeds of laws and simulations. Those beyond a factor of 1 are fresh in each run. -->
     <seeds.factor>0.1</seeds.factor>
+    <it.forks>2</it.forks>
     <!-- Further system properties, which the profile soak sets. -->
     <test.sizes></test.sizes>
     <!-- Tests use file names and arguments beyond ASCII, which a JVM in the C locale cannot encode. -->
@@ -510,8 +511,12 @@
         <it.tags>${all.tags}</it.tags>
         <seeds.factor>10</seeds.factor>
         <test.timeout>2 h</test.timeout>
+        <!-- At full size, tests that otherwise wait use all cores, and some of them judge latencies. -->
+        <it.forks>1</it.forks>
         <test.sizes>
           -Dautoscale.full=true -Dbackup.full=true -Dlifecycle.full=true -Dlifecycle.soak=true -Dlinks.full=true -Dsdk.full=true
+          -Dchanges.full=true -Dgrowth.full=true -Dlinearizability.operations=1000000 -Dimport.rows=1000000
+          -Dbucket.neighbours=10000000 -Dconversion.seeds=5
           -Ddistance.requests=200 -Dfuzz.seconds=30 -Dmutants.starts=3 -Dmachine.idle=true
         </test.sizes>
       </properties>

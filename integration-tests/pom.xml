@@ -73,7 +73,7 @@
           <execution>
             <id>default</id>
             <configuration>
-              <forkCount>2</forkCount>
+              <forkCount>${it.forks}</forkCount>
               <excludedGroups>alone</excludedGroups>
             </configuration>
           </execution>

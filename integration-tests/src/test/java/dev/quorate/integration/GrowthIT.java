@@ -18,12 +18,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real nodes raise their replicas through kvctl. {@code -Dkeys=100000 -Dslots=1024} gives the first node that much data. */
+/** Real nodes raise their replicas through kvctl. {@code -Dgrowth.full=true} gives the first node 100,000 keys in 1024 slots. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class GrowthIT {
-    private static final int KEYS = Integer.getInteger("keys", 1_000);
-    private static final int SLOTS = Integer.getInteger("slots", 64);
+    private static final boolean FULL = Boolean.getBoolean("growth.full");
+    private static final int KEYS = Integer.getInteger("keys", FULL ? 100_000 : 1_000);
+    private static final int SLOTS = Integer.getInteger("slots", FULL ? 1024 : 64);
     private static final int CLIENTS = 4;
     private static final int READS_AT_ONCE = 128;
     private static final String VALUE = "v".repeat(100);

@@ -42,12 +42,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Makes chains of backups of every bucket type, and restores them. {@code -Dkeys=1000000} gives the sizes and rates for a million keys. */
+/** Makes chains of backups of every bucket type, and restores them. {@code -Dbackup.full=true} gives the sizes and rates for a million keys. */
 @ExtendWith(NodeLogs.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 final class IncrementalBackupIT {
-    private static final int KEYS = Integer.getInteger("keys", 5_000);
+    private static final int KEYS = Integer.getInteger("keys", Boolean.getBoolean("backup.full") ? 1_000_000 : 5_000);
     private static final int IN_FLIGHT = 1_000;
     private static final List<String> TYPES = List.of("siblings", "latest", "linearizable", "counter", "set");
     private static final Duration PATIENCE = Duration.ofMinutes(3);

@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three real nodes scan, back up and drop a small bucket without reading the large one beside it. {@code -Dkeys=200000} sets the size of that. */
+/** Three real nodes scan, back up and drop a small bucket without reading the large one beside it. {@code -Dlifecycle.full=true} gives that 200,000 keys. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 final class SmallBucketIT {
-    private static final int KEYS = Integer.getInteger("keys", 4_000);
+    private static final int KEYS = Integer.getInteger("keys", Boolean.getBoolean("lifecycle.full") ? 200_000 : 4_000);
     private static final int WRITES_AT_ONCE = 100;
     private static final int SMALL_KEYS = KEYS / WRITES_AT_ONCE;
     private static final int SWEPT_PER_SECOND = 1000;

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class SqliteCopyIT {
-    private static final int KEYS = Integer.getInteger("keys", 3_000);
+    private static final int KEYS = Integer.getInteger("keys", Boolean.getBoolean("changes.full") ? 100_000 : 3_000);
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String INSTALL =
             "python3 -m venv venv; venv/bin/pip install --no-compile \"$QUORATE/sdk-python\"";
