@@ -30,7 +30,7 @@ final class GrowMoves {
         this.node = local.node();
         this.config = config;
         this.antiEntropy = antiEntropy;
-        this.permits = new MovePermits(local, NodeServices.MoveSide.TARGET, config, count -> !moves.isEmpty());
+        this.permits = new MovePermits(local, NodeServices.MoveSide.TARGET, config, running::size, this::advance);
         this.copied = node.metrics().counter("transfers_grown_total", "Slots copied here to raise the replicas");
     }
 
@@ -64,7 +64,7 @@ final class GrowMoves {
 
     /** Begins the exchanges for which there is room. Call several times a second. */
     void advance() {
-        permits.releaseUnused(running.size());
+        permits.releaseUnused();
         if (node.ring().state().paused()) {
             return;
         }
@@ -73,7 +73,7 @@ final class GrowMoves {
             if (source == null) {
                 continue;
             }
-            if (!permits.take(running.size())) {
+            if (!permits.take()) {
                 return;
             }
             running.add(move);

@@ -2,70 +2,86 @@ package dev.quorate.core.transfer;
 
 import dev.quorate.core.node.NodeServices;
 import dev.quorate.core.replica.LocalReplica;
-import dev.quorate.core.runtime.Clock;
-import java.util.function.IntPredicate;
+import dev.quorate.core.runtime.EventLoop;
+import java.util.function.IntSupplier;
 
 /**
  * One shard's part of the node's limit for moves at a time, on one side. With a single shard every permit within the limit is granted at once.
  *
- * <p>A move needs permits on two nodes at the same time, and shards take turns on both. So a shard keeps a permit for a while even if no move runs: a target
- * until the source has tried again, a source until the target's shard has had its turn.
- *
- * <p>A target gives a permit back at once if it comes after the request was refused. The source has gone on to another slot, whose shard would
- * otherwise get the permit too late as well, and so on for ever.
+ * <p>A shard holds permits only for running moves, and queues anew for each move, so shards take turns. A permit that comes later is used at once or
+ * given back. The source keeps its permit while its request waits at the target, so the turns of both nodes meet.
  */
 final class MovePermits {
-    private static final int TARGET_KEEPS_RETRIES = 3;
-    private static final int SOURCE_KEEPS_RETRIES = 20;
-
     private final NodeServices whole;
-    private final Clock clock;
+    private final EventLoop loop;
     private final NodeServices.MoveSide side;
     private final int limit;
-    private final long keptNanos;
-    private final IntPredicate needsMoreThan;
+    private final IntSupplier running;
+    private final Runnable beginMove;
     private int held;
-    private boolean taking;
     private boolean asking;
-    private long grantedAtNanos;
+    private boolean acquiring;
+    private boolean offering;
 
-    /** @param needsMoreThan whether the shard still has a use for more than so many permits */
-    MovePermits(LocalReplica local, NodeServices.MoveSide side, TransferConfig config, IntPredicate needsMoreThan) {
-        boolean source = side == NodeServices.MoveSide.SOURCE;
+    /**
+     * @param running counts the shard's moves that need a permit
+     * @param beginMove runs when a permit comes later, and calls {@link #take} if a move still waits
+     */
+    MovePermits(
+            LocalReplica local,
+            NodeServices.MoveSide side,
+            TransferConfig config,
+            IntSupplier running,
+            Runnable beginMove) {
         this.whole = local.whole();
-        this.clock = local.node().clock();
+        this.loop = local.node().loop();
         this.side = side;
-        this.needsMoreThan = needsMoreThan;
-        this.limit = source ? config.outgoing() : config.incoming();
-        this.keptNanos = (source ? SOURCE_KEEPS_RETRIES : TARGET_KEEPS_RETRIES)
-                * config.retry().toNanos();
+        this.limit = side == NodeServices.MoveSide.SOURCE ? config.outgoing() : config.incoming();
+        this.running = running;
+        this.beginMove = beginMove;
     }
 
-    /** Whether one more move may begin now, beside so many of this shard. If not, the caller tries again later. */
-    boolean take(int running) {
-        taking = true;
-        releaseUnused(running);
+    /** Whether one more move may begin now. */
+    boolean take() {
+        int moves = running.getAsInt();
+        releaseAbove(moves);
         // Moves that were resumed after a restart run without a permit, so more than one may be missing.
-        while (running < limit && held <= running && !asking) {
+        while (moves < limit && held <= moves && !asking) {
             asking = true;
+            acquiring = true;
             whole.acquireMovePermit(side, this::granted);
+            acquiring = false;
         }
-        taking = false;
-        return held > running;
+        return held > moves;
     }
 
     private void granted() {
-        asking = false;
-        if (taking || needsMoreThan.test(held)) {
+        if (acquiring) {
+            asking = false;
             held++;
-            grantedAtNanos = clock.nanos();
         } else {
-            whole.releaseMovePermit(side);
+            // The release that has caused this may be in the middle of a step of this shard.
+            loop.execute(this::offer);
         }
     }
 
-    void releaseUnused(int running) {
-        while (held > running && clock.nanos() - grantedAtNanos > keptNanos) {
+    private void offer() {
+        asking = false;
+        held++;
+        offering = true;
+        beginMove.run();
+        offering = false;
+        releaseUnused();
+    }
+
+    void releaseUnused() {
+        if (held > 0) {
+            releaseAbove(running.getAsInt());
+        }
+    }
+
+    private void releaseAbove(int moves) {
+        while (held > moves && !offering) {
             held--;
             whole.releaseMovePermit(side);
         }

@@ -80,8 +80,7 @@ final class MoveTarget {
         this.longestWaitNanos = config.callTimeout().toNanos() / 2;
         this.markers = local.moving().markers();
         this.heardAtNanos = local.moving().heardAtNanos();
-        this.permits = new MovePermits(
-                local, NodeServices.MoveSide.TARGET, config, count -> !waiting.isEmpty() || running() > count);
+        this.permits = new MovePermits(local, NodeServices.MoveSide.TARGET, config, this::running, this::serveWaiting);
     }
 
     CompletionStage<Void> load() {
@@ -151,7 +150,7 @@ final class MoveTarget {
     void begin(NodeId from, PeerRequest.MoveBegin request, Consumer<PeerReply> answer) {
         serve(new Applicant(from, request, answer, node.clock().nanos() + longestWaitNanos));
         if (request.held()) {
-            serveWaiting();
+            look();
         }
     }
 
@@ -222,7 +221,7 @@ final class MoveTarget {
             return;
         }
         boolean clearingAlready = clearingFor.containsKey(slot);
-        if (!clearingAlready && !permits.take(running())) {
+        if (!clearingAlready && !permits.take()) {
             waitOrRefuse(asking, PeerReply.Refusal.OVERLOADED);
             return;
         }
@@ -264,7 +263,7 @@ final class MoveTarget {
     /** Call several times a second. */
     void look() {
         serveWaiting();
-        permits.releaseUnused(running());
+        permits.releaseUnused();
     }
 
     private CompletionStage<Storage.Durable> mark(int slot, MoveAttempt moveAttempt) {

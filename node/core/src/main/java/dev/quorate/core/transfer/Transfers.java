@@ -97,7 +97,7 @@ public final class Transfers implements ChangeForwarder {
         this.config = config;
         this.antiEntropy = antiEntropy;
         this.leftovers = local.moving().leftovers();
-        this.permits = new MovePermits(local, NodeServices.MoveSide.SOURCE, config, count -> true);
+        this.permits = new MovePermits(local, NodeServices.MoveSide.SOURCE, config, this::copying, this::beginNext);
         this.throttle = throttle;
         this.groupSize = local.range().share(MOVES_OF_A_GROUP);
         throttle.limit(
@@ -471,7 +471,6 @@ public final class Transfers implements ChangeForwarder {
         for (MoveSource source : new ArrayList<>(sources.values())) {
             source.look();
         }
-        permits.releaseUnused(copying());
         target.look();
         cancelledCopies.look();
         advance();
@@ -489,10 +488,8 @@ public final class Transfers implements ChangeForwarder {
     }
 
     private void advance() {
-        RingState ring = node.ring().state();
-        if (!waitsForThrottle() && !ring.paused()) {
-            beginNext(ring);
-        }
+        permits.releaseUnused();
+        beginNext();
         growMoves.advance();
         purgeNext();
     }
@@ -528,13 +525,17 @@ public final class Transfers implements ChangeForwarder {
         return local.whole().oldestRingInUse() >= version.packed();
     }
 
-    private void beginNext(RingState ring) {
+    private void beginNext() {
+        RingState ring = node.ring().state();
+        if (waitsForThrottle() || ring.paused()) {
+            return;
+        }
         int copying = copying();
         if (copying >= config.outgoing() || copying + count(MoveSource::waitsForRing) >= mostRunning) {
             return;
         }
         MoveSource next = nextDue(ring);
-        if (next != null && permits.take(copying)) {
+        if (next != null && permits.take()) {
             countInGroup();
             next.begin();
         }
