@@ -71,6 +71,27 @@ class DevCommandsTest {
     }
 
     @Test
+    void statusKeepsTheColumnsThatScriptsRead() throws IOException {
+        upWithNodesThatEnd("--nodes", "1");
+        assertThat(kvctl("dev", "status").out()).containsPattern("NODE +STATE +PID +CLIENTS +MEMORY +LOG\n");
+        assertThat(kvctl("dev", "status", "--wide").out()).containsPattern("MEMORY +DATA +DISK +LOG\n");
+    }
+
+    @Test
+    void commandsThatStartNodesNameTheVariablesThatTheyIgnore() throws IOException {
+        upWithNodesThatEnd("--nodes", "1");
+        Map<String, String> variables =
+                Map.of("KVCTL_HOME", folder.toString(), "QUORATE_JOIN_TOKEN", "a-secret", "QUORATE_LOOPS", "2");
+        for (String command : new String[] {"dev up", "dev start 1", "dev add"}) {
+            assertThat(Run.of(folder, variables, "", command.split(" ")).err())
+                    .as(command)
+                    .containsOnlyOnce("local nodes ignore QUORATE_JOIN_TOKEN;")
+                    .doesNotContain("a-secret", "QUORATE_LOOPS");
+        }
+        assertThat(kvctl("dev", "up").err()).doesNotContain("local nodes ignore");
+    }
+
+    @Test
     void processesAreFoundAgainPausedKilledAndStopped() throws IOException {
         nodeIs("exec sleep 600");
         Run up = kvctl("dev", "up", "--nodes", "1", "--wait", "1s");

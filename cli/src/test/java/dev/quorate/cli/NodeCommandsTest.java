@@ -34,11 +34,26 @@ class NodeCommandsTest {
     }
 
     @Test
+    void clusterStatusKeepsTheColumnsAndUnitsThatScriptsRead() {
+        answers(using(3000), using(3000));
+        assertThat(kvctl("cluster status").out().replaceAll(" +", " "))
+                .startsWith("NODE STATE CLIENTS HOST OWNS LEADS UPTIME DISK BUSY PROBLEM\n")
+                .contains(" 3000 MiB ");
+    }
+
+    @Test
+    void clusterStatusShowsTheDataFileOfAnEarlierRelease() {
+        GetNodeStatusResponse.Builder earlier = using(100).clearDiskUsage().setDataFileBytes(7 << 20);
+        answers(earlier, earlier);
+        assertThat(kvctl("cluster status").out()).containsPattern("\\ds +7 MiB +\\S+ +-\n");
+    }
+
+    @Test
     void bothStatusesShowTheConversionAndWarnings() {
         GetNodeStatusResponse.Builder converting = using(100)
                 .setConversion(aQuarter().setWaitsFor("it needs 9 MiB"))
                 .addStorageWarnings("too few files");
-        for (String command : new String[] {"node status", "cluster status"}) {
+        for (String command : new String[] {"node status", "cluster status --wide"}) {
             answers(converting, converting);
             assertThat(kvctl(command).out())
                     .contains("20 MiB", "100 MiB", "n2: too few files")

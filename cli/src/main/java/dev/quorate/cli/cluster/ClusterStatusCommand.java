@@ -40,6 +40,9 @@ public final class ClusterStatusCommand extends KvctlCommand {
     /** Above this number, only views with a problem are listed, unless {@code --views} is set. */
     private static final int VIEWS_SHOWN = 25;
 
+    @Option(names = "--wide", description = "Add the column DATA.")
+    private boolean wide;
+
     @Option(
             names = "--views",
             description = "List how each node sees every other one. Default: in large clusters, only problems.")
@@ -131,7 +134,9 @@ public final class ClusterStatusCommand extends KvctlCommand {
             printJson(json);
         } else {
             Table table = new Table(
-                    "NODE", "STATE", "CLIENTS", "HOST", "OWNS", "LEADS", "UPTIME", "DATA", "DISK", "BUSY", "PROBLEM");
+                            "NODE", "STATE", "CLIENTS", "HOST", "OWNS", "LEADS", "UPTIME", "DATA", "DISK", "BUSY",
+                            "PROBLEM")
+                    .onlyIf(wide, "DATA");
             for (MemberReport entry : members) {
                 Member member = entry.member();
                 GetNodeStatusResponse status = entry.status();
@@ -148,7 +153,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
                         share(member.getLedSlots(), cluster.getSlots()),
                         status == null ? "-" : uptime(status),
                         status == null ? "-" : new StorageReport(status).data(),
-                        status == null ? "-" : new StorageReport(status).disk(),
+                        status == null ? "-" : new StorageReport(status).diskInFixedUnits(),
                         status == null ? "-" : busy(status.getLoopBusyPercentList()),
                         !entry.problem().isEmpty()
                                 ? entry.problem()

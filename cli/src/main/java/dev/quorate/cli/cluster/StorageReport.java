@@ -26,6 +26,12 @@ public record StorageReport(GetNodeStatusResponse status) {
                 : "-";
     }
 
+    /** The column DISK of {@code cluster status}, where scripts expect whole KiB or MiB, and the data file from a node of an earlier release. */
+    String diskInFixedUnits() {
+        long bytes = status.hasDiskUsage() ? status.getDiskUsage().getInUseBytes() : status.getDataFileBytes();
+        return bytes < 1 << 20 ? bytes / 1024 + " KiB" : bytes / (1 << 20) + " MiB";
+    }
+
     private long liveBytes() {
         return status.hasDiskUsage() ? status.getDiskUsage().getLiveBytes() : status.getDataFileBytes();
     }

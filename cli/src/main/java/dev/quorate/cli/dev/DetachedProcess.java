@@ -84,13 +84,16 @@ final class DetachedProcess {
         words.addAll(command);
         ProcessBuilder builder = new ProcessBuilder(words);
         builder.directory(directory.toFile());
-        // The files hold all settings. Variables of the user would override them on every node. The number of loops is
-        // in none.
-        builder.environment().keySet().removeIf(name -> name.startsWith("QUORATE_") && !name.equals("QUORATE_LOOPS"));
+        builder.environment().keySet().removeIf(DetachedProcess::isWithheld);
         builder.environment().putAll(variables);
         builder.redirectErrorStream(true);
         builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         return builder;
+    }
+
+    /** The files hold all settings but the number of loops. A variable of the user would override them on every node, and give all the same port or folder. */
+    static boolean isWithheld(String variable) {
+        return variable.startsWith("QUORATE_") && !variable.equals("QUORATE_LOOPS");
     }
 
     /** Checks again, just before it sends the signal, that the id still belongs to this process. */

@@ -68,6 +68,7 @@ public final class DevAddCommand extends DevCommand {
     @Override
     protected ExitCode run() throws Exception {
         check();
+        warnOfIgnoredVariables();
         try (ClusterFolder.Lock ignored = lockExisting()) {
             LocalCluster cluster = existing();
             require(

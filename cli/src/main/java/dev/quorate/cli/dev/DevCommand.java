@@ -184,6 +184,18 @@ abstract class DevCommand extends KvctlCommand {
         say("all data moved after " + progress.took().toSeconds() + " s");
     }
 
+    /** For commands that start nodes. It leaves the values out, since some are secrets. */
+    final void warnOfIgnoredVariables() {
+        List<String> ignored = terminal().environment().keySet().stream()
+                .filter(DetachedProcess::isWithheld)
+                .sorted()
+                .toList();
+        if (!ignored.isEmpty()) {
+            say("warning: local nodes ignore " + String.join(", ", ignored)
+                    + "; to change a setting, edit kvnode.yaml in each node's folder and restart the node");
+        }
+    }
+
     final Path launcher() {
         return launcher(terminal());
     }

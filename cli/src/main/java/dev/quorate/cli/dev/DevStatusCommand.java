@@ -17,11 +17,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** The state of the processes, seen from this machine. */
 @Command(
         name = "status",
-        description = "Show the state, address, memory, data and log of each node of a local cluster.",
+        description = "Show the state, address, memory and log of each node of a local cluster.",
         footer = {
             "",
             "SERVING     takes writes and answers reads",
@@ -36,6 +37,9 @@ import picocli.CommandLine.Command;
             "cluster in this folder, else with 5."
         })
 public final class DevStatusCommand extends DevCommand {
+
+    @Option(names = "--wide", description = "Add the columns DATA and DISK.")
+    private boolean wide;
 
     @Override
     protected ExitCode run() throws IOException {
@@ -61,7 +65,8 @@ public final class DevStatusCommand extends DevCommand {
 
     private void show(LocalCluster cluster, List<NodeCondition> conditions) throws IOException {
         ClusterFolder folder = cluster.folder();
-        Table table = new Table("NODE", "STATE", "PID", "CLIENTS", "MEMORY", "DATA", "DISK", "LOG");
+        Table table = new Table("NODE", "STATE", "PID", "CLIENTS", "MEMORY", "DATA", "DISK", "LOG")
+                .onlyIf(wide, "DATA", "DISK");
         for (NodeCondition condition : conditions) {
             ClusterFile.Node node = condition.node();
             ProcessIdentity process = node.process();

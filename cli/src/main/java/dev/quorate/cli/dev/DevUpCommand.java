@@ -122,6 +122,7 @@ public final class DevUpCommand extends DevCommand {
         buckets.forEach(BucketChanges::checkName);
         checkNames();
         checkScaling();
+        warnOfIgnoredVariables();
         if (names.isEmpty() && options().cluster().isPresent()) {
             // Fails for an unknown name, before the lock creates the folder.
             folder();

@@ -61,6 +61,7 @@ abstract class NodesCommand extends DevCommand {
                     say(node.id() + " runs already");
                 }
             }
+            warnOfIgnoredVariables();
             cluster.start(nodes, patience);
         }
     }

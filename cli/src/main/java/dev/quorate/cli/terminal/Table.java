@@ -12,6 +12,7 @@ public final class Table {
 
     private final List<List<String>> rows = new ArrayList<>();
     private final int columns;
+    private final Set<String> hiddenHeaders = new HashSet<>();
     private final Set<String> optionalHeaders = new HashSet<>();
 
     public Table(String... headers) {
@@ -38,6 +39,14 @@ public final class Table {
         return this;
     }
 
+    /** Leaves these columns out unless {@code wide} is set. Scripts read the others by their position. */
+    public Table onlyIf(boolean wide, String... headers) {
+        if (!wide) {
+            hiddenHeaders.addAll(List.of(headers));
+        }
+        return this;
+    }
+
     private boolean isBlank(int column) {
         return rows.stream().skip(1).map(row -> row.get(column)).allMatch(cell -> cell.isEmpty() || cell.equals("-"));
     }
@@ -45,7 +54,8 @@ public final class Table {
     @Override
     public String toString() {
         List<Integer> hidden = IntStream.range(0, columns)
-                .filter(i -> optionalHeaders.contains(rows.get(0).get(i)) && isBlank(i))
+                .filter(i -> hiddenHeaders.contains(rows.get(0).get(i))
+                        || (optionalHeaders.contains(rows.get(0).get(i)) && isBlank(i)))
                 .boxed()
                 .toList();
         int[] widths = new int[columns];

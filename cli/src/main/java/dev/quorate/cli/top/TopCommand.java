@@ -46,6 +46,11 @@ public final class TopCommand extends KvctlCommand {
             description = "Print this many outputs below each other, also in a terminal.")
     private @Nullable Integer rounds;
 
+    @Option(
+            names = "--wide",
+            description = "Add the column DATA with the live data, and the size of all files to DISK.")
+    private boolean wide;
+
     @Override
     protected ExitCode run() throws InterruptedException {
         if (every.compareTo(SHORTEST) < 0 || rounds != null && rounds < 1) {
@@ -85,7 +90,7 @@ public final class TopCommand extends KvctlCommand {
         if (options().json()) {
             printJson(TopJson.of(load, order));
         } else {
-            print(TopText.of(load, order));
+            print(TopText.of(load, order, wide));
         }
     }
 
@@ -95,7 +100,7 @@ public final class TopCommand extends KvctlCommand {
         long dueNanos = System.nanoTime() + every.toNanos();
         while (true) {
             screen.show(
-                    warning + TopText.of(load, order),
+                    warning + TopText.of(load, order, wide),
                     "by " + order + "; sort: n g w p e h m d (first letter of a column); quit: q");
             Integer key = screen.nextKey(dueNanos - System.nanoTime());
             if (key != null && key == Screen.QUIT) {

@@ -19,7 +19,7 @@ final class TopText {
 
     private TopText() {}
 
-    static String of(GetLoadResponse load, SortOrder order) {
+    static String of(GetLoadResponse load, SortOrder order, boolean wide) {
         StringBuilder text = new StringBuilder(format(
                 "%s  %d %s, ring %d, level %d, as %s sees it\n",
                 plain(load.getName()),
@@ -28,7 +28,7 @@ final class TopText {
                 load.getEpoch(),
                 load.getLevel(),
                 load.getNode()));
-        text.append(nodes(load, order));
+        text.append(nodes(load, order, wide));
         if (load.getLinksCount() > 0) {
             Table links = new Table("LINK", "STATE", "LAG", "WAITING");
             for (LinkLoad link : load.getLinksList()) {
@@ -50,9 +50,10 @@ final class TopText {
         return text.toString();
     }
 
-    private static Table nodes(GetLoadResponse cluster, SortOrder order) {
+    private static Table nodes(GetLoadResponse cluster, SortOrder order, boolean wide) {
         Table table = new Table(
-                "NODE", "STATE", "GETS/S", "WRITES/S", "P99", "ERRORS/S", "HINTS", "MOVES", "DATA", "DISK", "");
+                        "NODE", "STATE", "GETS/S", "WRITES/S", "P99", "ERRORS/S", "HINTS", "MOVES", "DATA", "DISK", "")
+                .onlyIf(wide, "DATA");
         for (GetLoadResponse.Node node : order.sorted(cluster.getNodesList())) {
             NodeLoad load = node.getLoad();
             int moves = node.getSlotsArriving() + node.getSlotsLeaving();
@@ -67,7 +68,7 @@ final class TopText {
                         format("%,d", hints(load)),
                         moves,
                         ClusterChanges.bytes(load.getDataBytes()),
-                        disk(load),
+                        disk(load, wide),
                         plain(node.getNote()));
             } else {
                 table.row(
@@ -88,9 +89,9 @@ final class TopText {
     }
 
     /** The node's files, which earlier releases do not report, and how full the disk is. */
-    private static String disk(NodeLoad load) {
+    private static String disk(NodeLoad load, boolean wide) {
         String full = format("%.0f %%", 100 * load.getDiskUsed());
-        return load.getDiskInUseBytes() == 0
+        return !wide || load.getDiskInUseBytes() == 0
                 ? full
                 : ClusterChanges.bytes(load.getDiskInUseBytes()) + ", " + full + " full";
     }

@@ -51,7 +51,7 @@ class TopTextTest {
 
     @Test
     void showsNodesLinksProblemsAndAutoscaling() {
-        assertThat(TopText.of(LOAD, SortOrder.node)).isEqualTo("""
+        assertThat(TopText.of(LOAD, SortOrder.node, true)).isEqualTo("""
                 shop  3 nodes, ring 7, level 5, as n1 sees it
                 NODE  STATE   GETS/S  WRITES/S  P99     ERRORS/S  HINTS  MOVES  DATA    DISK
                 n1    NORMAL  4,120   0         2.0 ms  0         1,204  0      0 B     0 %
@@ -70,6 +70,12 @@ class TopTextTest {
     }
 
     @Test
+    void keepsTheColumnsThatScriptsRead() {
+        assertThat(TopText.of(LOAD, SortOrder.node, false).replaceAll(" +", " ").lines())
+                .contains("NODE STATE GETS/S WRITES/S P99 ERRORS/S HINTS MOVES DISK", "n2 NORMAL 0 0.4 - 0 0 9 31 %");
+    }
+
+    @Test
     void eachColumnHasALetterOfItsOwn() {
         for (SortOrder order : SortOrder.values()) {
             assertThat(SortOrder.ofKey(order.name().charAt(0))).contains(order);
@@ -82,7 +88,7 @@ class TopTextTest {
 
     @Test
     void aNameCannotControlTheTerminal() {
-        assertThat(TopText.of(LOAD.toBuilder().setName("a\u001b[2J\n\u202eü$1").build(), SortOrder.node))
+        assertThat(TopText.of(LOAD.toBuilder().setName("a\u001b[2J\n\u202eü$1").build(), SortOrder.node, false))
                 .startsWith("a\\u001b[2J\\u000a\\u202eü$1  3 nodes");
     }
 
