@@ -90,6 +90,9 @@ class DamagedPageIT {
             SeededNode node = cluster.nodes.get(0);
             assertThat(cluster.metric(node, "scaling_needed_nodes")).isOne();
             cluster.succeeds(node, FILL);
+            cluster.succeeds(node, "bucket set default --changes 1h");
+            String watch = "watch --until-complete --cursor-file " + folder.resolve("cursor");
+            cluster.succeeds(node, watch);
             assertThat(cluster.succeeds(node, "repair accept-loss n1")).contains("no lost keys");
             node.shutDown();
             RecordFiles.zeroPagesWith(node.data(), LOST);
@@ -111,7 +114,9 @@ class DamagedPageIT {
             assertThat(cluster.kvctl(node, "repair accept-loss n9 --yes").exitCode())
                     .isEqualTo(2);
 
+            cluster.succeeds(node, watch);
             assertThat(cluster.succeeds(node, "repair accept-loss n1 --yes")).contains("has given up");
+            assertThat(cluster.kvctl(node, watch).said()).contains("lost keys", "begin again with --existing");
             cluster.succeeds(node, "repair status");
             assertThat(cluster.kvctl(node, "get unlucky").exitCode()).isEqualTo(4);
             assertThat(cluster.succeeds(node, "scan").lines()).hasSizeGreaterThan(KEYS * 3 / 4);

@@ -173,8 +173,8 @@ public final class ChangeCoordinator {
                 throw new RefusedException(Failure.of(Failure.Kind.CHANGES_OFF).with("bucket", bucket.name()));
             }
             if (cursor != null && cursor.sinceRing() != feed.sinceRing()) {
-                throw new RefusedException(
-                        cursorExpired("the feed was turned off, or its bucket was dropped, after the cursor was made"));
+                throw new RefusedException(cursorExpired(
+                        "the feed was turned off, or its bucket lost keys or was dropped, after the cursor was made"));
             }
             int nowSeconds = local.nowSeconds();
             if (cursor != null && local.rules().changes().isTooOld(cursor.horizonSeconds(), feed, nowSeconds)) {

@@ -135,6 +135,10 @@ final class ChangeRound {
             skewed.add(member);
         } else if (reply instanceof ChangesListed page) {
             pages.put(member, page);
+            if (hasLostOnlyReplicas(member, page)) {
+                refusal = ChangeCoordinator.cursorExpired(member
+                        + " has started from an empty or older disk, and the bucket has no other replica of its keys");
+            }
             latestSeconds = Math.max(latestSeconds, page.wallSeconds());
             hold(page.changes().stream().mapToLong(ListedChange::bytes).sum());
             if (page.ring() > node.asOf()) {
@@ -158,6 +162,14 @@ final class ChangeRound {
                 finish(Result.failed(failure));
             }
         }
+    }
+
+    /** The member also restarts the feed, but that waits for the voters (X12). */
+    private boolean hasLostOnlyReplicas(NodeId member, ChangesListed page) {
+        LogPosition known = cursor == null ? null : cursor.positions().get(member);
+        return bucket.n() == 1
+                && known != null
+                && known.logId() != page.coveredTo().logId();
     }
 
     /** Why the pages must not be delivered; null if they may. */

@@ -52,6 +52,11 @@ public final class LostKeys implements SoleCopies {
      * @param records single records with a wrong checksum that this process has met
      */
     public record LossReport(int slots, List<String> buckets, int records) {
+        /** The bucket of a damaged record is unknown. */
+        public boolean concerns(Bucket bucket) {
+            return buckets.contains(bucket.name()) || records > 0 && bucket.n() == 1;
+        }
+
         /** That of a node, from those of its shards. */
         public static LossReport sum(List<LossReport> shards) {
             return new LossReport(

@@ -6,7 +6,7 @@ import dev.quorate.core.model.Check;
  * The change feed of a bucket, as the ring holds it. Seconds count from 2020.
  *
  * @param retentionSeconds 0 if the bucket has no feed
- * @param sinceRing a packed version above that of every ring before the feed was turned on; cursors are bound to it
+ * @param sinceRing a packed version above that of every ring before the feed was turned on or restarted; cursors are bound to it
  * @param sinceSeconds when it was turned on; 0 if the bucket has had it from its creation
  * @param oldestHorizonSeconds cursors with an earlier horizon had expired when the retention was raised (changes.md X9)
  */
@@ -42,6 +42,11 @@ public record ChangeFeed(int retentionSeconds, long sinceRing, int sinceSeconds,
                 sinceRing,
                 sinceSeconds,
                 seconds > retentionSeconds ? oldestHorizonAt(nowSeconds) : oldestHorizonSeconds);
+    }
+
+    /** The feed in the ring that follows {@code ring}, in which all earlier cursors have expired. */
+    public ChangeFeed restartedAfter(RingVersion ring) {
+        return new ChangeFeed(retentionSeconds, ring.packed() + 1, sinceSeconds, oldestHorizonSeconds);
     }
 
     /** Cursors with an earlier horizon have expired. */

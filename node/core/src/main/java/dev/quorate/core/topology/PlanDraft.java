@@ -2,6 +2,7 @@ package dev.quorate.core.topology;
 
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketCatalog;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Growth;
 import dev.quorate.core.ring.Member;
@@ -141,9 +142,11 @@ final class PlanDraft {
         after.values().forEach(edit::node);
         changes.keySet().forEach(edit::unstage);
         dropped.forEach(edit::cancel);
+        BucketCatalog catalog = FeedRestarts.restarted(ring.buckets(), ring.version(), this::losesAllOwners);
+        edit.buckets(catalog);
         if (begins != null) {
             edit.stage(StagedReplicas.NONE)
-                    .buckets(ring.buckets().or(buckets))
+                    .buckets(catalog.or(buckets))
                     .resize(rowsAfter::get)
                     .growth(begins);
         }
@@ -443,6 +446,13 @@ final class PlanDraft {
             }
         }
         return false;
+    }
+
+    private boolean losesAllOwners(Bucket bucket) {
+        return steps.stream()
+                .anyMatch(step -> step.kind == Move.MoveKind.RECOVER
+                        && step.position < bucket.n()
+                        && survivors(step, bucket.n()) == 0);
     }
 
     /** Owners that have all acknowledged writes: those that stay and are not recovering themselves. */

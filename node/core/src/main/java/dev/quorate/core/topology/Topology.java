@@ -47,6 +47,7 @@ public final class Topology {
     private final RingHousekeeper housekeeper;
     private final List<Bucket> configured;
     private final BucketChanges bucketChanges;
+    private final FeedRestarts feedRestarts;
     private boolean loaded;
 
     /** @param buckets of the configuration; they count until the ring has taken them over */
@@ -56,6 +57,7 @@ public final class Topology {
         this.keeper = new RingKeeper(context, rules);
         this.acceptor = new Acceptor(rules, context.ring(), context.storage(), context.loop(), context.metrics());
         this.proposer = new Proposer(context, rules, keeper, acceptor);
+        this.feedRestarts = new FeedRestarts(context, keeper, proposer);
         this.planner = new Planner(buckets);
         this.configured = List.copyOf(buckets);
         this.bucketChanges = new BucketChanges(configured, () ->
@@ -71,14 +73,16 @@ public final class Topology {
         boolean mayHaveVoted = mayHaveVotedWithAnotherDisk(keeper.state());
         return keeper.load().thenCompose(done -> acceptor.load(mayHaveVoted)).thenRun(() -> {
             loaded = true;
+            feedRestarts.watchForLostDisk();
             if (acceptor.isForgetful()) {
                 recallVotes();
             }
         });
     }
 
-    /** The disk is an older copy: this node abstains until it has recalled its votes from the other voters (rules.md A22). */
+    /** The disk is an older copy: this node abstains until it has recalled its votes from the other voters (rules.md A22), and restarts the feeds of buckets with N=1. */
     public void distrustVotes() {
+        feedRestarts.diskLost();
         if (!acceptor.isForgetful()) {
             acceptor.markOutdated();
             recallVotes();
@@ -334,19 +338,28 @@ public final class Topology {
 
     /** @param keepsId false takes the next free id instead of the bucket's */
     public void createBucket(Bucket bucket, boolean keepsId, Duration timeout, Consumer<ChangeOutcome> done) {
-        proposer.submit(bucketChanges.create(bucket, keepsId), timeout, done);
+        proposer.submit(
+                bucketChanges.create(bucket, keepsId), timeout, done);
     }
 
     /** @param freeId chooses an id that the catalog has never used, which replaces the bucket's */
     public void createBucket(
             Bucket bucket, ToIntFunction<BucketCatalog> freeId, Duration timeout, Consumer<ChangeOutcome> done) {
-        proposer.submit(bucketChanges.create(bucket, false, freeId), timeout, done);
+        proposer.submit(
+                bucketChanges.create(bucket, false, freeId),
+                timeout,
+                done);
     }
 
     /** @param settings keeps id, n and the longest life; an {@link IllegalArgumentException} refuses the change */
     public void updateBucket(
             String name, UnaryOperator<Bucket> settings, Duration timeout, Consumer<ChangeOutcome> done) {
         proposer.submit(bucketChanges.update(name, settings), timeout, done);
+    }
+
+    /** Makes all cursors of these buckets expire. */
+    public void restartFeeds(Predicate<Bucket> hasLostKeys, Duration timeout, Consumer<ChangeOutcome> done) {
+        feedRestarts.restart(hasLostKeys, timeout, done);
     }
 
     /** Only if the bucket of that name has that id. */

@@ -5,6 +5,7 @@ import dev.quorate.core.Shard;
 import dev.quorate.core.antientropy.RepairStatus;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.replica.LostKeys.LossReport;
+import dev.quorate.core.topology.ChangeOutcome;
 import dev.quorate.proto.admin.v1.AcceptLossRequest;
 import dev.quorate.proto.admin.v1.AcceptLossResponse;
 import dev.quorate.proto.admin.v1.GetRepairStatusRequest;
@@ -14,8 +15,11 @@ import dev.quorate.proto.admin.v1.RepairServiceGrpc;
 import dev.quorate.proto.admin.v1.StartRepairRequest;
 import dev.quorate.proto.admin.v1.StartRepairResponse;
 import dev.quorate.server.grpc.Answers;
+import dev.quorate.server.grpc.StatusMapping;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,6 +79,21 @@ public final class RepairGrpcService extends RepairServiceGrpc.RepairServiceImpl
 
     @Override
     public void acceptLoss(AcceptLossRequest request, StreamObserver<AcceptLossResponse> observer) {
+        Duration patience = Answers.patience();
+        // The feeds come first, so that no crash leaves the loss unreported. No scan shows a lost key meanwhile.
+        Consumer<ChangeOutcome> restarted = outcome -> outcome.match(
+                committed -> {
+                    giveUpLostKeys(observer);
+                    return true;
+                },
+                rejection -> Answers.fail(observer, StatusMapping.of(rejection)),
+                unknown -> Answers.fail(observer, StatusMapping.of(unknown)));
+        core.ask(
+                shard -> shard.replica().lost().report(),
+                losses -> core.whole().topology().restartFeeds(LossReport.sum(losses)::concerns, patience, restarted));
+    }
+
+    private void giveUpLostKeys(StreamObserver<AcceptLossResponse> observer) {
         // A failed log ends the process.
         var unused = core.call(shard -> shard.replica().lost().accept()).thenAccept(losses -> {
             Loss accepted = loss(losses);
