@@ -2,6 +2,7 @@ package dev.quorate.core.coordination;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Decimal;
+import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.model.NodeId;
@@ -19,6 +20,7 @@ import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.version.Actor;
 import dev.quorate.core.version.CausalContext;
 import dev.quorate.core.version.CounterRules;
 import dev.quorate.core.version.CounterState;
@@ -181,8 +183,13 @@ final class MergingWrites {
         } else {
             amount = command.isDelete() ? OptionalLong.empty() : Decimal.parse(command.value());
         }
+        Dot dot = mint.mint();
         CounterRules.CounterWrite write = new CounterRules.CounterWrite(
-                command.mutation() == null, amount, mint.mint(), local.node().asOf(), expiry);
+                command.mutation() == null,
+                amount,
+                shareName(command.key(), dot),
+                local.node().asOf(),
+                expiry);
         StoredRecord record = versions.counters().write(held, command.key(), write, nowSeconds);
         int shares = before.added().shares().size();
         if (CounterRules.stateOf(record, nowSeconds).added().shares().size() > shares) {
@@ -194,7 +201,14 @@ final class MergingWrites {
             }
             sharesOpened.increment();
         }
-        return Result.of(new BuiltWrite(record, write.dot(), CausalContext.EMPTY));
+        return Result.of(new BuiltWrite(record, dot, CausalContext.EMPTY));
+    }
+
+    private Dot shareName(Key key, Dot dot) {
+        Actor self = dot.actor();
+        return new Dot(
+                new Actor(local.keyspace().shareGroupOf(key, self.cluster()), self.node(), self.boot()),
+                dot.sequence());
     }
 
     private Result<BuiltWrite> set(WriteCommand command, @Nullable StoredRecord held, int expiry) {

@@ -41,7 +41,8 @@ final class Folding {
     KeyDigest propose(KeyHash hash, StoredRecord record) {
         long wanted = local.lifetimes().wantedCut(record);
         Tally.Cut cut = new Tally.Cut(
-                ownCluster, rules.allowedCut(wanted, node.ring().state().floor()));
+                local.keyspace().shareGroupOf(record.key(), ownCluster),
+                rules.allowedCut(wanted, node.ring().state().floor()));
         CounterState state = Objects.requireNonNull(record.object().counter());
         return state.added().shares().stream().anyMatch(cut::covers)
                 ? new KeyDigest(hash, digest(hash, state, cut), cut)
@@ -55,7 +56,7 @@ final class Folding {
             return false;
         }
         Actor self = new Actor(
-                ownCluster,
+                local.keyspace().shareGroupOf(held.key(), ownCluster),
                 node.self().number(),
                 held.own() == null ? 0 : held.own().boot());
         Tally.Share open = rules.openShare(state, held.own(), self);

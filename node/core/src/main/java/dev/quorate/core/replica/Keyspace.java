@@ -78,6 +78,12 @@ public final class Keyspace {
         return lastFound;
     }
 
+    /** The group of the shares that this cluster, which has that number, adds to the key. */
+    public int shareGroupOf(Key key, int cluster) {
+        Bucket bucket = bucketOf(key);
+        return bucket == null ? cluster : bucket.shareGroupIn(cluster);
+    }
+
     /** An unknown or dropped bucket has no feed. */
     public ChangeFeed feedOf(int bucketId) {
         Bucket bucket = lastFound != null && lastFound.id() == bucketId ? lastFound : byId.get(bucketId);

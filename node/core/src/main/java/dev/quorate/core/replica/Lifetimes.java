@@ -247,7 +247,13 @@ public final class Lifetimes {
 
     /** The epoch below which this cluster should fold its shares of a counter; 0 if the record needs no folding. */
     public long wantedCut(StoredRecord record) {
-        return versions.counters().wantedCut(record.object(), foldingCluster, config.unfoldedShares());
+        return record.object().counter() == null
+                ? 0
+                : versions.counters()
+                        .wantedCut(
+                                record.object(),
+                                keyspace.shareGroupOf(record.key(), foldingCluster),
+                                config.unfoldedShares());
     }
 
     /** When the record ends; in a bucket with a longest life, when its past does too. Not before now: a tombstone ends when it is stored. A counter that needs folding is due at once. */

@@ -3,6 +3,7 @@ package dev.quorate.core.ring;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.Mode;
+import java.util.function.IntUnaryOperator;
 
 /**
  * A bucket and its defaults.
@@ -20,6 +21,7 @@ import dev.quorate.core.model.Mode;
  * @param longestLifeSeconds within which every value expires, so that nodes can forget alone; 0 for none. It never changes
  * @param type it never changes
  * @param firstVersion in a linearizable bucket, all versions are higher; 0 in the others
+ * @param shareGroup in a counter bucket, the number under which this cluster adds and folds shares; 0 stands for the cluster's number
  * @param local whether its keys stay in this cluster, whatever the linked ones have
  */
 public record Bucket(
@@ -37,6 +39,7 @@ public record Bucket(
         int longestLifeSeconds,
         BucketType type,
         long firstVersion,
+        int shareGroup,
         boolean local,
         ChangeFeed feed) {
     /** The effect of a write without a context on the values that the key has. */
@@ -64,6 +67,10 @@ public record Bucket(
 
     /** Leaves room for the versions of a million changes of the ring. */
     public static final long MAX_FIRST_VERSION = Long.MAX_VALUE - (1L << 52);
+
+    // Above all numbers of clusters, and within four bytes of a share.
+    private static final int FIRST_SHARE_GROUP = 1 << 20;
+    private static final int SHARE_GROUPS = (1 << 28) - FIRST_SHARE_GROUP;
 
     /** Of the type siblings. */
     public Bucket(
@@ -93,6 +100,7 @@ public record Bucket(
                 expireAfterSeconds,
                 longestLifeSeconds,
                 BucketType.SIBLINGS,
+                0,
                 0,
                 false,
                 ChangeFeed.OFF);
@@ -192,6 +200,7 @@ public record Bucket(
                 longestLifeSeconds,
                 type,
                 firstVersion,
+                shareGroup,
                 local,
                 feed);
     }
@@ -224,6 +233,7 @@ public record Bucket(
                 longestLifeSeconds,
                 type,
                 firstVersion,
+                shareGroup,
                 local,
                 feed);
     }
@@ -244,8 +254,42 @@ public record Bucket(
                 longestLifeSeconds,
                 other,
                 first,
+                shareGroup,
                 local,
                 feed);
+    }
+
+    /** A counter bucket gets a group that no former founding of this cluster had, since epochs begin again with each (rules.md N7). */
+    public Bucket withNewShareGroup(IntUnaryOperator randomBelow) {
+        return type == BucketType.COUNTER
+                ? withShareGroup(FIRST_SHARE_GROUP + randomBelow.applyAsInt(SHARE_GROUPS))
+                : this;
+    }
+
+    public Bucket withShareGroup(int group) {
+        return new Bucket(
+                name,
+                id,
+                n,
+                r,
+                w,
+                blindWrites,
+                readMode,
+                writeMode,
+                readRepair,
+                dictionary,
+                expireAfterSeconds,
+                longestLifeSeconds,
+                type,
+                firstVersion,
+                group,
+                local,
+                feed);
+    }
+
+    /** What the names of this cluster's shares have in the place of its number. */
+    public int shareGroupIn(int cluster) {
+        return shareGroup == 0 ? cluster : shareGroup;
     }
 
     public Bucket withLocal(boolean staysHere) {
@@ -264,6 +308,7 @@ public record Bucket(
                 longestLifeSeconds,
                 type,
                 firstVersion,
+                shareGroup,
                 staysHere,
                 feed);
     }
@@ -284,6 +329,7 @@ public record Bucket(
                 longestLifeSeconds,
                 type,
                 firstVersion,
+                shareGroup,
                 local,
                 other);
     }
@@ -304,6 +350,7 @@ public record Bucket(
                 longestLifeSeconds,
                 type,
                 firstVersion,
+                shareGroup,
                 local,
                 feed);
     }

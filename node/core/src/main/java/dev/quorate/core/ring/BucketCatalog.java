@@ -53,10 +53,6 @@ public record BucketCatalog(List<Bucket> buckets, List<Integer> dropped) {
                 .orElse(null);
     }
 
-    public boolean hasCounters() {
-        return buckets.stream().anyMatch(bucket -> bucket.type() == BucketType.COUNTER);
-    }
-
     public boolean isDropped(int id) {
         return Collections.binarySearch(dropped, id) >= 0;
     }

@@ -219,7 +219,7 @@ final class RingSections {
             if (bucket.type() != BucketType.SIBLINGS) {
                 out.varint(bucket.id());
                 out.varint(bucket.type().ordinal());
-                out.varint(bucket.firstVersion());
+                out.varint(bucket.type() == BucketType.COUNTER ? bucket.shareGroup() : bucket.firstVersion());
             }
         }
         return out.bytes();
@@ -235,7 +235,11 @@ final class RingSections {
             if (bucket == null || type == BucketType.SIBLINGS) {
                 throw in.malformed("the type of bucket " + id);
             }
-            byId.put(id, bucket.withType(type, in.varint()));
+            byId.put(
+                    id,
+                    type == BucketType.COUNTER
+                            ? bucket.withType(type, 0).withShareGroup(number(in))
+                            : bucket.withType(type, in.varint()));
         }
         return new BucketCatalog(List.copyOf(byId.values()), catalog.dropped());
     }

@@ -51,7 +51,8 @@ final class BucketChanges {
             }
             Bucket present = catalog.named(asked.name());
             if (present != null) {
-                Bucket settings = present.withFeed(ChangeFeed.of(present.feed().retentionSeconds()));
+                Bucket settings = present.withFeed(ChangeFeed.of(present.feed().retentionSeconds()))
+                        .withShareGroup(asked.shareGroup());
                 return settings.equals(keepsId ? asked : asked.withId(present.id()))
                         ? Step.Done.INSTANCE
                         : refused("bucket " + asked.name()

@@ -33,9 +33,7 @@ final class LinkChanges {
                 return refused("both clusters hold records, so keys that one has deleted may come back from the other;"
                         + " add --merge to accept that");
             }
-            if (index < 0 || formerHolder(ring, link) != null) {
-                // Of the entries with one number, the last is that of its latest holder.
-                all.removeIf(each -> each.clusterId().equals(link.clusterId()));
+            if (index < 0) {
                 all.add(link);
             } else {
                 all.set(index, link);
@@ -69,24 +67,9 @@ final class LinkChanges {
                         + "; found the new cluster with another one";
             }
         }
-        ClusterLink former = formerHolder(ring, link);
-        if (former != null && ring.buckets().hasCounters()) {
-            return "cluster.number " + link.number() + " belonged to cluster " + former.clusterId()
-                    + " of the removed link " + former.name()
-                    + ", and counters would lose increments under it; found the new cluster with another number";
-        }
         return others.size() < ClusterLink.MAX_LINKS
                 ? null
                 : "a cluster has at most " + ClusterLink.MAX_LINKS + " links";
-    }
-
-    /** The other cluster that last had the link's number. Counters may hold its cuts, which would drop the new one's shares (rules.md N4). */
-    private static @Nullable ClusterLink formerHolder(RingState ring, ClusterLink link) {
-        return ring.linksEver().stream()
-                .filter(each -> each.number() == link.number())
-                .reduce((earlier, later) -> earlier.isActive() ? earlier : later)
-                .filter(last -> !last.clusterId().equals(link.clusterId()))
-                .orElse(null);
     }
 
     static Change remove(String name) {

@@ -339,14 +339,14 @@ public final class Topology {
     /** @param keepsId false takes the next free id instead of the bucket's */
     public void createBucket(Bucket bucket, boolean keepsId, Duration timeout, Consumer<ChangeOutcome> done) {
         proposer.submit(
-                bucketChanges.create(bucket, keepsId), timeout, done);
+                bucketChanges.create(bucket.withNewShareGroup(context.random()::nextInt), keepsId), timeout, done);
     }
 
     /** @param freeId chooses an id that the catalog has never used, which replaces the bucket's */
     public void createBucket(
             Bucket bucket, ToIntFunction<BucketCatalog> freeId, Duration timeout, Consumer<ChangeOutcome> done) {
         proposer.submit(
-                bucketChanges.create(bucket, false, freeId),
+                bucketChanges.create(bucket.withNewShareGroup(context.random()::nextInt), false, freeId),
                 timeout,
                 done);
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A set of increments, as shares and as sums of folded shares. Immutable, and equal tallies have equal bytes. Totals wrap around, so the difference
- * of two tallies is exact whenever it fits 64 bits.
+ * of two tallies is exact whenever it fits 64 bits. A cluster is named here by its share group (rules.md N7).
  *
  * <pre>
  * varint shares { varint cluster, node, boot, sequence, count, zigzag total, epoch, expiry or 0 }

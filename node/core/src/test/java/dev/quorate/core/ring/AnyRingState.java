@@ -125,6 +125,7 @@ final class AnyRingState {
                         Bucket.Repair.ASYNC,
                         Bytes.EMPTY)
                 .withType(type, type == BucketType.LINEARIZABLE ? random.nextLong(Bucket.MAX_FIRST_VERSION) : 0)
+                .withNewShareGroup(random::nextInt)
                 .withFeed(
                         random.nextBoolean()
                                 ? ChangeFeed.OFF

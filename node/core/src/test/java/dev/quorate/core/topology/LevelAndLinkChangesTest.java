@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.ClusterGreeting;
-import dev.quorate.core.ring.Bucket;
-import dev.quorate.core.ring.BucketType;
 import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.Member;
@@ -88,31 +86,6 @@ class LevelAndLinkChangesTest {
                 add("west", greeting("new-id", 2, false, false), false), after(LinkChanges.remove("west"), LINKED));
         assertThat(again.links()).extracting(ClusterLink::clusterId).containsExactly("new-id");
         assertThat(refusal(LinkChanges.remove("north"), again)).contains("no link of this name");
-    }
-
-    @Test
-    void withCountersANumberStaysWithTheClusterThatHadItLast() {
-        Change addOld = add("west", EMPTY_WEST, true);
-        Change addNew = add("west", greeting("new-id", 2, false, false), true);
-        Change remove = LinkChanges.remove("west");
-        RingState afterOld = after(remove, LINKED);
-        RingState afterNew = after(remove, after(addNew, afterOld));
-        RingState afterOldAgain = after(remove, after(addOld, afterNew));
-
-        assertThat(addNew.on(withCounters(afterOld))).isInstanceOf(Change.Step.Not.class);
-        assertThat(refusal(addOld, withCounters(afterNew))).contains("cluster.number 2", "new-id");
-        assertThat(refusal(addNew, withCounters(afterOldAgain))).contains("west-id");
-        assertThat(after(addNew, withCounters(afterNew)).links()).hasSize(1);
-        assertThat(after(addOld, withCounters(afterOldAgain)).links()).hasSize(1);
-        assertThat(after(add("west", greeting("new-id", 3, false, false), false), withCounters(afterOld))
-                        .links())
-                .hasSize(1);
-    }
-
-    private static RingState withCounters(RingState ring) {
-        Bucket views =
-                new Bucket("views", 1000, 3, 2, 2, Bucket.BlindWrites.OVERWRITE_SEEN).withType(BucketType.COUNTER, 0);
-        return ring.edit().buckets(ring.buckets().with(views)).build();
     }
 
     private static ClusterGreeting greeting(String id, int number, boolean linksToYou, boolean holdsRecords) {

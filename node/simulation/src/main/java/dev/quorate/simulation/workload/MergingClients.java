@@ -184,7 +184,8 @@ final class MergingClients {
 
     /** Every copy is exact by itself, also one that no client reads. */
     private void checkStoredCounters(SimCluster cluster, int mostShares) {
-        Tally.Cut ofThisCluster = new Tally.Cut(cluster.number(), Long.MAX_VALUE);
+        int group = cluster.settings().buckets().get(bucket.id() - 1).shareGroupIn(cluster.number());
+        Tally.Cut ofThisCluster = new Tally.Cut(group, Long.MAX_VALUE);
         for (int machine : bucket.type() == BucketType.COUNTER ? cluster.ring().activeMachines() : List.<Integer>of()) {
             CounterState state = CounterRules.stateOf(
                     cluster.record(machine, cluster.ring().hash(key).toBytes()), 0);

@@ -35,7 +35,8 @@ public record MergingWorkload(List<BucketType> types, List<Moment> steps) implem
                     cluster.deployment().expires() ? List.of(0, ExpiringClients.LONGEST_LIFE_SECONDS) : List.of(0)) {
                 buckets.add(new MajorityBucket(PREFIX + type.text() + life, Bytes.EMPTY, life)
                         .in(cluster, firstId + buckets.size())
-                        .withType(type, 0));
+                        .withType(type, 0)
+                        .withNewShareGroup(bound -> cluster.number()));
             }
         }
         return buckets;

@@ -41,6 +41,7 @@ final class BucketCodec {
                 seconds("longest_life", message.getLongestLife()),
                 type,
                 message.getFirstVersion(),
+                0,
                 false,
                 ChangeFeed.OFF);
         return changed(defaults, message.getSettings());
@@ -75,6 +76,7 @@ final class BucketCodec {
                 bucket.longestLifeSeconds(),
                 bucket.type(),
                 bucket.firstVersion(),
+                bucket.shareGroup(),
                 settings.hasLocal() ? settings.getLocal() : bucket.local(),
                 settings.hasChanges() ? ChangeFeed.of(seconds("changes", settings.getChanges())) : bucket.feed());
     }

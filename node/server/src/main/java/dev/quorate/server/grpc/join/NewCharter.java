@@ -146,15 +146,9 @@ final class NewCharter implements Founder.Charters {
         int formerWidth = family.map(other -> replicasInUse(other.ring())).orElse(width);
         List<Bucket> shared = catalog.buckets().stream()
                 .filter(bucket -> !bucket.local())
-                .map(bucket -> bucket.fitted(formerWidth, width))
+                .map(bucket -> bucket.fitted(formerWidth, width).withNewShareGroup(RANDOM::nextInt))
                 .toList();
         ring.buckets(new BucketCatalog(shared, catalog.dropped()));
-        if (catalog.hasCounters()) {
-            // The counters will bring the cuts of former clusters, whose numbers must stay taken (rules.md N4).
-            family.ifPresent(other -> ring.links(other.ring().linksEver().stream()
-                    .filter(link -> !link.isActive())
-                    .toList()));
-        }
 
         ClusterSettings charter = new ClusterSettings(
                 new NodeId(1),

@@ -7,7 +7,6 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.replica.ReplicationConfig;
 import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.BucketType;
-import dev.quorate.core.ring.ClusterLink;
 import dev.quorate.core.ring.Feature;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.proto.admin.v1.InitClusterRequest;
@@ -44,25 +43,25 @@ class NewCharterTest {
     }
 
     @Test
-    void aClusterWithCountersInheritsTheRemovedLinksOfItsFamily() {
+    void aCounterBucketGetsAShareGroupOfItsOwn() {
         ClusterSettings west = ClusterSettings.decode(drawn(charter("")).unsafeArray());
-        ClusterLink removed = new ClusterLink("east", "east-id", 2, List.of());
-        ClusterLink active = new ClusterLink("north", "north-id", 3, List.of("h:1"));
-        Bucket views =
-                new Bucket("views", 1000, 1, 1, 1, Bucket.BlindWrites.OVERWRITE_SEEN).withType(BucketType.COUNTER, 0);
-        RingState ring = west.ring()
-                .edit()
-                .buckets(west.ring().buckets().with(views))
-                .links(List.of(removed, active))
-                .build();
+
+        Bucket views = new Bucket("views", 1000, 1, 1, 1, Bucket.BlindWrites.OVERWRITE_SEEN)
+                .withType(BucketType.COUNTER, 0)
+                .withShareGroup(7);
+        RingState ring =
+                west.ring().edit().buckets(west.ring().buckets().with(views)).build();
+
         InitClusterRequest like = InitClusterRequest.newBuilder()
                 .setFamily(ByteString.copyFrom(NewCharter.familyOf(west, ring)))
                 .build();
 
         assertThat(ClusterSettings.decode(drawn(charter(like)).unsafeArray())
                         .ring()
-                        .linksEver())
-                .containsExactly(removed);
+                        .buckets()
+                        .named("views")
+                        .shareGroup())
+                .isNotIn(0, 7);
     }
 
     private static Bytes drawn(NewCharter charter) {
