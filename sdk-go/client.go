@@ -67,6 +67,7 @@ type Client struct {
 
 	config         Config
 	streamTimeouts streamTimeouts
+	leaseClock     func() time.Time
 	// lifetime ends when the client is closed.
 	lifetime context.Context
 	cancel   context.CancelFunc
@@ -86,7 +87,7 @@ func New(config Config) *Client {
 	config.Writer = cmp.Or(config.Writer, rand.Text()[:randomWriterLength])
 	config.Seeds = splitSeeds(config.Seeds)
 
-	c := &Client{config: config, streamTimeouts: defaultStreamTimeouts}
+	c := &Client{config: config, streamTimeouts: defaultStreamTimeouts, leaseClock: time.Now}
 	c.lifetime, c.cancel = context.WithCancel(context.Background())
 	c.token.Store(new(trimToken(config.Token)))
 	c.ring.Store(newRing(c, nil, nil))

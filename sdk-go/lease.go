@@ -56,7 +56,7 @@ func (b Bucket[T]) Lease(ctx context.Context, key string, ttl time.Duration) (*L
 	if err := l.checkType(ctx); err != nil {
 		return nil, err
 	}
-	l.endsAt = time.Now().Add(ttl)
+	l.endsAt = l.now().Add(ttl)
 	var err error
 	if l.fence, err = l.create(ctx); err != nil {
 		return nil, err
@@ -71,7 +71,7 @@ func (b Bucket[T]) Lease(ctx context.Context, key string, ttl time.Duration) (*L
 		}
 	}
 	l.lifetime, l.end = context.WithCancel(b.client.lifetime)
-	l.expiry = time.AfterFunc(time.Until(l.endsAt), l.end)
+	l.expiry = time.AfterFunc(l.endsAt.Sub(l.now()), l.end)
 	go l.keep()
 	return l, nil
 }
@@ -115,7 +115,7 @@ func (l *Lease) Held() bool {
 // Renew starts the lease's time anew now. It fails with [ReasonPreconditionFailed] if the lease has ended.
 func (l *Lease) Renew(ctx context.Context) error {
 	if l.Held() {
-		endsAt := time.Now().Add(l.bucket.options.TTL)
+		endsAt := l.now().Add(l.bucket.options.TTL)
 		own, err := l.replace(ctx, mutation{key: l.key, value: l.value})
 		if err != nil || own && l.extend(endsAt) {
 			return err
@@ -172,7 +172,7 @@ func (l *Lease) restart(ctx context.Context) error {
 	ctx, cancel := context.WithDeadline(ctx, l.bucket.client.deadline(ctx))
 	defer cancel()
 	ttl := l.bucket.options.TTL
-	l.endsAt = time.Now().Add(ttl)
+	l.endsAt = l.now().Add(ttl)
 	own, cause := l.replace(ctx, mutation{key: l.key, value: l.value})
 	if own && l.timeLeft() >= ttl/2 {
 		return nil
@@ -232,19 +232,23 @@ func (l *Lease) keep() {
 	}
 }
 
+func (l *Lease) now() time.Time {
+	return l.bucket.client.leaseClock()
+}
+
 func (l *Lease) timeLeft() time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return time.Until(l.endsAt)
+	return l.endsAt.Sub(l.now())
 }
 
 // extend returns false if the lease has ended before the answer to its renewal.
 func (l *Lease) extend(endsAt time.Time) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.lifetime.Err() != nil || time.Until(l.endsAt) <= 0 {
+	if l.lifetime.Err() != nil || l.endsAt.Sub(l.now()) <= 0 {
 		return false
 	}
 	l.endsAt = endsAt
-	return l.expiry.Reset(time.Until(endsAt))
+	return l.expiry.Reset(endsAt.Sub(l.now()))
 }

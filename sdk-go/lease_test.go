@@ -55,15 +55,15 @@ func TestALeaseThatWasGrantedLateIsRenewedBeforeItsUse(t *testing.T) {
 				answer.Outcome = &kvpb.PipelineResponse_Outcome_Get{Get: &kvpb.GetResponse{}}
 				return
 			}
-			if puts.Add(1) == 1 {
-				time.Sleep(time.Second)
-			}
-			answer.Outcome = &kvpb.PipelineResponse_Outcome_Put{Put: &kvpb.PutResponse{Version: puts.Load()}}
+			answer.Outcome = &kvpb.PipelineResponse_Outcome_Put{Put: &kvpb.PutResponse{Version: puts.Add(1)}}
 		},
 	}.start(t, Config{})
-	_, err := names.AwaitLease(t.Context(), "key", time.Second)
+	// The first put takes an hour.
+	names.client.leaseClock = func() time.Time { return time.Now().Add(time.Duration(min(puts.Load(), 1)) * time.Hour) }
+	lease, err := names.Lease(t.Context(), "key", time.Hour)
 	noError(t, err)
-	expectEqual(t, puts.Load() > 1, true)
+	expectEqual(t, lease.Held(), true)
+	expectEqual(t, puts.Load(), 2)
 }
 
 func TestALeaseEndsWhenItCannotBeRenewed(t *testing.T) {

@@ -1,8 +1,8 @@
 import asyncio
 import queue
-import time
 from collections.abc import Awaitable
 from typing import Any
+from unittest import mock
 
 from fake_node import HASH_SEED, PATIENCE_SECONDS, NodeTestCase, refusal
 
@@ -98,13 +98,13 @@ class TypesTest(NodeTestCase):
         self.assertEqual(len(self.node.writes), 1)
 
     async def test_a_lease_that_was_granted_late_is_renewed_before_its_use(self) -> None:
-        def delay(outcome: Any) -> None:
-            if outcome.HasField("put") and len(self.node.writes) == 1:
-                time.sleep(1)
-
-        self.node.before_answer = delay
-        await self.names.lease("key", 1, wait=PATIENCE_SECONDS)
-        self.assertGreater(len(self.node.writes), 1)
+        with mock.patch("quorate._lease.time") as clock:
+            # The first put takes an hour.
+            clock.monotonic = lambda: HOUR if self.node.writes else 0
+            lease = await self.names.lease("key", HOUR)
+            self.assertTrue(lease.held)
+            self.assertEqual(len(self.node.writes), 2)
+            await lease.release()
 
     async def test_a_lease_ends_when_it_cannot_be_renewed(self) -> None:
         lease = await self.names.lease("key", 1, wait=PATIENCE_SECONDS)

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { test, type TestContext } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorInfo } from '../src/generated/google/rpc/error_details.js';
 import { Topology, Topology_Bucket, Topology_Node } from '../src/generated/quorate/kv/v1/topology_service.js';
 import { BucketType } from '../src/generated/quorate/kv/v1/types.js';
@@ -128,10 +127,12 @@ void test('a lease is awaited, and never takes the value of another', async (con
 
 void test('a lease that was granted late is renewed before its use', async (context) => {
   const { node, names } = await upgraded(context);
-  // The first batch is the read that finds the bucket's type.
-  node.once('batch', () => void (node.gate = once(node, 'batch').then(() => sleep(1000))));
-  await names.lease('key', 1000, { wait: HOUR });
-  assert.ok(node.writes.length > 1);
+  // The first put takes an hour.
+  const now = performance.now.bind(performance);
+  context.mock.method(performance, 'now', () => now() + (node.writes.length > 0 ? HOUR : 0));
+  const lease = await names.lease('key', HOUR);
+  assert.equal(lease.held, true);
+  assert.equal(node.writes.length, 2);
 });
 
 void test('a lease ends when it cannot be renewed', { timeout: 120_000 }, async (context) => {
