@@ -56,6 +56,10 @@ type call struct {
 	tried    map[*node]tries
 	attempts int
 	failures int
+	// timedSince is the start of the current attempt if that is measured for its node's pace, or else zero.
+	timedSince time.Duration
+	// redirected is true once the call has had its free attempt after a node that stops or starts.
+	redirected bool
 	// unsettled is the first failure after which the write may have been applied.
 	unsettled *Error
 	// pinnedTo is the only start of a node that may still get the write. It is nil if any may.
@@ -96,6 +100,10 @@ func (c *call) do(ctx context.Context) (proto.Message, error) {
 		c.attempts++
 		c.node.send(a)
 		result := c.await(ctx, a)
+		if c.timedSince != 0 {
+			c.node.pace.measured(time.Since(programStart) - c.timedSince)
+			c.timedSince = 0
+		}
 		if result.err == nil {
 			return result.response, nil
 		}
@@ -193,11 +201,17 @@ func (c *call) recordFailure(result outcome) failedAttempt {
 		c.tried = map[*node]tries{}
 	}
 	c.tried[c.node] = tries{count: c.tried[c.node].count + 1, unreachable: failure.unreachable()}
-	if !failure.unreachable() {
-		c.failures++
-	}
 	if result.err.hasReason(ReasonNodeStarting, ReasonNodeDraining) {
 		c.node.avoid()
+		failure.redirect = !c.redirected && c.unsettled == nil
+		c.redirected = true
+	}
+	if result.err.hasReason(ReasonNodeDraining) {
+		// The last answers of the node must not bring the calls back.
+		c.node.pace.beginRamp(time.Since(programStart))
+	}
+	if !failure.free() {
+		c.failures++
 	}
 	if isWrite(c.request) && failure.mayHaveApplied() {
 		c.unsettled = cmp.Or(c.unsettled, result.err)

@@ -20,6 +20,7 @@ const (
 type node struct {
 	client  *Client
 	address string
+	pace    pace
 
 	// avoided is true from a failure or a silence until the node's next message.
 	avoided atomic.Bool

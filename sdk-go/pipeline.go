@@ -105,6 +105,7 @@ func openPipeline(
 		unanswered: map[uint64]*attempt{},
 		ended:      make(chan struct{}),
 	}
+	n.pace.greeted(p.boot, time.Since(programStart))
 	p.deliver(&first)
 	go p.receive(streamCtx)
 	go p.watch(cancel)

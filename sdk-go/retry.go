@@ -18,6 +18,14 @@ type failedAttempt struct {
 	sent bool
 	// retryAfter is the delay that the node asked for.
 	retryAfter time.Duration
+	// redirect is true for a call's first refusal by a node that stops or starts.
+	redirect bool
+}
+
+// free reports whether the failure says nothing about the cluster's load, so that the next attempt
+// needs neither a delay nor budget.
+func (f failedAttempt) free() bool {
+	return f.redirect || f.unreachable()
 }
 
 // mayHaveApplied reports whether a write that failed in this way may have taken effect.
@@ -38,7 +46,7 @@ type retryState struct {
 	restartable bool
 	// persistent is true if maxFailures does not apply.
 	persistent bool
-	// failures counts the failed attempts, except those that found their node unreachable.
+	// failures counts the failed attempts, except the free ones.
 	failures int
 	timeLeft time.Duration
 }
@@ -79,7 +87,7 @@ func decideRetry(state retryState, failure failedAttempt) retryDecision {
 	case state.pinned:
 		action = retrySameNode
 	}
-	if failure.unreachable() {
+	if failure.free() {
 		return retryDecision{action: action}
 	}
 

@@ -1,6 +1,12 @@
 package quorate
 
-import "math"
+import (
+	"math"
+	"math/rand/v2"
+	"time"
+
+	"quorate.dev/sdk-go/internal/kvpb"
+)
 
 // A call goes to the node with the lowest sum of these penalties.
 const (
@@ -23,7 +29,8 @@ func (c *call) chooseNode(except *node) *node {
 	preferNear := ring.typeOf(c.bucket) != typeLinearizable
 	var best *node
 	lowest := math.MaxInt
-	for _, candidates := range [][]*node{ring.owners(c.bucket, c.key), ring.nodes} {
+	owners := ring.owners(c.bucket, c.key)
+	for _, candidates := range [][]*node{owners, ring.nodes} {
 		for _, n := range candidates {
 			penalty := triedPenalty * c.tried[n].count
 			if preferNear && ring.far[n] {
@@ -36,6 +43,9 @@ func (c *call) chooseNode(except *node) *node {
 			if n == except || c.tried[n].unreachable || (c.localOnly && ring.far[n]) {
 				continue
 			}
+			if penalty == 0 && preferNear && except == nil && len(owners) > 1 {
+				return c.fittestOwner(n, owners, ring)
+			}
 			if penalty == 0 {
 				return n
 			}
@@ -43,6 +53,29 @@ func (c *call) chooseNode(except *node) *node {
 				best, lowest = n, penalty
 			}
 		}
+	}
+	return best
+}
+
+// fittestOwner returns first, unless that has just restarted or is slow, and another owner can stand in.
+func (c *call) fittestOwner(first *node, owners []*node, ring *ring) *node {
+	now := time.Since(programStart)
+	_, read := c.request.(*kvpb.GetRequest)
+	best := first
+	if first.pace.share(now) < 1 || (read && first.pace.mayBeSlow(now)) {
+		draw := rand.Float64()
+		if !read {
+			draw = keyDraw(c.key)
+		}
+		for _, n := range owners {
+			usable := !n.avoided.Load() && !ring.far[n] && c.tried[n].count == 0
+			if usable && best.pace.yieldsTo(&n.pace, read, draw, now) {
+				best = n
+			}
+		}
+	}
+	if read && best.pace.startTiming(now) {
+		c.timedSince = now
 	}
 	return best
 }

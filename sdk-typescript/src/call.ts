@@ -59,6 +59,7 @@ export class Call<R extends Request> {
   answeredBy: Node | undefined;
   private readonly route: Route;
   private failures = 0;
+  private redirected = false;
   /** The number of attempts that may have been applied, and the failure of the first one. */
   private uncertainAttempts = 0;
   private uncertainFailure: QuorateError | undefined;
@@ -70,7 +71,7 @@ export class Call<R extends Request> {
     private readonly request: R,
     private readonly rules: RetryRules = {},
   ) {
-    this.route = new Route(scope);
+    this.route = new Route(scope, request.kind === 'get');
   }
 
   async run(first?: Node): Promise<ResponseTo<R>> {
@@ -133,7 +134,9 @@ export class Call<R extends Request> {
   private attempt(node: Node): Promise<Outcome> {
     const { deadline } = this.scope;
     const { signal } = this.scope.options;
-    const patienceMillis = Math.min(PATIENCE_MILLIS, (deadline - performance.now()) / 2);
+    const began = performance.now();
+    const timed = this.request.kind === 'get' && node.pace.startTiming(began);
+    const patienceMillis = Math.min(PATIENCE_MILLIS, (deadline - began) / 2);
     this.route.markTried(node);
     this.attempts++;
 
@@ -149,6 +152,7 @@ export class Call<R extends Request> {
         end(result) {
           clearTimeout(timer);
           signal?.removeEventListener('abort', abort);
+          if (timed && !attempt.ended) node.pace.measured(performance.now() - began);
           attempt.ended = true;
           resolve({ result, boot: attempt.boot });
         },
@@ -199,7 +203,12 @@ export class Call<R extends Request> {
   }
 
   private recordFailure(node: Node, error: QuorateError, boot: bigint | undefined): Failure {
-    const failure = { reason: error.reason, sent: boot !== undefined, retryAfterMillis: error.retryAfter };
+    const failure = {
+      reason: error.reason,
+      sent: boot !== undefined,
+      retryAfterMillis: error.retryAfter,
+      redirect: false,
+    };
     if (isWrite(this.request) && mayHaveApplied(failure)) {
       this.uncertainAttempts++;
       this.uncertainFailure ??= error;
@@ -210,7 +219,13 @@ export class Call<R extends Request> {
     if (linearizable && error.reason === 'PRECONDITION_FAILED' && this.uncertainAttempts === 1) {
       this.uncertainFailure = undefined;
     }
-    if (error.reason === 'NODE_STARTING' || error.reason === 'NODE_DRAINING') node.avoid();
+    if (error.reason === 'NODE_STARTING' || error.reason === 'NODE_DRAINING') {
+      node.avoid();
+      failure.redirect = !this.redirected && this.uncertainAttempts === 0;
+      this.redirected = true;
+    }
+    // The last answers of the node must not bring the calls back.
+    if (error.reason === 'NODE_DRAINING') node.pace.beginRamp(performance.now());
     if (isUnreachable(failure)) this.route.exclude(node);
     return failure;
   }

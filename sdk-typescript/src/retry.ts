@@ -14,6 +14,8 @@ export interface Failure {
   /** Whether the request left the client. */
   readonly sent: boolean;
   readonly retryAfterMillis: number;
+  /** Whether this is the call's first refusal by a node that stops or starts. */
+  readonly redirect?: boolean;
 }
 
 /** The state of a call after a failed attempt. */
@@ -23,7 +25,7 @@ export interface Situation {
   readonly restartable: boolean;
   /** Whether the call goes on until its deadline, however often it fails. */
   readonly persistent: boolean;
-  /** The failures before this one. Unreachable nodes do not count. */
+  /** The failures before this one. Unreachable nodes and a redirect do not count. */
   readonly earlierFailures: number;
   readonly millisLeft: number;
   readonly hasBudget: boolean;
@@ -50,7 +52,7 @@ export function isUnreachable({ sent, reason }: Failure): boolean {
 export function decide(situation: Situation, failure: Failure): Decision {
   const whenPinned = situation.restartable ? 'restart-update' : 'same-boot';
   const next = situation.pinned ? whenPinned : 'any-node';
-  if (isUnreachable(failure)) {
+  if (isUnreachable(failure) || failure.redirect) {
     // The attempt put no load on the cluster, so the next one is immediate and free.
     return next === 'same-boot' ? FAIL : { next, delayMillis: 0, costsBudget: false };
   }

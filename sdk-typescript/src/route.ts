@@ -1,6 +1,7 @@
 import type { Ring } from './ring.js';
 import type { Scope } from './scope.js';
 import type { Node } from './transport/node.js';
+import { keyDraw } from './transport/pace.js';
 
 // The node with the lowest sum of penalties gets the next attempt. Owners of the key win ties.
 const TROUBLED_PENALTY = 1e6;
@@ -11,7 +12,10 @@ const REMOTE_PENALTY = 1;
 export class Route {
   private readonly penalties = new Map<Node, number>();
 
-  constructor(private readonly scope: Scope) {}
+  constructor(
+    private readonly scope: Scope,
+    private readonly read = false,
+  ) {}
 
   markTried(node: Node): void {
     this.penalties.set(node, (this.penalties.get(node) ?? 0) + PENALTY_PER_TRY);
@@ -29,16 +33,30 @@ export class Route {
   choose(ring: Ring): Node | undefined {
     let best: Node | undefined;
     let lowest = Infinity;
-    for (const candidates of [ring.owners(this.scope.bucket, this.scope.keyBytes), ring.nodes]) {
+    const owners = ring.owners(this.scope.bucket, this.scope.keyBytes);
+    for (const candidates of [owners, ring.nodes]) {
       for (const node of candidates) {
         const penalty = this.penalty(node, ring);
-        if (penalty === 0) return node;
+        if (penalty === 0) return this.fittest(node, owners, ring);
         if (node.troubled) node.probe();
         if (penalty < lowest) {
           best = node;
           lowest = penalty;
         }
       }
+    }
+    return best;
+  }
+
+  /** Returns the first choice, unless that has just restarted or is slow, and another owner can stand in. */
+  private fittest(first: Node, owners: Node[], ring: Ring): Node {
+    if (owners.length < 2 || ring.typeOf(this.scope.bucket) === 'linearizable') return first;
+    const now = performance.now();
+    if (!this.read && first.pace.share(now) === 1) return first;
+    const draw = this.read ? Math.random() : keyDraw(this.scope.keyBytes);
+    let best = first;
+    for (const node of owners) {
+      if (best.pace.yieldsTo(node.pace, this.read, draw, now) && this.penalty(node, ring) === 0) best = node;
     }
     return best;
   }

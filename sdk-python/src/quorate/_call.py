@@ -69,6 +69,7 @@ class Call(Generic[Response]):
         self._retries = retries
         self._unreachable: tuple[Node, ...] = ()
         self._failures = 0
+        self._redirected = False
         self._unsettled: QuorateError | None = None  # This is the first failure after which the write may have been applied.
         self._only_boot: int | None = None
 
@@ -95,13 +96,16 @@ class Call(Generic[Response]):
 
     def _choose(self, router: Router) -> Node | None:
         local_only = self.target.options.get("consistency") == "local_quorum"
-        return router.choose(self.target.bucket, self.target.key, self.tried, self._unreachable, local_only=local_only)
+        return router.choose(
+            self.target.bucket, self.target.key, self.tried, self._unreachable, local_only=local_only, read=self.operation == "get"
+        )
 
     async def _try(self, router: Router, node: Node, attempt: Attempt) -> Message | QuorateError:
         """Waits for the node's answer until the deadline, or until another node is the better choice."""
         self.tried.append(node)
         node.send(attempt)
         now = time.monotonic()
+        timed_since = now if self.operation == "get" and node.pace.start_timing(now) else None
         patience = min(PATIENCE_SECONDS, (attempt.deadline - now) / 2)
         while attempt.result is None:
             answers_before = node.answers
@@ -118,6 +122,8 @@ class Call(Generic[Response]):
                     node.avoid()
                 if now >= attempt.deadline or self._should_leave(router, node, attempt):
                     attempt.end(QuorateError("DEADLINE", f"{node.address} has not answered in time"))
+        if timed_since is not None:
+            node.pace.measured(time.monotonic() - timed_since)
         return attempt.result
 
     def _should_leave(self, router: Router, slow: Node, attempt: Attempt) -> bool:
@@ -137,13 +143,18 @@ class Call(Generic[Response]):
         return self._retries.idempotent or bucket_type in (BucketType.LATEST, BucketType.SET, BucketType.LINEARIZABLE)
 
     def _record(self, router: Router, node: Node, attempt: Attempt, error: QuorateError) -> Failure:
-        failure = Failure(error.reason, sent=attempt.boot is not None, retry_after_seconds=error.retry_after)
-        if failure.unreachable:
-            self._unreachable += (node,)
-        else:
-            self._failures += 1
+        redirect = False
         if error.reason in ("NODE_STARTING", "NODE_DRAINING"):
             node.avoid()
+            redirect = not self._redirected and self._unsettled is None
+            self._redirected = True
+        if error.reason == "NODE_DRAINING":
+            node.pace.begin_ramp(time.monotonic())  # The last answers of the node must not bring the calls back.
+        failure = Failure(error.reason, sent=attempt.boot is not None, retry_after_seconds=error.retry_after, redirect=redirect)
+        if failure.unreachable:
+            self._unreachable += (node,)
+        elif not redirect:
+            self._failures += 1
         if failure.may_have_written and isinstance(self._request, _WRITES):
             self._request.options.attempt += 1
             self._unsettled = self._unsettled or error

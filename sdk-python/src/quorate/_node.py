@@ -9,6 +9,7 @@ from collections.abc import Callable
 from . import _messages as pb
 from ._attempt import Attempt
 from ._errors import QuorateError, from_transport
+from ._pace import Pace
 from ._pipeline import Pipeline
 from ._state import ProcessState
 from ._tasks import Tasks
@@ -34,6 +35,7 @@ class Node:
         self.address = address
         self.troubled = False  #: This is set from a failure or a silence until the node's next answer.
         self.answers = 0
+        self.pace = Pace()
         self._state = state
         self._credentials = state.client.credentials
         self._tasks = tasks
@@ -72,7 +74,8 @@ class Node:
             request = pb.GetTopologyRequest(known_epoch=self._state.ring.epoch)
             self.send(Attempt("topology", request, request.ByteSize(), self._probe_at))
 
-    def on_greeting(self, pipeline: Pipeline) -> None:
+    def on_greeting(self, pipeline: Pipeline, boot: int) -> None:
+        self.pace.greeted(boot, time.monotonic())
         if self._current:
             self._current.retire()
             self._refresh_ring(self)  # A ring lists only the buckets that the token may use.

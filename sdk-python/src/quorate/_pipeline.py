@@ -35,7 +35,7 @@ _UNARY_METHODS: dict[Operation, tuple[str, type[Message]]] = {
 class PipelineEvents(Protocol):
     """What a pipeline tells its node."""
 
-    def on_greeting(self, pipeline: "Pipeline") -> None: ...
+    def on_greeting(self, pipeline: "Pipeline", boot: int) -> None: ...
 
     def on_answer(self, epoch: int) -> None: ...
 
@@ -173,7 +173,7 @@ class Pipeline:
             self._greeted = True
             self._boot = response.greeting.boot
             self._cluster_id = response.greeting.cluster_id
-            self._events.on_greeting(self)
+            self._events.on_greeting(self, self._boot)
         self._events.on_answer(max(response.epoch, response.greeting.epoch))
 
         for outcome in response.outcomes:

@@ -64,6 +64,7 @@ class Failure:
     reason: str
     sent: bool = True
     retry_after_seconds: float = 0.0
+    redirect: bool = False  #: This is the call's first refusal by a node that stops or starts, which is no sign of overload.
 
     @property
     def unreachable(self) -> bool:
@@ -80,7 +81,7 @@ class Failure:
 class Situation:
     """What is known about a call, including its latest failure."""
 
-    failures: int  #: This count leaves out the attempts at unreachable nodes.
+    failures: int  #: This count leaves out the attempts at unreachable nodes, and a redirect.
     seconds_left: float
     has_budget: bool
     persistent: bool  #: Only the deadline and the budget limit the attempts.
@@ -111,7 +112,7 @@ class Decision:
 def decide(situation: Situation, failure: Failure) -> Decision:
     """Returns whether, where and when a call is tried again."""
     step = _safe_step(situation, failure)
-    if step is Next.FAIL or failure.unreachable:
+    if step is Next.FAIL or failure.unreachable or failure.redirect:
         return Decision(step)
 
     exhausted = situation.failures >= MAX_ATTEMPTS and not situation.persistent

@@ -1,10 +1,13 @@
 """Chooses the node for an attempt."""
 
 import itertools
+import random
+import time
 from collections.abc import Callable, Collection, Sequence
 
 from ._attempt import Alarms
 from ._node import Node
+from ._pace import key_draw
 from ._ring import BucketType
 from ._state import ProcessState
 from ._tasks import Tasks
@@ -20,25 +23,45 @@ class Router:
         self.alarms = Alarms()
         self._tasks = tasks
         self._refresh_ring = refresh_ring
+        self._random = random.Random()
         self._nodes: dict[str, Node] = {}
 
-    def choose(self, bucket: str, key: bytes, tried: Sequence[Node], unreachable: Collection[Node], *, local_only: bool) -> Node | None:
+    def choose(
+        self, bucket: str, key: bytes, tried: Sequence[Node], unreachable: Collection[Node], *, local_only: bool, read: bool = False
+    ) -> Node | None:
         """Prefers nodes that are well, then those tried least often, then those in the client's datacenter, and then the key's owners."""
         ring = self.state.ring
         # Two coordinators of a linearizable key would compete, so the clients of all datacenters choose the same one.
         prefer_local = ring.types.get(bucket) is not BucketType.LINEARIZABLE
         ranks = {}
-        for address in itertools.chain(ring.owners(bucket, key), ring.addresses):
+        owners = ring.owners(bucket, key)
+        for address in itertools.chain(owners, ring.addresses):
             node = self._nodes.get(address) or self._add(address)
             remote = prefer_local and address not in ring.local
             rank = (node.troubled, tried.count(node), remote)
             if rank == _BEST_RANK:
-                return node
+                return self._fittest(node, owners, key, tried, read=read) if prefer_local and len(owners) > 1 else node
             if node.troubled:
                 node.probe()
             if node not in unreachable and not (remote and local_only):
                 ranks[node] = rank
         return min(ranks, key=lambda node: ranks[node], default=None)
+
+    def _fittest(self, first: Node, owners: Sequence[str], key: bytes, tried: Sequence[Node], *, read: bool) -> Node:
+        """Returns the first choice, unless that has just restarted or is slow, and another owner can stand in."""
+        now = time.monotonic()
+        ramping = first.pace.is_ramping(now)
+        if not ramping and not read:
+            return first
+        draw = self._random.random() if read else key_draw(key)
+        best = first
+        for address in owners:
+            node = self._nodes.get(address) or self._add(address)
+            if node is not first and (ramping or first.pace.is_slower_than(node.pace, now)):
+                usable = not node.troubled and node not in tried and address in self.state.ring.local
+                if usable and best.pace.yields_to(node.pace, draw, now, read=read):
+                    best = node
+        return best
 
     def _add(self, address: str) -> Node:
         # A node that has left the ring needs no closing, since it ends its stream when it stops.

@@ -5,6 +5,7 @@ import { payloadBytes } from '../protocol.js';
 import { warnOnce } from '../warnings.js';
 import type { Attempt } from './attempt.js';
 import type { Credentials } from './credentials.js';
+import { Pace } from './pace.js';
 import { Pipeline, type PipelineOwner } from './pipeline.js';
 import { grpcError } from './status.js';
 
@@ -36,6 +37,7 @@ export class Node implements PipelineOwner {
   /** Calls avoid a troubled node. It is troubled from a failure or a silence until its next message. */
   troubled = false;
   messagesReceived = 0;
+  readonly pace = new Pace();
   private readonly queue: Attempt[] = [];
   private nextProbeAt = 0;
   private active: Pipeline | undefined;
@@ -112,6 +114,7 @@ export class Node implements PipelineOwner {
     this.messagesReceived++;
     this.troubled = false;
     if (pipeline === this.successor) this.promoteSuccessor();
+    if (this.active?.greeting) this.pace.greeted(this.active.greeting.boot, performance.now());
     for (const old of this.retired) {
       if (old.idle) this.discard(old, new Error('the token has changed'));
     }

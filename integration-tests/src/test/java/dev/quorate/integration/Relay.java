@@ -51,6 +51,8 @@ final class Relay implements AutoCloseable {
         DIE,
         /** The node applies it, and then answers nothing any more. */
         FREEZE,
+        /** The node applies it, and all its answers come 300 ms late from then on. */
+        SLOW,
         /** As REFUSE, and the stream ends; another cluster has the address from then on. */
         STRANGER,
         /** A put with if_absent is stored beside whatever the key holds, as after a race, and is reported as contested. */
@@ -65,6 +67,8 @@ final class Relay implements AutoCloseable {
         }
     }
 
+    private static final double RAMP_NANOS = 30e9;
+
     private record Passed(RelayPort port, Operation operation) {}
 
     private final Map<String, RelayPort> ports = new HashMap<>();
@@ -74,6 +78,8 @@ final class Relay implements AutoCloseable {
     private final RelayExpiries expiries = new RelayExpiries();
     private JsonObject plan = new JsonObject();
     private int faultsLeft;
+    private @Nullable RelayPort faulty;
+    private long faultAtNanos;
     private int streams;
     private boolean reversed;
     private boolean hidden;
@@ -130,6 +136,8 @@ final class Relay implements AutoCloseable {
             return Fault.NONE;
         }
         faultsLeft--;
+        faulty = port;
+        faultAtNanos = System.nanoTime();
         return fault;
     }
 
@@ -230,6 +238,10 @@ final class Relay implements AutoCloseable {
         if (!options.isEmpty()) {
             expiries.describe(options.get(options.size() - 1), seen);
         }
+        long atFaulty = passed.stream().filter(each -> each.port == faulty).count();
+        double ramp = (System.nanoTime() - faultAtNanos) / RAMP_NANOS;
+        seen.addProperty("atFaulty", atFaulty);
+        seen.addProperty("beyondRamp", Math.max(0, atFaulty - Math.round(passed.size() * ramp * ramp)));
         seen.addProperty("streams", streams);
         seen.addProperty("atOwners", forwarded.isEmpty());
         passed.clear();

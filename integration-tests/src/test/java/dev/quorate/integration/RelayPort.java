@@ -27,10 +27,15 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The port of a {@link Relay} for one node. */
 final class RelayPort implements AutoCloseable {
+    private static final Executor LATE = CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS);
+
     private final Relay relay;
     private final ManagedChannel node;
     private final Server server;
@@ -203,15 +208,19 @@ final class RelayPort implements AutoCloseable {
                     outcome.setError(relay.refusal());
                 } else if (fault != Fault.NONE) {
                     lasting = fault;
-                    if (fault != Fault.FREEZE) {
+                    if (fault != Fault.FREEZE && fault != Fault.SLOW) {
                         end();
                     }
                 }
             }
-            send(changed.build());
+            if (lasting == Fault.SLOW) {
+                LATE.execute(() -> send(changed.build()));
+            } else {
+                send(changed.build());
+            }
         }
 
-        private void send(PipelineResponse response) {
+        private synchronized void send(PipelineResponse response) {
             if (client != null && lasting != Fault.FREEZE) {
                 client.onNext(response);
             }

@@ -117,6 +117,9 @@ abstract class Call<A> extends Exchange implements Runnable {
     boolean resumesAtSameBoot;
     int attemptsMade;
     int answeredAttempts;
+    /** Whether it has had its free attempt after a node that stops or starts. */
+    boolean redirected;
+
     List<QuorateException.Attempt> attempts = List.of();
     List<Node> tried = List.of();
 

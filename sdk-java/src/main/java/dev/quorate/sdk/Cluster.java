@@ -218,7 +218,7 @@ final class Cluster implements NodeConnection.Watcher {
             for (int place = 0; place < call.owners(); place++) {
                 Node owner = members[known.owner(call.position(), place)];
                 if (owner.mayServe(call)) {
-                    double cost = tierOfOwner(owner, nowNanos) + cost(owner);
+                    double cost = tierOfOwner(owner, call, known, nowNanos) + cost(owner);
                     if (cost < bestCost) {
                         best = owner;
                         bestCost = cost;
@@ -267,7 +267,7 @@ final class Cluster implements NodeConnection.Watcher {
                 + (own == null ? "none" : "'" + own + "'") + ": set it with QuorateClient.Builder.datacenter";
     }
 
-    private static double tierOfOwner(Node owner, long nowNanos) {
+    private double tierOfOwner(Node owner, Call<?> call, Ring known, long nowNanos) {
         NodeConnection.State state = owner.connection.state();
         if (state == NodeConnection.State.IDLE) {
             owner.connection.connect(); // so that it can take its share from now on
@@ -278,7 +278,18 @@ final class Cluster implements NodeConnection.Watcher {
         if (state != NodeConnection.State.READY) {
             return OWNER_TO_CONNECT;
         }
-        return owner.takesTurn(nowNanos) ? 0 : OWNER_NOT_WARM;
+        return owner.slowStart.share(nowNanos) == 1 || takesTurn(owner, call, known, nowNanos) ? 0 : OWNER_NOT_WARM;
+    }
+
+    private boolean takesTurn(Node ramping, Call<?> call, Ring known, long nowNanos) {
+        double largestShare = 0;
+        for (int place = 0; place < call.owners(); place++) {
+            Node owner = members[known.owner(call.position(), place)];
+            if (owner.far == ramping.far && !owner.isInTrouble()) {
+                largestShare = Math.max(largestShare, owner.slowStart.share(nowNanos));
+            }
+        }
+        return ramping.slowStart.takesTurn(nowNanos, largestShare);
     }
 
     private static double tierOfOther(Node node) {

@@ -367,8 +367,9 @@ final class Engine implements Cluster.Listener {
             // we do not know.
             call.pinnedNode = node != null && cluster.isOwner(call, node) ? node : null;
         }
+        boolean redirect = !call.redirected && call.uncertain == null && RetryPolicy.isRedirect(failure);
         if (failure.kind() == Failure.Kind.ANSWERED) {
-            call.answeredAttempts++;
+            call.answeredAttempts += redirect ? 0 : 1;
             if (node != null) {
                 node.avoid(RetryPolicy.reason(failure), failure.retryAfterNanos());
                 cluster.gateways().refused(node, failure);
@@ -380,7 +381,10 @@ final class Engine implements Cluster.Listener {
             // A node refuses a retry only if it has refused an earlier attempt. Of several, another may have succeeded.
             call.uncertain = null;
         }
-        if (dropsRefusedContext(call, failure)) {
+        if (redirect) {
+            call.redirected = true;
+            carryOut(call, failure, RetryPolicy.Decision.REDIRECT);
+        } else if (dropsRefusedContext(call, failure)) {
             dispatch(call);
         } else if (call.uncertain != null && call.awaitsWordOnDuplicates()) {
             call.stage = Call.Stage.HARM;
@@ -391,7 +395,6 @@ final class Engine implements Cluster.Listener {
     }
 
     private void decide(Call<?> call, Failure failure) {
-        Node node = call.node;
         RetryPolicy.Decision decision = RetryPolicy.decide(
                 new RetryPolicy.Situation(
                         call.isWrite(),
@@ -400,6 +403,11 @@ final class Engine implements Cluster.Listener {
                         call.answeredAttempts,
                         call.persistent),
                 failure);
+        carryOut(call, failure, decision);
+    }
+
+    private void carryOut(Call<?> call, Failure failure, RetryPolicy.Decision decision) {
+        Node node = call.node;
         long nowNanos = System.nanoTime();
         long delayNanos = Math.max(decision.delayNanos(), cluster.gateways().pauseNanos(call, failure));
         boolean inTime = nowNanos + delayNanos < call.deadlineNanos;

@@ -23,7 +23,7 @@ final class Node {
     /** It has asked to be left alone until then; 0 when it has not. */
     private long avoidUntilNanos;
 
-    private final SlowStart slowStart = new SlowStart();
+    final SlowStart slowStart = new SlowStart();
 
     /** As last greeted; 0 before. */
     private long boot;
@@ -59,11 +59,6 @@ final class Node {
             slowStart.begin(nowNanos);
         }
         boot = greetedBoot;
-    }
-
-    /** Whether the node, which has not long begun, may get another call; asked once a call. */
-    boolean takesTurn(long nowNanos) {
-        return slowStart.takesTurn(nowNanos);
     }
 
     boolean isToBeAvoided() {

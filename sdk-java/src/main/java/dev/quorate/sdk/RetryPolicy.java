@@ -31,6 +31,7 @@ final class RetryPolicy {
      */
     record Decision(Next next, long delayNanos, boolean costsBudget) {
         static final Decision FAIL = new Decision(Next.FAIL, 0, false);
+        static final Decision REDIRECT = new Decision(Next.OTHER_NODE, 0, false);
     }
 
     /**
@@ -61,11 +62,21 @@ final class RetryPolicy {
         return switch (failure.kind()) {
             case NOT_CONNECTED, WRONG_CLUSTER ->
                 // Once a write may have been applied, its coordinator is the only one to ask, and it cannot be asked.
-                pinned || isDenial(failure) ? Decision.FAIL : new Decision(Next.OTHER_NODE, 0, false);
+                pinned || isDenial(failure) ? Decision.FAIL : Decision.REDIRECT;
             case LOST -> new Decision(pinned ? Next.SAME_BOOT : Next.OTHER_NODE, 0, true);
             case SILENT -> pinned ? Decision.FAIL : new Decision(Next.OTHER_NODE, 0, true);
             case ANSWERED -> answered(situation, pinned, failure);
         };
+    }
+
+    /**
+     * Whether a node that stops or starts has refused the call. That says nothing about the load of the others, so once in a call the next attempt is
+     * immediate and free. Otherwise a restart would fail the calls in flight that exceed the budget.
+     */
+    static boolean isRedirect(Failure failure) {
+        QuorateException.Reason reason = reason(failure);
+        return failure.kind() == Failure.Kind.ANSWERED
+                && (reason == QuorateException.Reason.NODE_DRAINING || reason == QuorateException.Reason.NODE_STARTING);
     }
 
     /** Whether a node has refused the client's credentials. All nodes have the same users, so no other one is asked. */

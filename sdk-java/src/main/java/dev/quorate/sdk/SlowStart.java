@@ -20,17 +20,27 @@ final class SlowStart {
         turn = 0;
     }
 
-    /** Whether the next call may go there. Asked once for every call that may; evenly spread rather than drawn, so that few calls are as fair as many. */
-    boolean takesTurn(long nowNanos) {
+    /** From 0 at the beginning to 1 at the end of the ramp. */
+    double share(long nowNanos) {
+        ramping = ramping && nowNanos - begunNanos < RAMP_NANOS;
         if (!ramping) {
-            return true;
+            return 1;
         }
         double passed = (double) (nowNanos - begunNanos) / RAMP_NANOS;
-        if (passed >= 1) {
-            ramping = false;
+        return passed * passed;
+    }
+
+    /**
+     * Whether the next call may go there. Asked once for every call that may; evenly spread rather than drawn, so that few calls are as fair as many.
+     *
+     * @param largestShare of the nodes that could serve the call, which in a rolling restart may all be on their ramps
+     */
+    boolean takesTurn(long nowNanos, double largestShare) {
+        double share = share(nowNanos);
+        if (share >= largestShare) {
             return true;
         }
-        turn += passed * passed;
+        turn += share / largestShare;
         if (turn < 1) {
             return false;
         }

@@ -264,7 +264,7 @@ class GatewaysTest {
 
         assertThatThrownBy(() -> connect().put("k", "v")).hasMessageContaining("NODE_DRAINING");
 
-        assertThat(Duration.ofNanos(times.get(4) - times.get(3))).isGreaterThanOrEqualTo(Duration.ofMillis(80));
+        assertThat(Duration.ofNanos(times.get(5) - times.get(4))).isGreaterThanOrEqualTo(Duration.ofMillis(80));
     }
 
     @Test

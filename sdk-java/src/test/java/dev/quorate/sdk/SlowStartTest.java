@@ -9,13 +9,14 @@ class SlowStartTest {
     private static final int CALLS_PER_SECOND = 1_000;
 
     private final SlowStart slowStart = new SlowStart();
+    private double largestShare = 1;
     private long now = -5_000_000_000L;
 
     private int turnsInASecond() {
         int turns = 0;
         for (int call = 0; call < CALLS_PER_SECOND; call++) {
             now += TimeUnit.SECONDS.toNanos(1) / CALLS_PER_SECOND;
-            turns += slowStart.takesTurn(now) ? 1 : 0;
+            turns += slowStart.takesTurn(now, largestShare) ? 1 : 0;
         }
         return turns;
     }
@@ -36,6 +37,15 @@ class SlowStartTest {
             before = turns;
         }
         assertThat(before).isGreaterThan(CALLS_PER_SECOND * 9 / 10);
+        assertThat(turnsInASecond()).isEqualTo(CALLS_PER_SECOND);
+    }
+
+    @Test
+    void theShareIsRelativeToThatOfTheOwnerThatCameBackFirst() {
+        slowStart.begin(now - SlowStart.RAMP_NANOS / 3);
+        largestShare = 0.25;
+        assertThat(turnsInASecond()).isBetween(450, 550);
+        largestShare = slowStart.share(now);
         assertThat(turnsInASecond()).isEqualTo(CALLS_PER_SECOND);
     }
 
