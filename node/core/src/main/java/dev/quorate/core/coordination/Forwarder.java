@@ -180,10 +180,16 @@ final class Forwarder {
         }
 
         private void addCandidates(List<NodeId> group) {
+            int first = candidates.size();
+            // Writes and linearizable keys keep their order, so that retries and rivals meet at one owner.
+            boolean anyOrder = repeatable && ownTurn == null;
             for (int i = 0; i < group.size(); i++) {
                 NodeId owner = group.get(Math.floorMod((long) start + i, group.size()));
                 if (owner.equals(node.self()) ? ownTurn != null : node.peers().reachable(owner)) {
-                    candidates.add(owner);
+                    boolean better = anyOrder
+                            && candidates.size() > first
+                            && node.peers().prefers(owner, candidates.get(first));
+                    candidates.add(better ? first : candidates.size(), owner);
                 }
             }
         }

@@ -99,8 +99,8 @@ final class ReadCoordinator {
         }
 
         @Override
-        public boolean isSettled(NodeId other) {
-            return node.peers().settled(other);
+        public boolean prefers(NodeId one, NodeId other) {
+            return node.peers().prefers(one, other);
         }
 
         @Override

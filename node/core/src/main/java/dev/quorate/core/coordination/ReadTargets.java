@@ -2,13 +2,12 @@ package dev.quorate.core.coordination;
 
 import dev.quorate.core.model.NodeId;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes that one read may ask, best first: this node, the reachable owners in its datacenter, those in others, then fallbacks. Among near owners
- * and among far ones, those that have been up for long come first, and then the order of preference decides. This class only chooses; it sends nothing.
+ * and among far ones, the order of preference decides, unless an owner is slow or has just come back. This class only chooses; it sends nothing.
  */
 final class ReadTargets {
     /** What the coordinator knows about the nodes. It is itself reachable and near. */
@@ -17,8 +16,8 @@ final class ReadTargets {
 
         boolean isReachable(NodeId other);
 
-        /** False for a node that has just come back. Such a node is slow, and lacks the writes that it missed. */
-        boolean isSettled(NodeId other);
+        /** Whether to ask one peer before the other, which is much slower or has just come back. */
+        boolean prefers(NodeId one, NodeId other);
 
         /** Whether the node is in the coordinator's datacenter. */
         boolean isNear(NodeId other);
@@ -49,16 +48,18 @@ final class ReadTargets {
         if (owners.contains(self)) {
             ordered.add(self);
         }
-        int settled = ordered.size();
-        boolean allNear = true;
+        int firstPeer = ordered.size();
+        int firstFar = firstPeer;
         for (NodeId owner : owners) {
             if (!owner.equals(self) && view.isReachable(owner)) {
-                ordered.add(view.isSettled(owner) ? settled++ : ordered.size(), owner);
-                allNear &= view.isNear(owner);
+                boolean near = view.isNear(owner);
+                int place = near ? firstPeer : firstFar;
+                int end = near ? firstFar++ : ordered.size();
+                while (place < end && !view.prefers(owner, ordered.get(place))) {
+                    place++;
+                }
+                ordered.add(place, owner);
             }
-        }
-        if (!allNear) {
-            ordered.sort(Comparator.comparing(owner -> !view.isNear(owner)));
         }
         return ordered;
     }

@@ -149,9 +149,9 @@ public final class PeerCalls {
         return transport.reachable(peer) && !health.silent(peer);
     }
 
-    /** Whether the peer has answered for a while. Such peers are faster than one that has just started. */
-    public boolean settled(NodeId peer) {
-        return health.settled(peer);
+    /** Whether a read should ask one peer before the other, because that is much slower or has just come back. */
+    public boolean prefers(NodeId one, NodeId other) {
+        return health.prefers(one, other);
     }
 
     /** Whether the peer has sent any answer at that time of the monotonic clock or later. */
@@ -187,11 +187,11 @@ public final class PeerCalls {
             waiter.answered(new PeerReply.Refused(PeerReply.Refusal.RECORD_TOO_LARGE));
             return;
         }
-        health.asked(call.health);
+        health.asked(call.health, id, request);
         call.timeout = wheel.after(timeout, () -> {
             if (pending.remove(id) != null) {
                 timeouts.increment();
-                health.gaveUp(call.health);
+                health.timedOut(call.health, id);
                 waiter.failed(CallFailure.TIMEOUT);
             }
         });
@@ -232,7 +232,7 @@ public final class PeerCalls {
         }
         pending.remove(operationId);
         call.timeout.cancel();
-        health.answered(call.health);
+        health.answered(call.health, operationId, reply);
         lastAnswerNanos = call.health.heardAtNanos();
         call.waiter.answered(reply);
     }

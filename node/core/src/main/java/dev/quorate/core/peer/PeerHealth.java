@@ -23,18 +23,17 @@ final class PeerHealth {
     static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
     static final Duration PING_INTERVAL = Duration.ofMillis(200);
     static final long SILENCE_NANOS = Duration.ofMillis(600).toNanos();
-    /**
-     * A peer that has answered only for a shorter time may be a new process, which is slow at first and busy with
-     * repairs.
-     */
-    static final long SETTLED_NANOS = Duration.ofSeconds(30).toNanos();
 
     /** A check that is this much too late means that this process itself was suspended. */
     private static final long STALL_NANOS = Duration.ofMillis(200).toNanos();
 
+    /** The fractional parts of the multiples of the golden ratio are spread evenly, and need no randomness. */
+    private static final double DRAW_STEP = 0.6180339887498949;
+
     /** The state of one peer. */
     static final class Health {
         private final NodeId id;
+        private final PeerPace pace = new PeerPace();
         private int outstanding;
         /** Whether a request was sent since the peer's last answer, even if its caller has given up. */
         private boolean waiting;
@@ -43,10 +42,6 @@ final class PeerHealth {
         private long pingedAtNanos;
         private long heardAtNanos;
         private boolean everHeard;
-        /** The time since which it has answered without interruption. */
-        private long answersSinceNanos;
-
-        private boolean answers;
         private boolean silent;
         private boolean listed;
 
@@ -68,6 +63,7 @@ final class PeerHealth {
     private final Metrics.Counter fellSilent;
     private boolean looking;
     private long lookDueNanos;
+    private double draw;
 
     /** @param ping asks the peer for an answer, which arrives as {@link #answered} */
     PeerHealth(Clock clock, DeadlineWheel wheel, Metrics metrics, Consumer<NodeId> ping) {
@@ -101,14 +97,18 @@ final class PeerHealth {
         return peer != null && peer.everHeard && peer.heardAtNanos - nanos >= 0;
     }
 
-    /** Whether the peer has answered for a while, without a broken connection or a silence. */
-    boolean settled(NodeId id) {
-        Health peer = peers.get(id);
-        return peer != null && peer.answers && clock.nanos() - peer.answersSinceNanos >= SETTLED_NANOS;
+    /** See {@link PeerPace#isPreferredTo}. */
+    boolean prefers(NodeId one, NodeId other) {
+        draw += DRAW_STEP;
+        draw -= (int) draw;
+        return peer(one).pace.isPreferredTo(peer(other).pace, draw, clock.nanos());
     }
 
     /** A request went out. */
-    void asked(Health peer) {
+    void asked(Health peer, long operationId, PeerRequest request) {
+        if (request instanceof PeerRequest.Read && !peer.pace.isTiming()) {
+            peer.pace.time(operationId, clock.nanos());
+        }
         peer.outstanding++;
         if (!peer.waiting) {
             peer.waiting = true;
@@ -118,25 +118,28 @@ final class PeerHealth {
     }
 
     /** The peer answered one of the waiting requests. */
-    void answered(Health peer) {
+    void answered(Health peer, long operationId, PeerReply reply) {
         Check.state(peer.outstanding > 0, "more calls to a peer ended than began");
         peer.outstanding--;
         heard(peer);
+        peer.pace.answered(operationId, reply, peer.heardAtNanos);
     }
 
     /** The peer sent any answer, perhaps too late for the caller. */
     void heard(Health peer) {
         peer.everHeard = true;
         peer.heardAtNanos = clock.nanos();
-        if (!peer.answers) {
-            peer.answers = true;
-            peer.answersSinceNanos = peer.heardAtNanos;
-        }
+        peer.pace.heard(peer.heardAtNanos);
         peer.silent = false;
         // The other requests to it get the full time again: the answer shows that the peer is alive, not that it has
         // handled them.
         peer.waiting = peer.outstanding > 0;
         peer.waitingSinceNanos = peer.heardAtNanos;
+    }
+
+    void timedOut(Health peer, long operationId) {
+        gaveUp(peer);
+        peer.pace.ended(operationId, clock.nanos());
     }
 
     /** A waiting request has ended without an answer. */
@@ -152,7 +155,7 @@ final class PeerHealth {
     void connectionLost(NodeId id) {
         Health peer = peers.get(id);
         if (peer != null) {
-            peer.answers = false;
+            peer.pace.interrupted();
         }
         if (peer != null && !peer.silent) {
             peer.waiting = peer.outstanding > 0;
@@ -193,7 +196,7 @@ final class PeerHealth {
             long quiet = nowNanos - peer.waitingSinceNanos;
             if (!peer.silent && quiet >= SILENCE_NANOS) {
                 peer.silent = true;
-                peer.answers = false;
+                peer.pace.interrupted();
                 fellSilent.increment();
             }
             undecided |= !peer.silent;

@@ -25,8 +25,8 @@ class ReadTargetsTest {
         }
 
         @Override
-        public boolean isSettled(NodeId other) {
-            return !justBack.contains(other);
+        public boolean prefers(NodeId one, NodeId other) {
+            return justBack.contains(other) && !justBack.contains(one);
         }
 
         @Override

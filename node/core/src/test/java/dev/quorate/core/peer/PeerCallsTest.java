@@ -10,6 +10,7 @@ import dev.quorate.core.runtime.ManualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PeerCallsTest {
@@ -214,27 +215,51 @@ class PeerCallsTest {
     }
 
     @Test
-    void aPeerIsSettledOnlyWhenItHasAnsweredForAWhileWithoutABreak() {
-        answerFor(Duration.ofSeconds(29));
-        assertThat(calls.settled(PEER)).isFalse();
-        answerFor(Duration.ofSeconds(2));
-        assertThat(calls.settled(PEER)).isTrue();
-        assertThat(calls.settled(OTHER)).as("a peer without requests").isFalse();
-        calls.onConnectionLost(PEER, connection);
-        connection++;
-        answerFor(Duration.ofSeconds(29));
-        assertThat(calls.settled(PEER)).as("after its connection broke").isFalse();
-        answerFor(Duration.ofSeconds(2));
-        assertThat(calls.settled(PEER)).isTrue();
+    void aPeerGetsItsReadsBackGraduallyAfterABrokenConnectionOrASilence() {
+        answerFor(Duration.ofSeconds(30));
+        assertThat(percentKept()).isEqualTo(100);
+        calls.onConnectionLost(PEER, connection++);
+        answerFor(Duration.ofSeconds(3));
+        assertThat(percentKept()).isLessThan(3);
+        answerFor(Duration.ofSeconds(12));
+        assertThat(percentKept()).isBetween(23L, 27L);
+        answerFor(Duration.ofSeconds(15));
+        assertThat(percentKept()).isEqualTo(100);
         ask(PEER, LONG);
         time.pass(Duration.ofSeconds(1));
         answerFor(Duration.ofSeconds(1));
         assertThat(calls.reachable(PEER)).isTrue();
-        assertThat(calls.settled(PEER)).as("after a silence").isFalse();
+        assertThat(percentKept()).as("after a silence").isLessThan(3);
+    }
+
+    @Test
+    void aReadThatTimedOutCountsAgainstItsPeerOnlyForAWhile() {
+        ask(PEER, Duration.ofMillis(100));
+        time.pass(Duration.ofMillis(150));
+        assertThat(percentKept()).isZero();
+        answerFor(Duration.ofSeconds(2));
+        assertThat(percentKept()).isEqualTo(100);
+    }
+
+    @Test
+    void theRampOfAPeerBeginsWhenItIsReady() {
+        answerFor(Duration.ofSeconds(30));
+        ask(PEER, LONG);
+        calls.onReply(PEER, connection, last().id(), PeerReply.Refused.NOT_READY);
+        answerFor(Duration.ofSeconds(1));
+        assertThat(percentKept()).isLessThan(3);
+    }
+
+    private long percentKept() {
+        return IntStream.range(0, 100)
+                .filter(read -> !calls.prefers(OTHER, PEER))
+                .count();
     }
 
     private void answerFor(Duration duration) {
         for (long millis = 0; millis < duration.toMillis(); millis += 100) {
+            ask(OTHER, LONG);
+            answer(last());
             ask(PEER, LONG);
             answer(last());
             time.pass(Duration.ofMillis(100));

@@ -1,0 +1,107 @@
+package dev.quorate.core;
+
+import static dev.quorate.core.ClientCalls.answer;
+import static dev.quorate.core.ClientCalls.outsider;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.ring.Bucket.BlindWrites;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Which replicas a coordinator asks when some are slow or have just come back. */
+class SlowReplicasTest {
+    /** Too short for a hedge. */
+    private static final Duration SLOW = Duration.ofMillis(15);
+
+    private final ManualCluster cluster = new ManualCluster(4, 3, BlindWrites.OVERWRITE_SEEN);
+    private final NodeId first = cluster.owners("k").get(0);
+    private final NodeId second = cluster.owners("k").get(1);
+    private final NodeId third = cluster.owners("k").get(2);
+
+    @BeforeEach
+    void settle() {
+        cluster.pass(Duration.ofSeconds(40));
+    }
+
+    @Test
+    void readsLeaveASlowReplicaAndReturnWhenItIsFastAgain() {
+        assertThat(percentAnsweredBySecond(SLOW)).isBetween(1, 5);
+        cluster.pass(Duration.ofSeconds(2));
+        assertThat(percentAnsweredBySecond(Duration.ZERO)).isEqualTo(100);
+    }
+
+    @Test
+    void aSmallDifferenceChangesNothing() {
+        assertThat(percentAnsweredBySecond(Duration.ofMillis(1))).isEqualTo(100);
+    }
+
+    @Test
+    void readsLeaveAPausedReplicaBeforeItHasAnswered() {
+        cluster.hold(message -> message.to().equals(second));
+        var waiting = cluster.get(first, "k", 2);
+        cluster.pass(Duration.ofMillis(5));
+        var next = cluster.get(first, "k", 2);
+        cluster.deliver();
+        assertThat(waiting).isNotDone();
+        assertThat(answer(next).report().acknowledged()).containsExactly(first, third);
+    }
+
+    @Test
+    void aSlowReplicaThatHasJustComeBackServesWhenTheQuorumNeedsIt() {
+        restart(second);
+        cluster.node(third).disconnect();
+        assertThat(percentAnsweredBySecond(SLOW)).isEqualTo(100);
+    }
+
+    @Test
+    void inARollingRestartTheReplicaThatCameBackEarlierIsPreferred() {
+        restart(third);
+        cluster.pass(Duration.ofSeconds(15));
+        restart(second);
+        assertThat(percentAnsweredBySecond(Duration.ZERO)).isLessThan(5);
+        cluster.pass(Duration.ofSeconds(15));
+        assertThat(percentAnsweredBySecond(Duration.ZERO)).isBetween(15, 45);
+        cluster.pass(Duration.ofSeconds(15));
+        assertThat(percentAnsweredBySecond(Duration.ZERO)).isEqualTo(100);
+    }
+
+    @Test
+    void forwardedReadsAvoidAReturnedOwnerButWritesDoNotSinceRetriesMustFindTheirOwner() {
+        restart(second);
+        List<NodeId> readers = new ArrayList<>();
+        List<NodeId> writers = new ArrayList<>();
+        for (int i = 0; i < 30; i++) {
+            var get = cluster.get(outsider(cluster, "k"), "k", 2);
+            var put = cluster.write(outsider(cluster, "k"), ManualCluster.put("k", "v", Bytes.EMPTY));
+            cluster.deliver();
+            readers.add(answer(get).report().coordinator());
+            writers.add(answer(put).report().coordinator());
+        }
+        assertThat(readers).filteredOn(second::equals).hasSizeLessThan(2);
+        assertThat(writers).filteredOn(second::equals).hasSizeGreaterThan(5);
+    }
+
+    private void restart(NodeId node) {
+        cluster.node(node).breakConnections();
+        cluster.deliver();
+        cluster.node(node).start();
+        cluster.pass(Duration.ofSeconds(2));
+    }
+
+    private int percentAnsweredBySecond(Duration delay) {
+        int answered = 0;
+        for (int read = 0; read < 100; read++) {
+            cluster.hold(message -> message.to().equals(second));
+            var get = cluster.get(first, "k", 2);
+            cluster.pass(delay);
+            cluster.releaseAll();
+            answered += answer(get).report().acknowledged().contains(second) ? 1 : 0;
+        }
+        return answered;
+    }
+}
