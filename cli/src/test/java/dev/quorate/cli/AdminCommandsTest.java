@@ -132,8 +132,7 @@ class AdminCommandsTest {
                                 .startsWith("n1    UNREACHABLE     h1:7400  h1    100%  25%    -       -")
                                 .contains("connection refused"),
                         second -> assertThat(second)
-                                .isEqualTo(
-                                        "n2    READY, JOINING  h2:7400  h2    100%  75%    1h1m    5.0 MiB  -     -     -"),
+                                .isEqualTo("n2    READY, JOINING  h2:7400  h2    100%  75%    1h1m    5 MiB  -     -"),
                         gap -> assertThat(gap).isEmpty(),
                         header -> assertThat(header).isEqualTo("SEEN BY  NODE  AS    HEARTBEAT  AGE    ACCUSED BY"),
                         view -> assertThat(view).isEqualTo("n2       n1    DOWN  7.120      12.3s  n2"));

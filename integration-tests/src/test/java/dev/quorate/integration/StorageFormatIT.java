@@ -160,7 +160,7 @@ final class StorageFormatIT {
         run("tar", "-xzf", REPOSITORY + "/integration-tests/src/test/data/storage-format-5.tar.gz");
         convert(run(KVCTL, "dev", "up"));
         assertThat(run(KVCTL, "autoscale", "status"))
-                .contains("--least 1 --most 7 --capacity 4321 --target 0.55 --join-after 45s --leave-after 3h");
+                .contains("least 1, most 7, capacity 4321, target 0.55, join-after 45s, leave-after 3h");
         assertThat(run(KVCTL, "get", "kept")).isEqualTo("forever\n");
     }
 

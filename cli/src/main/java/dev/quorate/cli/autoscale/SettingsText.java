@@ -9,14 +9,13 @@ final class SettingsText {
     private SettingsText() {}
 
     static String line(AutoscaleSettings settings) {
-        String line =
-                "The settings are --least " + settings.getLeast() + " --most " + settings.getMost() + " --capacity "
-                        + settings.getCapacity() + " --target " + settings.getTarget() + " --join-after "
-                        + duration(settings.getJoinAfter().getSeconds()) + " --leave-after "
-                        + duration(settings.getLeaveAfter().getSeconds());
+        String line = "Settings: least " + settings.getLeast() + ", most " + settings.getMost() + ", capacity "
+                + settings.getCapacity() + ", target " + settings.getTarget() + ", join-after "
+                + duration(settings.getJoinAfter().getSeconds()) + ", leave-after "
+                + duration(settings.getLeaveAfter().getSeconds());
         return line
                 + (settings.hasAtLeast()
-                        ? ", and --at-least " + settings.getAtLeast().getNodes() + " until " + end(settings)
+                        ? ", at-least " + settings.getAtLeast().getNodes() + " until " + end(settings)
                         : "")
                 + ".";
     }
