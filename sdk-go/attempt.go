@@ -1,6 +1,7 @@
 package quorate
 
 import (
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -25,7 +26,7 @@ type attempt struct {
 	pinnedTo *bootID
 
 	state atomic.Int32
-	// done is closed when outcome is set.
+	// done gets one value when outcome is set.
 	done    chan struct{}
 	outcome outcome
 }
@@ -40,8 +41,19 @@ type outcome struct {
 	boot bootID
 }
 
+var spareAttempts = sync.Pool{New: func() any { return &attempt{done: make(chan struct{}, 1)} }}
+
 func newAttempt(request proto.Message, deadline time.Time, pinnedTo *bootID) *attempt {
-	return &attempt{request: request, deadline: deadline, pinnedTo: pinnedTo, done: make(chan struct{})}
+	a := spareAttempts.Get().(*attempt)
+	a.request, a.deadline, a.pinnedTo = request, deadline, pinnedTo
+	return a
+}
+
+// recycle is only for an attempt whose response the caller has received. A queue or a pipeline may
+// still hold any other.
+func (a *attempt) recycle() {
+	*a = attempt{done: a.done}
+	spareAttempts.Put(a)
 }
 
 // claim reserves the attempt for sending. It returns false if the caller has withdrawn it.
@@ -62,11 +74,11 @@ func (a *attempt) abandon(err *Error) outcome {
 // finish ends an attempt that was sent.
 func (a *attempt) finish(boot bootID, response proto.Message, err *Error) {
 	a.outcome = outcome{response: response, err: err, sent: true, boot: boot}
-	close(a.done)
+	a.done <- struct{}{}
 }
 
 // reject ends an attempt that was not sent.
 func (a *attempt) reject(err *Error) {
 	a.outcome = outcome{err: err}
-	close(a.done)
+	a.done <- struct{}{}
 }

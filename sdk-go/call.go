@@ -105,6 +105,7 @@ func (c *call) do(ctx context.Context) (proto.Message, error) {
 			c.timedSince = 0
 		}
 		if result.err == nil {
+			a.recycle()
 			return result.response, nil
 		}
 		last = result.err

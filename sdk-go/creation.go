@@ -75,7 +75,7 @@ func (b Bucket[T]) isAlone(ctx context.Context, m mutation, report *kvpb.Report)
 	if err != nil {
 		return false, undecidedError(m.key, fmt.Sprintf("the read to check that has failed: %v", err), err)
 	}
-	owners, majority := report.GetPrimaries(), seen.report.GetRequired()
+	owners, majority := report.GetPrimaries(), seen.report.decode().GetRequired()
 	switch {
 	case seen.Partial, len(seen.siblings) > 1, seen.Found() && !bytes.Equal(seen.siblings[0].GetValue(), m.value):
 		return false, nil

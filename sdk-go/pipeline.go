@@ -11,7 +11,6 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/protobuf/proto"
-	"google.golang.org/protobuf/types/known/durationpb"
 
 	"quorate.dev/sdk-go/internal/kvpb"
 )
@@ -21,12 +20,6 @@ const (
 	scanMethod     = "/quorate.kv.v1.KvService/Scan"
 	changesMethod  = "/quorate.kv.v1.KvService/Changes"
 	topologyMethod = "/quorate.kv.v1.TopologyService/GetTopology"
-)
-
-// A batch is sent as soon as it reaches one of these sizes.
-const (
-	maxBatchOperations = 1024
-	maxBatchBytes      = 1 << 20
 )
 
 // streamTimeouts limit the silence of a stream. Keepalive pings cannot do that behind a proxy, which
@@ -58,9 +51,8 @@ type pipeline struct {
 	clusterID string
 
 	// Only the sending goroutine uses these fields.
-	lastID     uint64
-	batch      []*kvpb.PipelineRequest_Operation
-	batchBytes int
+	lastID uint64
+	batch  batch
 
 	mu sync.Mutex
 	// unanswered is bounded by the flow control of the stream.
@@ -121,22 +113,7 @@ func (p *pipeline) add(a *attempt) {
 		a.reject(err)
 		return
 	}
-	p.lastID++
-	operation := &kvpb.PipelineRequest_Operation{
-		Id:      p.lastID,
-		Timeout: durationpb.New(max(time.Until(a.deadline), time.Nanosecond)),
-	}
-	switch request := a.request.(type) {
-	case *kvpb.GetRequest:
-		operation.Op = &kvpb.PipelineRequest_Operation_Get{Get: request}
-	case *kvpb.PutRequest:
-		operation.Op = &kvpb.PipelineRequest_Operation_Put{Put: request}
-	case *kvpb.DeleteRequest:
-		operation.Op = &kvpb.PipelineRequest_Operation_Delete{Delete: request}
-	case *kvpb.IncrementRequest:
-		operation.Op = &kvpb.PipelineRequest_Operation_Increment{Increment: request}
-	case *kvpb.UpdateSetRequest:
-		operation.Op = &kvpb.PipelineRequest_Operation_UpdateSet{UpdateSet: request}
+	switch a.request.(type) {
 	case *kvpb.ChangesRequest:
 		go p.invoke(a, changesMethod, &kvpb.ChangesResponse{})
 		return
@@ -148,12 +125,12 @@ func (p *pipeline) add(a *attempt) {
 		return
 	}
 
+	p.lastID++
+	p.batch.add(p.lastID, a.request, max(time.Until(a.deadline), time.Nanosecond))
 	p.mu.Lock()
-	p.unanswered[operation.Id] = a
+	p.unanswered[p.lastID] = a
 	p.mu.Unlock()
-	p.batch = append(p.batch, operation)
-	p.batchBytes += proto.Size(a.request)
-	if len(p.batch) == maxBatchOperations || p.batchBytes >= maxBatchBytes {
+	if p.batch.isFull() {
 		p.flush()
 	}
 }
@@ -171,13 +148,13 @@ func (p *pipeline) checkIdentity(a *attempt) *Error {
 
 // flush sends the batch as one message.
 func (p *pipeline) flush() {
-	if len(p.batch) == 0 {
+	if p.batch.count == 0 {
 		return
 	}
 	// An error ends the stream, and the receiving goroutine learns its cause.
-	_ = p.stream.SendMsg(&kvpb.PipelineRequest{Operations: p.batch})
-	p.batch = make([]*kvpb.PipelineRequest_Operation, 0, len(p.batch))
-	p.batchBytes = 0
+	_ = p.stream.SendMsg(p.batch.message())
+	// SendMsg has encoded the message, and the channel has no stats handler that could read it later.
+	p.batch.reset()
 }
 
 func (p *pipeline) invoke(a *attempt, method string, response proto.Message) {

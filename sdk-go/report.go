@@ -3,6 +3,8 @@ package quorate
 import (
 	"bytes"
 
+	"google.golang.org/protobuf/proto"
+
 	"quorate.dev/sdk-go/internal/kvpb"
 )
 
@@ -55,6 +57,18 @@ func newWriteResult(response writeResponse, err error) (WriteResult, error) {
 		Report:  newReport(response.GetReport()),
 		Version: versionOf(response),
 	}, nil
+}
+
+// encodedReport is the report of a read as the node has sent it.
+type encodedReport []byte
+
+// decode returns nil for bytes that are no report, as for an answer without one.
+func (e encodedReport) decode() *kvpb.Report {
+	var report kvpb.Report
+	if len(e) == 0 || proto.Unmarshal(e, &report) != nil {
+		return nil
+	}
+	return &report
 }
 
 func newReport(r *kvpb.Report) Report {

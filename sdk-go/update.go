@@ -96,7 +96,7 @@ func (u *updater[T]) run(ctx context.Context) (writeResponse, error) {
 			return nil, err
 		}
 		if m.deletes && !seen.Found() {
-			return &kvpb.DeleteResponse{Context: seen.Context, Report: seen.report}, nil
+			return &kvpb.DeleteResponse{Context: seen.Context, Report: seen.report.decode()}, nil
 		}
 
 		write := b.newCall(u.key, b.writeRequest(m), retryTerms{
@@ -128,7 +128,7 @@ func (u *updater[T]) compareAndSet(ctx context.Context, seen Versioned[T]) (writ
 			return nil, err
 		}
 		if m.deletes && !seen.Found() {
-			return &kvpb.DeleteResponse{Context: seen.Context, Report: seen.report}, nil
+			return &kvpb.DeleteResponse{Context: seen.Context, Report: seen.report.decode()}, nil
 		}
 		response, err := b.send(ctx, b.writeRequest(m), retryTerms{persistent: true})
 		// A try that runs into the deadline would turn a clear refusal into an unknown outcome.

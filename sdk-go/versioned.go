@@ -23,7 +23,7 @@ type Versioned[T any] struct {
 	codec Codec[T]
 	// siblings is sorted from the oldest to the newest.
 	siblings   []*kvpb.Sibling
-	report     *kvpb.Report
+	report     encodedReport
 	answeredBy *node
 	// keyOnly is true if the key has values, but the scan has not fetched them.
 	keyOnly bool
@@ -73,7 +73,7 @@ func (v Versioned[T]) Version() uint64 {
 
 // Report says which replicas have answered the read. It is zero for the entry of a scan.
 func (v Versioned[T]) Report() Report {
-	return newReport(v.report)
+	return newReport(v.report.decode())
 }
 
 // Siblings decodes all values of the key, and returns the oldest first.

@@ -340,7 +340,7 @@ type GetResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Siblings      []*Sibling             `protobuf:"bytes,1,rep,name=siblings,proto3" json:"siblings,omitempty"`
 	Context       []byte                 `protobuf:"bytes,2,opt,name=context,proto3" json:"context,omitempty"`
-	Report        *Report                `protobuf:"bytes,3,opt,name=report,proto3" json:"report,omitempty"`
+	Report        []byte                 `protobuf:"bytes,3,opt,name=report,proto3" json:"report,omitempty"`
 	WeakNotFound  bool                   `protobuf:"varint,4,opt,name=weak_not_found,json=weakNotFound,proto3" json:"weak_not_found,omitempty"`
 	Partial       bool                   `protobuf:"varint,5,opt,name=partial,proto3" json:"partial,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -391,7 +391,7 @@ func (x *GetResponse) GetContext() []byte {
 	return nil
 }
 
-func (x *GetResponse) GetReport() *Report {
+func (x *GetResponse) GetReport() []byte {
 	if x != nil {
 		return x.Report
 	}
@@ -2318,11 +2318,11 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\x06bucket\x18\x01 \x01(\tR\x06bucket\x12\x10\n" +
 	"\x03key\x18\x02 \x01(\fR\x03key\x127\n" +
 	"\aoptions\x18\x03 \x01(\v2\x1d.quorate.sdkgo.v1.ReadOptionsR\aoptions\x12/\n" +
-	"\x05touch\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\x05touch\"\xd0\x01\n" +
+	"\x05touch\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\x05touch\"\xb6\x01\n" +
 	"\vGetResponse\x125\n" +
 	"\bsiblings\x18\x01 \x03(\v2\x19.quorate.sdkgo.v1.SiblingR\bsiblings\x12\x18\n" +
-	"\acontext\x18\x02 \x01(\fR\acontext\x120\n" +
-	"\x06report\x18\x03 \x01(\v2\x18.quorate.sdkgo.v1.ReportR\x06report\x12$\n" +
+	"\acontext\x18\x02 \x01(\fR\acontext\x12\x16\n" +
+	"\x06report\x18\x03 \x01(\fR\x06report\x12$\n" +
 	"\x0eweak_not_found\x18\x04 \x01(\bR\fweakNotFound\x12\x18\n" +
 	"\apartial\x18\x05 \x01(\bR\apartial\"\xa0\x01\n" +
 	"\n" +
@@ -2542,75 +2542,74 @@ var file_quorate_sdkgo_v1_kv_service_proto_depIdxs = []int32{
 	0,  // 7: quorate.sdkgo.v1.GetRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
 	30, // 8: quorate.sdkgo.v1.GetRequest.touch:type_name -> google.protobuf.Duration
 	32, // 9: quorate.sdkgo.v1.GetResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	33, // 10: quorate.sdkgo.v1.GetResponse.report:type_name -> quorate.sdkgo.v1.Report
-	1,  // 11: quorate.sdkgo.v1.PutRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	32, // 12: quorate.sdkgo.v1.PutResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	33, // 13: quorate.sdkgo.v1.PutResponse.report:type_name -> quorate.sdkgo.v1.Report
-	1,  // 14: quorate.sdkgo.v1.DeleteRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	32, // 15: quorate.sdkgo.v1.DeleteResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	33, // 16: quorate.sdkgo.v1.DeleteResponse.report:type_name -> quorate.sdkgo.v1.Report
-	1,  // 17: quorate.sdkgo.v1.IncrementRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	33, // 18: quorate.sdkgo.v1.IncrementResponse.report:type_name -> quorate.sdkgo.v1.Report
-	1,  // 19: quorate.sdkgo.v1.UpdateSetRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
-	33, // 20: quorate.sdkgo.v1.UpdateSetResponse.report:type_name -> quorate.sdkgo.v1.Report
-	0,  // 21: quorate.sdkgo.v1.MultiGetRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	4,  // 22: quorate.sdkgo.v1.MultiGetResponse.response:type_name -> quorate.sdkgo.v1.GetResponse
-	34, // 23: quorate.sdkgo.v1.MultiGetResponse.error:type_name -> google.rpc.Status
-	23, // 24: quorate.sdkgo.v1.MultiWriteRequest.writes:type_name -> quorate.sdkgo.v1.MultiWriteRequest.Write
-	6,  // 25: quorate.sdkgo.v1.MultiWriteResponse.put:type_name -> quorate.sdkgo.v1.PutResponse
-	8,  // 26: quorate.sdkgo.v1.MultiWriteResponse.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
-	34, // 27: quorate.sdkgo.v1.MultiWriteResponse.error:type_name -> google.rpc.Status
-	10, // 28: quorate.sdkgo.v1.MultiWriteResponse.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
-	12, // 29: quorate.sdkgo.v1.MultiWriteResponse.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
-	0,  // 30: quorate.sdkgo.v1.ScanRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
-	24, // 31: quorate.sdkgo.v1.ScanResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
-	30, // 32: quorate.sdkgo.v1.ChangesRequest.wait:type_name -> google.protobuf.Duration
-	24, // 33: quorate.sdkgo.v1.ChangesResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
-	25, // 34: quorate.sdkgo.v1.PipelineRequest.operations:type_name -> quorate.sdkgo.v1.PipelineRequest.Operation
-	26, // 35: quorate.sdkgo.v1.PipelineResponse.greeting:type_name -> quorate.sdkgo.v1.PipelineResponse.Greeting
-	27, // 36: quorate.sdkgo.v1.PipelineResponse.outcomes:type_name -> quorate.sdkgo.v1.PipelineResponse.Outcome
-	5,  // 37: quorate.sdkgo.v1.MultiWriteRequest.Write.put:type_name -> quorate.sdkgo.v1.PutRequest
-	7,  // 38: quorate.sdkgo.v1.MultiWriteRequest.Write.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
-	9,  // 39: quorate.sdkgo.v1.MultiWriteRequest.Write.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
-	11, // 40: quorate.sdkgo.v1.MultiWriteRequest.Write.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
-	32, // 41: quorate.sdkgo.v1.ScanResponse.Entry.siblings:type_name -> quorate.sdkgo.v1.Sibling
-	30, // 42: quorate.sdkgo.v1.PipelineRequest.Operation.timeout:type_name -> google.protobuf.Duration
-	3,  // 43: quorate.sdkgo.v1.PipelineRequest.Operation.get:type_name -> quorate.sdkgo.v1.GetRequest
-	5,  // 44: quorate.sdkgo.v1.PipelineRequest.Operation.put:type_name -> quorate.sdkgo.v1.PutRequest
-	7,  // 45: quorate.sdkgo.v1.PipelineRequest.Operation.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
-	9,  // 46: quorate.sdkgo.v1.PipelineRequest.Operation.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
-	11, // 47: quorate.sdkgo.v1.PipelineRequest.Operation.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
-	4,  // 48: quorate.sdkgo.v1.PipelineResponse.Outcome.get:type_name -> quorate.sdkgo.v1.GetResponse
-	6,  // 49: quorate.sdkgo.v1.PipelineResponse.Outcome.put:type_name -> quorate.sdkgo.v1.PutResponse
-	8,  // 50: quorate.sdkgo.v1.PipelineResponse.Outcome.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
-	34, // 51: quorate.sdkgo.v1.PipelineResponse.Outcome.error:type_name -> google.rpc.Status
-	10, // 52: quorate.sdkgo.v1.PipelineResponse.Outcome.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
-	12, // 53: quorate.sdkgo.v1.PipelineResponse.Outcome.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
-	3,  // 54: quorate.sdkgo.v1.KvService.Get:input_type -> quorate.sdkgo.v1.GetRequest
-	5,  // 55: quorate.sdkgo.v1.KvService.Put:input_type -> quorate.sdkgo.v1.PutRequest
-	7,  // 56: quorate.sdkgo.v1.KvService.Delete:input_type -> quorate.sdkgo.v1.DeleteRequest
-	9,  // 57: quorate.sdkgo.v1.KvService.Increment:input_type -> quorate.sdkgo.v1.IncrementRequest
-	11, // 58: quorate.sdkgo.v1.KvService.UpdateSet:input_type -> quorate.sdkgo.v1.UpdateSetRequest
-	13, // 59: quorate.sdkgo.v1.KvService.MultiGet:input_type -> quorate.sdkgo.v1.MultiGetRequest
-	15, // 60: quorate.sdkgo.v1.KvService.MultiWrite:input_type -> quorate.sdkgo.v1.MultiWriteRequest
-	21, // 61: quorate.sdkgo.v1.KvService.Pipeline:input_type -> quorate.sdkgo.v1.PipelineRequest
-	17, // 62: quorate.sdkgo.v1.KvService.Scan:input_type -> quorate.sdkgo.v1.ScanRequest
-	19, // 63: quorate.sdkgo.v1.KvService.Changes:input_type -> quorate.sdkgo.v1.ChangesRequest
-	4,  // 64: quorate.sdkgo.v1.KvService.Get:output_type -> quorate.sdkgo.v1.GetResponse
-	6,  // 65: quorate.sdkgo.v1.KvService.Put:output_type -> quorate.sdkgo.v1.PutResponse
-	8,  // 66: quorate.sdkgo.v1.KvService.Delete:output_type -> quorate.sdkgo.v1.DeleteResponse
-	10, // 67: quorate.sdkgo.v1.KvService.Increment:output_type -> quorate.sdkgo.v1.IncrementResponse
-	12, // 68: quorate.sdkgo.v1.KvService.UpdateSet:output_type -> quorate.sdkgo.v1.UpdateSetResponse
-	14, // 69: quorate.sdkgo.v1.KvService.MultiGet:output_type -> quorate.sdkgo.v1.MultiGetResponse
-	16, // 70: quorate.sdkgo.v1.KvService.MultiWrite:output_type -> quorate.sdkgo.v1.MultiWriteResponse
-	22, // 71: quorate.sdkgo.v1.KvService.Pipeline:output_type -> quorate.sdkgo.v1.PipelineResponse
-	18, // 72: quorate.sdkgo.v1.KvService.Scan:output_type -> quorate.sdkgo.v1.ScanResponse
-	20, // 73: quorate.sdkgo.v1.KvService.Changes:output_type -> quorate.sdkgo.v1.ChangesResponse
-	64, // [64:74] is the sub-list for method output_type
-	54, // [54:64] is the sub-list for method input_type
-	54, // [54:54] is the sub-list for extension type_name
-	54, // [54:54] is the sub-list for extension extendee
-	0,  // [0:54] is the sub-list for field type_name
+	1,  // 10: quorate.sdkgo.v1.PutRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
+	32, // 11: quorate.sdkgo.v1.PutResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	33, // 12: quorate.sdkgo.v1.PutResponse.report:type_name -> quorate.sdkgo.v1.Report
+	1,  // 13: quorate.sdkgo.v1.DeleteRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
+	32, // 14: quorate.sdkgo.v1.DeleteResponse.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	33, // 15: quorate.sdkgo.v1.DeleteResponse.report:type_name -> quorate.sdkgo.v1.Report
+	1,  // 16: quorate.sdkgo.v1.IncrementRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
+	33, // 17: quorate.sdkgo.v1.IncrementResponse.report:type_name -> quorate.sdkgo.v1.Report
+	1,  // 18: quorate.sdkgo.v1.UpdateSetRequest.options:type_name -> quorate.sdkgo.v1.WriteOptions
+	33, // 19: quorate.sdkgo.v1.UpdateSetResponse.report:type_name -> quorate.sdkgo.v1.Report
+	0,  // 20: quorate.sdkgo.v1.MultiGetRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
+	4,  // 21: quorate.sdkgo.v1.MultiGetResponse.response:type_name -> quorate.sdkgo.v1.GetResponse
+	34, // 22: quorate.sdkgo.v1.MultiGetResponse.error:type_name -> google.rpc.Status
+	23, // 23: quorate.sdkgo.v1.MultiWriteRequest.writes:type_name -> quorate.sdkgo.v1.MultiWriteRequest.Write
+	6,  // 24: quorate.sdkgo.v1.MultiWriteResponse.put:type_name -> quorate.sdkgo.v1.PutResponse
+	8,  // 25: quorate.sdkgo.v1.MultiWriteResponse.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
+	34, // 26: quorate.sdkgo.v1.MultiWriteResponse.error:type_name -> google.rpc.Status
+	10, // 27: quorate.sdkgo.v1.MultiWriteResponse.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
+	12, // 28: quorate.sdkgo.v1.MultiWriteResponse.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
+	0,  // 29: quorate.sdkgo.v1.ScanRequest.options:type_name -> quorate.sdkgo.v1.ReadOptions
+	24, // 30: quorate.sdkgo.v1.ScanResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	30, // 31: quorate.sdkgo.v1.ChangesRequest.wait:type_name -> google.protobuf.Duration
+	24, // 32: quorate.sdkgo.v1.ChangesResponse.entries:type_name -> quorate.sdkgo.v1.ScanResponse.Entry
+	25, // 33: quorate.sdkgo.v1.PipelineRequest.operations:type_name -> quorate.sdkgo.v1.PipelineRequest.Operation
+	26, // 34: quorate.sdkgo.v1.PipelineResponse.greeting:type_name -> quorate.sdkgo.v1.PipelineResponse.Greeting
+	27, // 35: quorate.sdkgo.v1.PipelineResponse.outcomes:type_name -> quorate.sdkgo.v1.PipelineResponse.Outcome
+	5,  // 36: quorate.sdkgo.v1.MultiWriteRequest.Write.put:type_name -> quorate.sdkgo.v1.PutRequest
+	7,  // 37: quorate.sdkgo.v1.MultiWriteRequest.Write.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
+	9,  // 38: quorate.sdkgo.v1.MultiWriteRequest.Write.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
+	11, // 39: quorate.sdkgo.v1.MultiWriteRequest.Write.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
+	32, // 40: quorate.sdkgo.v1.ScanResponse.Entry.siblings:type_name -> quorate.sdkgo.v1.Sibling
+	30, // 41: quorate.sdkgo.v1.PipelineRequest.Operation.timeout:type_name -> google.protobuf.Duration
+	3,  // 42: quorate.sdkgo.v1.PipelineRequest.Operation.get:type_name -> quorate.sdkgo.v1.GetRequest
+	5,  // 43: quorate.sdkgo.v1.PipelineRequest.Operation.put:type_name -> quorate.sdkgo.v1.PutRequest
+	7,  // 44: quorate.sdkgo.v1.PipelineRequest.Operation.delete:type_name -> quorate.sdkgo.v1.DeleteRequest
+	9,  // 45: quorate.sdkgo.v1.PipelineRequest.Operation.increment:type_name -> quorate.sdkgo.v1.IncrementRequest
+	11, // 46: quorate.sdkgo.v1.PipelineRequest.Operation.update_set:type_name -> quorate.sdkgo.v1.UpdateSetRequest
+	4,  // 47: quorate.sdkgo.v1.PipelineResponse.Outcome.get:type_name -> quorate.sdkgo.v1.GetResponse
+	6,  // 48: quorate.sdkgo.v1.PipelineResponse.Outcome.put:type_name -> quorate.sdkgo.v1.PutResponse
+	8,  // 49: quorate.sdkgo.v1.PipelineResponse.Outcome.delete:type_name -> quorate.sdkgo.v1.DeleteResponse
+	34, // 50: quorate.sdkgo.v1.PipelineResponse.Outcome.error:type_name -> google.rpc.Status
+	10, // 51: quorate.sdkgo.v1.PipelineResponse.Outcome.increment:type_name -> quorate.sdkgo.v1.IncrementResponse
+	12, // 52: quorate.sdkgo.v1.PipelineResponse.Outcome.update_set:type_name -> quorate.sdkgo.v1.UpdateSetResponse
+	3,  // 53: quorate.sdkgo.v1.KvService.Get:input_type -> quorate.sdkgo.v1.GetRequest
+	5,  // 54: quorate.sdkgo.v1.KvService.Put:input_type -> quorate.sdkgo.v1.PutRequest
+	7,  // 55: quorate.sdkgo.v1.KvService.Delete:input_type -> quorate.sdkgo.v1.DeleteRequest
+	9,  // 56: quorate.sdkgo.v1.KvService.Increment:input_type -> quorate.sdkgo.v1.IncrementRequest
+	11, // 57: quorate.sdkgo.v1.KvService.UpdateSet:input_type -> quorate.sdkgo.v1.UpdateSetRequest
+	13, // 58: quorate.sdkgo.v1.KvService.MultiGet:input_type -> quorate.sdkgo.v1.MultiGetRequest
+	15, // 59: quorate.sdkgo.v1.KvService.MultiWrite:input_type -> quorate.sdkgo.v1.MultiWriteRequest
+	21, // 60: quorate.sdkgo.v1.KvService.Pipeline:input_type -> quorate.sdkgo.v1.PipelineRequest
+	17, // 61: quorate.sdkgo.v1.KvService.Scan:input_type -> quorate.sdkgo.v1.ScanRequest
+	19, // 62: quorate.sdkgo.v1.KvService.Changes:input_type -> quorate.sdkgo.v1.ChangesRequest
+	4,  // 63: quorate.sdkgo.v1.KvService.Get:output_type -> quorate.sdkgo.v1.GetResponse
+	6,  // 64: quorate.sdkgo.v1.KvService.Put:output_type -> quorate.sdkgo.v1.PutResponse
+	8,  // 65: quorate.sdkgo.v1.KvService.Delete:output_type -> quorate.sdkgo.v1.DeleteResponse
+	10, // 66: quorate.sdkgo.v1.KvService.Increment:output_type -> quorate.sdkgo.v1.IncrementResponse
+	12, // 67: quorate.sdkgo.v1.KvService.UpdateSet:output_type -> quorate.sdkgo.v1.UpdateSetResponse
+	14, // 68: quorate.sdkgo.v1.KvService.MultiGet:output_type -> quorate.sdkgo.v1.MultiGetResponse
+	16, // 69: quorate.sdkgo.v1.KvService.MultiWrite:output_type -> quorate.sdkgo.v1.MultiWriteResponse
+	22, // 70: quorate.sdkgo.v1.KvService.Pipeline:output_type -> quorate.sdkgo.v1.PipelineResponse
+	18, // 71: quorate.sdkgo.v1.KvService.Scan:output_type -> quorate.sdkgo.v1.ScanResponse
+	20, // 72: quorate.sdkgo.v1.KvService.Changes:output_type -> quorate.sdkgo.v1.ChangesResponse
+	63, // [63:73] is the sub-list for method output_type
+	53, // [53:63] is the sub-list for method input_type
+	53, // [53:53] is the sub-list for extension type_name
+	53, // [53:53] is the sub-list for extension extendee
+	0,  // [0:53] is the sub-list for field type_name
 }
 
 func init() { file_quorate_sdkgo_v1_kv_service_proto_init() }

@@ -243,7 +243,7 @@ class AsyncBucket(Generic[T]):
             options = checked_options(options)
         deadline = time.monotonic() + options.get("timeout", self._sessions.client.timeout)
         # The writer of a counter must see its own last write, or it would overwrite its sum with an older one.
-        target = Target(self._name, key_bytes(key), deadline, options, majority=self._codec is COUNTER)
+        target = Target(self._name, key_bytes(key), deadline, options, self._codec is COUNTER)
         if target.majority and ("r" in options or "w" in options or options.get("mode") == "sloppy"):
             raise target.error("REQUEST_INVALID", "a counter needs strict majorities; nothing was sent; use consistency, not r, w or mode")
         return target

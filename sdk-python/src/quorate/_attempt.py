@@ -20,8 +20,7 @@ class Attempt:
     """An attempt that ends while it is queued is never sent."""
 
     operation: Operation
-    request: Message
-    request_bytes: int
+    request: bytes
     deadline: float
     only_boot: int | None = None  #: If this is set, the attempt is not sent to a node that has restarted since.
     boot: int | None = None  #: The boot of the node that the attempt was sent to. It is None until then.

@@ -4,7 +4,7 @@ import asyncio
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Generic, TypeVar, cast
+from typing import Generic, TypeVar
 
 from google.protobuf.message import Message
 
@@ -62,7 +62,7 @@ class Call(Generic[Response]):
     def __init__(self, operation: Operation, request: Message, target: Target, retries: Retries = DEFAULT_RETRIES) -> None:
         self.operation = operation
         self.target = target
-        self.request_bytes = request.ByteSize()
+        self.encoded = request.SerializeToString()
         self.tried: list[Node] = []
         self.start_over = False  #: The call has failed so that its update begins again.
         self._request = request
@@ -79,10 +79,10 @@ class Call(Generic[Response]):
         node = first or self._choose(router)
         error = None
         while node and not router.state.client.closed:
-            attempt = Attempt(self.operation, self._request, self.request_bytes, self.target.deadline, self._only_boot)
+            attempt = Attempt(self.operation, self.encoded, self.target.deadline, self._only_boot)
             result = await self._try(router, node, attempt)
             if not isinstance(result, QuorateError):
-                return cast(Response, result)
+                return result  # type: ignore[return-value]  # A cast would be a call.
             error = result
             failure = self._record(router, node, attempt, error)
             node = await self._carry_out(router, node, decide(self._situation(router, node), failure))
@@ -106,11 +106,13 @@ class Call(Generic[Response]):
         node.send(attempt)
         now = time.monotonic()
         timed_since = now if self.operation == "get" and node.pace.start_timing(now) else None
-        patience = min(PATIENCE_SECONDS, (attempt.deadline - now) / 2)
+        half = (attempt.deadline - now) / 2
+        patience = half if half < PATIENCE_SECONDS else PATIENCE_SECONDS  # min() takes five times as long.
+        wake_at = now + patience
         while attempt.result is None:
             answers_before = node.answers
             try:
-                await router.alarms.set(attempt, min(now + patience, attempt.deadline))
+                await router.alarms.set(attempt, wake_at)
             except asyncio.CancelledError:
                 attempt.end(QuorateError("INTERRUPTED", "the call was cancelled"))
                 raise
@@ -118,6 +120,7 @@ class Call(Generic[Response]):
                 router.alarms.clear(attempt)
             if attempt.result is None:
                 now = time.monotonic()
+                wake_at = min(now + patience, attempt.deadline)
                 if now < attempt.deadline and node.answers == answers_before:
                     node.avoid()
                 if now >= attempt.deadline or self._should_leave(router, node, attempt):
@@ -157,6 +160,7 @@ class Call(Generic[Response]):
             self._failures += 1
         if failure.may_have_written and isinstance(self._request, _WRITES):
             self._request.options.attempt += 1
+            self.encoded = self._request.SerializeToString()
             self._unsettled = self._unsettled or error
             self._only_boot = None if self._may_repeat_anywhere(router) else attempt.boot
         elif error.reason == "PRECONDITION_FAILED" and self._is_first_linearizable_retry(router):

@@ -21,6 +21,7 @@ RENEW_PATIENCE_SECONDS = 1.0
 GATHER_SECONDS = 0.001
 MAX_GATHERS = 3
 FEW_OPERATIONS = 16
+MANY_OPERATIONS = 128
 
 _log = logging.getLogger("quorate")
 
@@ -50,17 +51,20 @@ class Node:
         self._renew_at = 0.0
 
     def send(self, attempt: Attempt) -> None:
-        """Queues an attempt. Those of one turn of the event loop share a message."""
+        """Queues an attempt. Those of one turn of the event loop share a message, unless they are many."""
         if len(self._queue) >= MAX_QUEUED:
             self._state.client.counters["queue_full"] += 1
             self._schedule_flush()  # This notices a stream that has stalled.
             attempt.end(QuorateError("OVERLOADED", f"{MAX_QUEUED} calls of this client wait for {self.address}; make fewer at once"))
             return
         self._queue.append(attempt)
-        if self._current:
-            self._schedule_flush()
-        else:
+        if not self._current:
             self._open()
+        elif len(self._queue) == MANY_OPERATIONS:
+            # The node works on these while the loop serves the other callers. With one message, each would wait for the other.
+            self._send_queued()
+        elif not self._flush_scheduled:
+            self._schedule_flush()
 
     def avoid(self) -> None:
         """Makes calls prefer other nodes until this one answers again."""
@@ -72,7 +76,7 @@ class Node:
         if time.monotonic() >= self._probe_at:
             self.avoid()
             request = pb.GetTopologyRequest(known_epoch=self._state.ring.epoch)
-            self.send(Attempt("topology", request, request.ByteSize(), self._probe_at))
+            self.send(Attempt("topology", request.SerializeToString(), self._probe_at))
 
     def on_greeting(self, pipeline: Pipeline, boot: int) -> None:
         self.pace.greeted(boot, time.monotonic())
@@ -114,6 +118,9 @@ class Node:
             self._loop.call_later(GATHER_SECONDS, self._flush, gathers + 1)
             return
         self._flush_scheduled = False
+        self._send_queued()
+
+    def _send_queued(self) -> None:
         if self._queue and (pipeline := self._ready_pipeline()):
             pipeline.send(self._queue, self._state.ring.cluster_id)
 

@@ -1,7 +1,6 @@
 """One connection to a node, with the stream that carries reads and writes in batches."""
 
 import asyncio
-import functools
 import itertools
 import ssl
 import time
@@ -13,9 +12,9 @@ from google.protobuf.message import DecodeError, Message
 from . import _grpc as grpc
 from . import _messages as pb
 from ._attempt import Attempt, Operation
+from ._batch import encode_operation
 from ._credentials import Credentials
 from ._errors import QuorateError, from_status, from_transport
-from ._expiry import duration
 from ._tasks import Tasks
 
 CONNECT_TIMEOUT_SECONDS = 20
@@ -93,8 +92,8 @@ class Pipeline:
             self._silent_since = time.monotonic()
         while queue and not self._stream.unsent:
             batch = self._next_batch(queue, cluster_id)
-            if batch.operations:
-                self._connection.send(self._stream, batch.SerializeToString())
+            if batch:
+                self._connection.send(self._stream, batch)
 
     def retire(self) -> None:
         """Closes the connection as soon as the attempts under way have their answers."""
@@ -139,9 +138,8 @@ class Pipeline:
         except (OSError, grpc.RpcError) as error:
             return error
 
-    def _next_batch(self, queue: deque[Attempt], cluster_id: str) -> pb.PipelineRequest:
-        batch = pb.PipelineRequest()
-        operations = batch.operations
+    def _next_batch(self, queue: deque[Attempt], cluster_id: str) -> bytes:
+        operations: list[bytes] = []
         batch_bytes = 0
         now = time.monotonic()
         while queue and len(operations) < MAX_BATCH_OPERATIONS and batch_bytes < MAX_BATCH_BYTES:
@@ -160,10 +158,9 @@ class Pipeline:
             else:
                 operation_id = next(self._ids)
                 self._unanswered[operation_id] = attempt
-                timeout = _timeout(int(1000 * (attempt.deadline - now)))
-                operations.add(id=operation_id, timeout=timeout, **{attempt.operation: attempt.request})
-                batch_bytes += attempt.request_bytes
-        return batch
+                operations.append(encode_operation(operation_id, int(1000 * (attempt.deadline - now)), attempt.operation, attempt.request))
+                batch_bytes += len(attempt.request)
+        return b"".join(operations)
 
     def _receive(self, message: bytes) -> None:
         response = pb.PipelineResponse.FromString(message)
@@ -177,19 +174,19 @@ class Pipeline:
         self._events.on_answer(max(response.epoch, response.greeting.epoch))
 
         for outcome in response.outcomes:
-            attempt = self._unanswered[outcome.id]
+            operation_id = outcome.id
+            attempt = self._unanswered[operation_id]
             if outcome.HasField(attempt.operation):
                 attempt.end(getattr(outcome, attempt.operation))
             else:
                 attempt.end(from_status(self._address, outcome.error))
-            del self._unanswered[outcome.id]
+            del self._unanswered[operation_id]
         self._close_if_retired()
 
     async def _call_unary(self, attempt: Attempt) -> None:
         method, response_type = _UNARY_METHODS[attempt.operation]
-        request = attempt.request.SerializeToString()
         try:
-            response = await self._connection.unary(method, self._metadata, request, attempt.deadline - time.monotonic())
+            response = await self._connection.unary(method, self._metadata, attempt.request, attempt.deadline - time.monotonic())
             attempt.end(response_type.FromString(response))
             self._events.on_answer(epoch=0)
         except TimeoutError:
@@ -215,8 +212,3 @@ class Pipeline:
         for attempt in self._unanswered.values():
             attempt.end(QuorateError(reason, f"the connection ended before the answer: {end.args[1]}"))
         self._unanswered.clear()
-
-
-@functools.lru_cache(256)  # Most operations have nearly the whole default timeout left.
-def _timeout(millis: int) -> pb.Duration:
-    return duration(millis / 1000)

@@ -39,6 +39,7 @@ class Ring:
         self.hash_seed = topology.hash_seed
         self.buckets = {bucket.name: Placement(bucket.id, bucket.n) for bucket in topology.buckets}
         self.types = {bucket.name: _TYPES.get(bucket.type, BucketType.SIBLINGS) for bucket in topology.buckets}
+        self.linearizable = {name for name, kind in self.types.items() if kind is BucketType.LINEARIZABLE}
 
         members = [node.client_address for node in topology.nodes]
         #: The seeds stay in this list, because behind a forwarded port they are the only addresses that answer.

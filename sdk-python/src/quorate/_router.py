@@ -8,7 +8,6 @@ from collections.abc import Callable, Collection, Sequence
 from ._attempt import Alarms
 from ._node import Node
 from ._pace import key_draw
-from ._ring import BucketType
 from ._state import ProcessState
 from ._tasks import Tasks
 
@@ -32,9 +31,14 @@ class Router:
         """Prefers nodes that are well, then those tried least often, then those in the client's datacenter, and then the key's owners."""
         ring = self.state.ring
         # Two coordinators of a linearizable key would compete, so the clients of all datacenters choose the same one.
-        prefer_local = ring.types.get(bucket) is not BucketType.LINEARIZABLE
-        ranks = {}
+        prefer_local = bucket not in ring.linearizable
         owners = ring.owners(bucket, key)
+        if owners and not tried:
+            # Nearly all calls end here, which saves them the ranking.
+            first = self._nodes.get(owners[0])
+            if first and not first.troubled and first.address in ring.local:
+                return self._fittest(first, owners, key, tried, read=read) if prefer_local and len(owners) > 1 else first
+        ranks = {}
         for address in itertools.chain(owners, ring.addresses):
             node = self._nodes.get(address) or self._add(address)
             remote = prefer_local and address not in ring.local

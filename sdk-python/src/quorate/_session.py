@@ -40,8 +40,8 @@ class Session:
         target = call.target
         try:
             # A node ends the stream of a message that is too large, which would fail all the other calls on it.
-            if call.request_bytes > MAX_REQUEST_BYTES:
-                raise QuorateError("VALUE_TOO_LARGE", f"key and value have {call.request_bytes} bytes; nodes take at most 1 MiB")
+            if len(call.encoded) > MAX_REQUEST_BYTES:
+                raise QuorateError("VALUE_TOO_LARGE", f"key and value have {len(call.encoded)} bytes; nodes take at most 1 MiB")
             if not self.state.ring.epoch:
                 await self.fetch_ring(target.deadline)
             # Older nodes would ignore these options without an error.
@@ -56,7 +56,8 @@ class Session:
             error.key = key_text(target.key)
             self._report(call.operation, target, began, len(call.tried), error)
             raise
-        self._report(call.operation, target, began, len(call.tried), None)
+        if self.state.client.listener is not None:
+            self._report(call.operation, target, began, len(call.tried), None)
         return response
 
     def lane(self, operation: Operation, target: Target) -> AbstractAsyncContextManager[None]:

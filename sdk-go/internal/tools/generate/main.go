@@ -15,6 +15,7 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -38,6 +39,10 @@ var privateNames = strings.NewReplacer(
 	"quorate.kv.v1", "quorate.sdkgo.v1",
 	"quorate.dev/proto/kv/v1;kvv1", "quorate.dev/sdk-go/internal/kvpb",
 )
+
+// The SDK keeps the report of a read as bytes, which are the same on the wire. Few callers look at it,
+// and decoding it takes a third of the allocations of an answer.
+var reportOfRead = regexp.MustCompile(`(message GetResponse \{[^}]*)Report report`)
 
 func main() {
 	root := flag.String("proto", "", "the root folder of the .proto files")
@@ -65,6 +70,9 @@ func compile(root string, names *strings.Replacer) (*pluginpb.CodeGeneratorReque
 		source, err := os.ReadFile(filepath.Join(root, strings.Replace(name, privateFolder, publicFolder, 1)))
 		if err != nil {
 			return nil, err
+		}
+		if strings.HasPrefix(name, privateFolder) {
+			source = reportOfRead.ReplaceAll(source, []byte("${1}bytes report"))
 		}
 		return io.NopCloser(strings.NewReader(names.Replace(string(source)))), nil
 	}
