@@ -69,6 +69,7 @@ final class Cluster implements NodeConnection.Watcher {
 
     private List<String> datacenters = List.of();
     private final Seeds seeds;
+    private @Nullable Node lastOwner;
     private long connectionsLost;
     private long upkeeps;
     private boolean closed;
@@ -209,16 +210,16 @@ final class Cluster implements NodeConnection.Watcher {
     Node choose(Call<?> call, Ring known) {
         Node best = null;
         double bestCost = Double.MAX_VALUE;
+        long nowNanos = System.nanoTime();
         if (call.locate(known)) {
             Node first = call.type() == BucketType.LINEARIZABLE ? firstOwner(call, known) : null;
             if (first != null) {
                 return first.isConnected() ? first : gateways.chooseOr(first, call);
             }
-            long nowNanos = System.nanoTime();
             for (int place = 0; place < call.owners(); place++) {
                 Node owner = members[known.owner(call.position(), place)];
                 if (owner.mayServe(call)) {
-                    double cost = tierOfOwner(owner, call, known, nowNanos) + cost(owner);
+                    double cost = tierOfOwner(owner, call, known, nowNanos) + cost(owner, nowNanos);
                     if (cost < bestCost) {
                         best = owner;
                         bestCost = cost;
@@ -226,12 +227,13 @@ final class Cluster implements NodeConnection.Watcher {
                 }
             }
             if (bestCost < OWNER_TO_CONNECT) {
+                lastOwner = best;
                 return best;
             }
         }
         for (Node member : members) {
             if (member != best && member.mayServe(call)) {
-                double cost = tierOfOther(member) + cost(member);
+                double cost = tierOfOther(member) + cost(member, nowNanos);
                 if (cost < bestCost) {
                     best = member;
                     bestCost = cost;
@@ -252,8 +254,9 @@ final class Cluster implements NodeConnection.Watcher {
         return null;
     }
 
-    private static double cost(Node node) {
-        return node.connection.cost() + (node.far ? FAR : 0);
+    private double cost(Node node, long nowNanos) {
+        double ofConnection = node == lastOwner ? node.connection.costOfFollowing(nowNanos) : node.connection.cost();
+        return ofConnection + (node.far ? FAR : 0);
     }
 
     /** Null if it is clear which datacenter a local quorum means. Otherwise a read might miss the write before it. */

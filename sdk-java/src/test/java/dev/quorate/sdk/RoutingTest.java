@@ -45,6 +45,31 @@ class RoutingTest {
     }
 
     @Test
+    void concurrentCallsStayTogetherUntilTheirNodeIsBusy() throws Exception {
+        try (FakeCluster cluster = new FakeCluster(3);
+                QuorateClient client = cluster.client()) {
+            Bucket<byte[]> bucket = client.bucket("default");
+            // Until all three have answered, the client does not know their latencies.
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> nodesAskedByBurst(cluster, bucket, 600) == 3
+                            && nodesAskedByBurst(cluster, bucket, 40) == 1);
+        }
+    }
+
+    /** The calls begin in a callback, so that the client usually routes them all before it reads an answer. */
+    private static long nodesAskedByBurst(FakeCluster cluster, Bucket<byte[]> bucket, int calls) {
+        bucket.getAsync("first")
+                .thenCompose(first -> {
+                    cluster.nodes.forEach(node -> node.received.clear());
+                    return CompletableFuture.allOf(IntStream.range(0, calls)
+                            .mapToObj(number -> bucket.getAsync("k" + number))
+                            .toArray(CompletableFuture<?>[]::new));
+                })
+                .join();
+        return cluster.nodes.stream().filter(node -> !node.received.isEmpty()).count();
+    }
+
+    @Test
     void anUnknownBucketIsForTheNodeToRefuse() throws Exception {
         try (FakeCluster cluster = new FakeCluster(3);
                 QuorateClient client = cluster.client()) {

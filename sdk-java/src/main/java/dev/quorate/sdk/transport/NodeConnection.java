@@ -67,6 +67,13 @@ public final class NodeConnection {
 
     private static final Logger LOG = LoggerFactory.getLogger("dev.quorate.sdk.QuorateClient");
     private static final long KNOCK_NANOS = SECOND_TRY_NANOS / 5;
+
+    /** With so many calls in flight, batches are large enough, and the queue is about as long as a sync. */
+    private static final int MOST_TOGETHER = 64;
+
+    /** The node with the calls always seems slower than an idle one. */
+    private static final int TOLERATED_SLOWNESS = 3;
+
     private static final int GREETING_SECONDS = 20;
     /** Shorter, because operations wait meanwhile that the present stream could carry. */
     private static final int SUCCESSOR_GREETING_SECONDS = 5;
@@ -159,7 +166,24 @@ public final class NodeConnection {
 
     /** What one more operation here will cost: low is better. */
     public double cost() {
-        return latency.nanos(inFlight()) * (1 + inFlight()) * (1 + load / 50.0);
+        return latency.nanos(inFlight()) * (1 + inFlight()) * loadFactor();
+    }
+
+    /**
+     * The same for the node that got the call before. Calls that travel together share their messages to the node and its peers, and the syncs there. That
+     * saves more than a short queue costs, so only a node that is busy, much slower than another or pausing loses the next call.
+     */
+    public double costOfFollowing(long nowNanos) {
+        int inFlight = inFlight();
+        if (inFlight == 0 || inFlight >= MOST_TOGETHER) {
+            return cost();
+        }
+        long silentNanos = outstanding.count() == 0 ? 0 : nowNanos - lastReceivedNanos;
+        return Math.min(cost(), Math.max(latency.nanos(inFlight), silentNanos) * loadFactor() / TOLERATED_SLOWNESS);
+    }
+
+    private double loadFactor() {
+        return 1 + load / 50.0;
     }
 
     /** Called about once a second. A node that was slow long ago must get another chance. */
