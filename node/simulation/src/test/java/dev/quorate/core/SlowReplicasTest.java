@@ -10,6 +10,7 @@ import dev.quorate.core.ring.Bucket.BlindWrites;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +34,28 @@ class SlowReplicasTest {
         assertThat(percentAnsweredBySecond(SLOW)).isBetween(1, 5);
         cluster.pass(Duration.ofSeconds(2));
         assertThat(percentAnsweredBySecond(Duration.ZERO)).isEqualTo(100);
+    }
+
+    @Test
+    void theReadsOfABurstAskOnePeerAndOthersFollowTheirRows() {
+        List<String> keys = IntStream.range(0, 400)
+                .mapToObj(number -> "k" + number)
+                .filter(key -> cluster.owners(key).containsAll(cluster.owners("k")))
+                .toList();
+        var burst = keys.stream().map(key -> cluster.get(first, key, 2)).toList();
+        cluster.deliver();
+        assertThat(burst.stream()
+                        .map(get -> answer(get).report().acknowledged())
+                        .distinct())
+                .hasSize(1);
+
+        List<NodeId> asked = new ArrayList<>();
+        for (String key : keys) {
+            var get = cluster.get(first, key, 2);
+            cluster.deliver();
+            asked.addAll(answer(get).report().acknowledged());
+        }
+        assertThat(asked).contains(second, third);
     }
 
     @Test

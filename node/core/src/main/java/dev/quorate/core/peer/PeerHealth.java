@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Detects silent peers, so that requests avoid a node long before membership calls it DOWN. Confined to the event loop.
@@ -29,6 +30,9 @@ final class PeerHealth {
 
     /** The fractional parts of the multiples of the golden ratio are spread evenly, and need no randomness. */
     private static final double DRAW_STEP = 0.6180339887498949;
+
+    /** Reads that follow each other this closely are usually in one pass of the event loop. */
+    private static final long BURST_GAP_NANOS = 200_000;
 
     /** The state of one peer. */
     static final class Health {
@@ -64,6 +68,10 @@ final class PeerHealth {
     private boolean looking;
     private long lookDueNanos;
     private double draw;
+    private long comparedAtNanos;
+    // The peer that got the latest read, and when it was chosen.
+    private @Nullable NodeId lastRead;
+    private long lastReadAtNanos;
 
     /** @param ping asks the peer for an answer, which arrives as {@link #answered} */
     PeerHealth(Clock clock, DeadlineWheel wheel, Metrics metrics, Consumer<NodeId> ping) {
@@ -97,17 +105,28 @@ final class PeerHealth {
         return peer != null && peer.everHeard && peer.heardAtNanos - nanos >= 0;
     }
 
-    /** See {@link PeerPace#isPreferredTo}. */
+    /** See {@link PeerPace#isPreferredTo}. Among equals, the reads of a burst stay with one peer, so that they share a message. */
     boolean prefers(NodeId one, NodeId other) {
         draw += DRAW_STEP;
         draw -= (int) draw;
-        return peer(one).pace.isPreferredTo(peer(other).pace, draw, clock.nanos());
+        comparedAtNanos = clock.nanos();
+        PeerPace first = peer(one).pace;
+        PeerPace second = peer(other).pace;
+        boolean continuesBurst =
+                one.equals(lastRead) && first.isTiming() && comparedAtNanos - lastReadAtNanos < BURST_GAP_NANOS;
+        return continuesBurst
+                ? !second.isPreferredTo(first, draw, comparedAtNanos)
+                : first.isPreferredTo(second, draw, comparedAtNanos);
     }
 
     /** A request went out. */
     void asked(Health peer, long operationId, PeerRequest request) {
-        if (request instanceof PeerRequest.Read && !peer.pace.isTiming()) {
-            peer.pace.time(operationId, clock.nanos());
+        if (request instanceof PeerRequest.Read) {
+            lastRead = peer.id;
+            lastReadAtNanos = comparedAtNanos;
+            if (!peer.pace.isTiming()) {
+                peer.pace.time(operationId, clock.nanos());
+            }
         }
         peer.outstanding++;
         if (!peer.waiting) {
