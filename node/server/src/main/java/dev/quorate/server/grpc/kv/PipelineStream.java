@@ -26,6 +26,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     /** If the node started a whole message at once, client and node would wait for each other by turns. */
     private static final int OPERATIONS_PER_TURN = 16;
 
+    /** While no operation of a small message has an outcome, ending the turn would only cost more messages to peers and more syncs. */
+    private static final int OPERATIONS_PER_SILENT_TURN = 64;
+
     /** Of a small message. The outcomes of each turn are a message too, which costs a client in Python as much as five operations. */
     private static final int MOST_TURNS = 4;
 
@@ -142,10 +145,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
 
     /** Starts a few at a time: while the node works on the next ones, the client already has these outcomes, and the log these writes. */
     private void begin(PipelineRequest request, int from, boolean later) {
-        int share = request.getSerializedSize() <= SMALL_MESSAGE_BYTES ? request.getOperationsCount() / MOST_TURNS : 0;
-        int end = Math.min(request.getOperationsCount(), from + Math.max(OPERATIONS_PER_TURN, share));
+
         int next = from;
-        while (next < end && !closed && mayBegin()) {
+        while (next < request.getOperationsCount() && next - from < turnLength(request) && !closed && mayBegin()) {
             begin(request.getOperations(next++), later);
         }
         if (next < request.getOperationsCount() && !closed) {
@@ -158,6 +160,15 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
             mayReceive = true;
             receive();
         }
+    }
+
+    private int turnLength(PipelineRequest request) {
+        if (request.getSerializedSize() > SMALL_MESSAGE_BYTES) {
+            return OPERATIONS_PER_TURN;
+        }
+        return Math.max(
+                request.getOperationsCount() / MOST_TURNS,
+                outcomes.isEmpty() ? OPERATIONS_PER_SILENT_TURN : OPERATIONS_PER_TURN);
     }
 
     private void keepWaiting(long bytes) {
