@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DeadlineWheel {
     static final long TICK_NANOS = 4_000_000;
+    private static final int RECENT_TICKS = 64;
 
     /** One scheduled task. */
     public static final class Handle {
@@ -40,8 +41,13 @@ public final class DeadlineWheel {
 
     /** Tasks of one tick, in the order in which they were scheduled. */
     private final class Tick {
+        private final long number;
         private @Nullable Handle first;
         private @Nullable Handle last;
+
+        Tick(long number) {
+            this.number = number;
+        }
 
         Handle add(Runnable task) {
             Handle handle = new Handle(this, task);
@@ -80,9 +86,9 @@ public final class DeadlineWheel {
     private final Clock clock;
     private final EventLoop loop;
     private final TreeMap<Long, Tick> buckets = new TreeMap<>();
-    // The bucket of the latest timeout: most operations have the same timeout, so most go into the same bucket.
-    private long latestTick = Long.MIN_VALUE;
-    private Tick latest = new Tick();
+    // Recently used buckets, by the low bits of their numbers. Operations have few different timeouts, so most need no
+    // search.
+    private final @Nullable Tick[] recent = new Tick[RECENT_TICKS];
     private long armedFor = Long.MAX_VALUE;
     private int kept;
 
@@ -94,12 +100,15 @@ public final class DeadlineWheel {
     public Handle after(Duration delay, Runnable task) {
         // Rounded up, and one tick more because the present time is inside its tick.
         long tick = Math.floorDiv(clock.nanos() + Math.max(0, delay.toNanos()), TICK_NANOS) + 1;
-        if (tick != latestTick) {
-            latest = buckets.computeIfAbsent(tick, t -> new Tick());
-            latestTick = tick;
+        int place = Math.floorMod(tick, RECENT_TICKS);
+        Tick bucket = recent[place];
+        // A bucket that has run is of the past, so its number cannot match.
+        if (bucket == null || bucket.number != tick) {
+            bucket = buckets.computeIfAbsent(tick, Tick::new);
+            recent[place] = bucket;
             arm();
         }
-        return latest.add(task);
+        return bucket.add(task);
     }
 
     /** Timeouts that have neither run nor been cancelled. */
@@ -129,9 +138,7 @@ public final class DeadlineWheel {
         while (!buckets.isEmpty() && buckets.firstKey() <= nowTick) {
             due.add(buckets.pollFirstEntry().getValue());
         }
-        if (latestTick <= nowTick) {
-            latestTick = Long.MIN_VALUE;
-        }
+
         arm();
         runAll(due);
     }

@@ -307,12 +307,16 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
         OpenRequest pending = new OpenRequest(id, request, operation.getSerializedSize(), traffic);
         open++;
         heldBytes += pending.size;
-        pending.expiry = service.wheel.after(PeerCodec.timeout(operation), pending::expire);
+        Duration timeout = PeerCodec.timeout(operation);
         try {
-            to.accept(request, PeerCodec.timeout(operation), pending::answer);
+            to.accept(request, timeout, pending::answer);
         } catch (RuntimeException defect) {
             context.defects().note("peer request", defect);
             pending.expire();
+        }
+        // Most reads are answered by now, and need no timer.
+        if (!pending.over) {
+            pending.expiry = service.wheel.after(timeout, pending::expire);
         }
     }
 
