@@ -424,7 +424,7 @@ loop_flags() {
         return 0
     fi
     [ -n "${KVNODE_HEAP-}" ] || flags="$flags -Xmx$((512 + 256 * loops))m"
-    flags="$flags -Xms$((192 + 64 * loops))m -Xmn$((64 * loops))m $direct -XX:-UseSerialGC -XX:+UseParallelGC"
+    flags="$flags -Xms$((192 + 64 * loops))m -Xmn$((32 * loops))m $direct -XX:-UseSerialGC -XX:+UseParallelGC"
 }
 
 # Those that this process may use. The quota of a container counts too, as it does for the JVM.
@@ -465,10 +465,10 @@ heap_flags() {
         die "KVNODE_HEAP is '$KVNODE_HEAP', which is no size" "write for example 512m or 2g, or unset KVNODE_HEAP" 2 ;;
     esac
     to_mebibytes "$size"
-    # The options start with a heap of 256 MiB, 64 of them young, which must not exceed the largest.
+    # The options start with a heap of 256 MiB, 32 of them young, which must not exceed the largest.
     flags="$flags -Xmx${mebibytes}m"
     [ "$mebibytes" -ge 256 ] || flags="$flags -Xms${mebibytes}m"
-    [ "$mebibytes" -ge 120 ] || flags="$flags -Xmn$((mebibytes / 2))m"
+    [ "$mebibytes" -ge 64 ] || flags="$flags -Xmn$((mebibytes / 2))m"
 }
 
 # Sets mebibytes to the size $1, which is written as for the JVM; to 0 if it is no size.

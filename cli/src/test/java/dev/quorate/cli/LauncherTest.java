@@ -79,7 +79,8 @@ class LauncherTest {
         "200MiB, -Xmx200m -Xms200m",
         "204800k, -Xmx200m -Xms200m",
         "209715200, -Xmx200m -Xms200m",
-        "64m, -Xmx64m -Xms64m -Xmn32m",
+        "64m, -Xmx64m -Xms64m",
+        "48m, -Xmx48m -Xms48m -Xmn24m",
         "1G, -Xmx1024m"
     })
     void theHeapIsWrittenAsJavaOrTheConfigurationWritesIt(String heap, String flags) throws Exception {
@@ -114,14 +115,14 @@ class LauncherTest {
 
     @ParameterizedTest
     @CsvSource({
-        "8, 64000, , , -Xmx2304m -Xms640m -Xmn448m -XX:MaxDirectMemorySize=448m",
+        "8, 64000, , , -Xmx2304m -Xms640m -Xmn224m -XX:MaxDirectMemorySize=448m",
         "2, 64000, , 'loops: auto', ''",
-        "8, 64000, , 'loops: auto', -Xmx2304m -Xms640m -Xmn448m -XX:MaxDirectMemorySize=448m",
-        "64, 64000, , 'loops: auto', -Xmx4352m -Xms1152m -Xmn960m -XX:MaxDirectMemorySize=704m",
+        "8, 64000, , 'loops: auto', -Xmx2304m -Xms640m -Xmn224m -XX:MaxDirectMemorySize=448m",
+        "64, 64000, , 'loops: auto', -Xmx4352m -Xms1152m -Xmn480m -XX:MaxDirectMemorySize=704m",
         "8, 2048, , 'loops: auto', ''",
-        "8, 64000, 1g, 'loops: auto', -Xmx1024m -Xms320m -Xmn128m -XX:MaxDirectMemorySize=288m",
+        "8, 64000, 1g, 'loops: auto', -Xmx1024m -Xms320m -Xmn64m -XX:MaxDirectMemorySize=288m",
         "8, 64000, , 'loops: 1', ''",
-        "2, 64000, , 'loops: \"3\" # three', -Xmx1280m -Xms384m -Xmn192m -XX:MaxDirectMemorySize=320m"
+        "2, 64000, , 'loops: \"3\" # three', -Xmx1280m -Xms384m -Xmn96m -XX:MaxDirectMemorySize=320m"
     })
     void eachFurtherLoopGetsMemory(
             int cores, int memory, String heap, String setting, String flags, @TempDir Path files) throws Exception {

@@ -86,7 +86,8 @@ final class AnsweredWrites {
         int forgotten = 0;
         Block page = used == 0 ? null : page((oldest + used - 1) % pages.length);
         if (page == null || page.size == PAGE_ENTRIES) {
-            forgotten = used == pages.length ? forgetOldest() : 0;
+            // That page is filled again at once. New arrays for it would all end in the old generation.
+            forgotten = used == pages.length ? forgetOldest(maxDetailBytes / pages.length) : 0;
             int next = (oldest + used) % pages.length;
             page = pages[next];
             if (page == null) {
@@ -121,7 +122,7 @@ final class AnsweredWrites {
         int position = (oldest + used - 1) % pages.length * PAGE_ENTRIES + entry;
         index[slotOf(id.high(), id.low())] = (long) hash(id.high(), id.low()) << Integer.SIZE | 1 + position;
         while (detailBytes > maxDetailBytes && used > 1) {
-            forgotten += forgetOldest();
+            forgotten += forgetOldest(0);
         }
         return forgotten;
     }
@@ -208,11 +209,12 @@ final class AnsweredWrites {
             if (page(oldest).newestNanos >= sinceNanos) {
                 return;
             }
-            forgetOldest();
+            forgetOldest(0);
         }
     }
 
-    private int forgetOldest() {
+    /** @param keptBytes the size up to which the page keeps an array that has grown */
+    private int forgetOldest(long keptBytes) {
         Block page = page(oldest);
         int forgotten = 0;
         for (int entry = 0; entry < page.size; entry++) {
@@ -221,7 +223,7 @@ final class AnsweredWrites {
                 forgotten++;
             }
         }
-        if (page.details.length > USUAL_DETAIL_BYTES) {
+        if (page.details.length > Math.max(keptBytes, USUAL_DETAIL_BYTES)) {
             // The next entries of the page may be small again.
             detailBytes += USUAL_DETAIL_BYTES - page.details.length;
             page.details = new byte[USUAL_DETAIL_BYTES];

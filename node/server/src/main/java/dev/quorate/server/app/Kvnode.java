@@ -12,6 +12,7 @@ import dev.quorate.server.system.Daemons;
 import dev.quorate.server.system.HostLookup;
 import dev.quorate.server.system.IdentityException;
 import dev.quorate.server.system.LogSetup;
+import dev.quorate.server.system.NativeHeap;
 import dev.quorate.server.system.RecoverFile;
 import dev.quorate.server.tls.TransportSecurity;
 import java.io.IOException;
@@ -132,6 +133,7 @@ public final class Kvnode extends CommandBase {
                 settings,
                 Kvnode::die,
                 known -> LogSetup.nodeIs(known.toString(), settings.logLevel().name()));
+        NativeHeap.trimRegularly();
         CountDownLatch stopped = new CountDownLatch(1);
         AtomicInteger exitCode = new AtomicInteger(EXIT_OK);
         Runnable onSignal = () -> {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * change and other threads may read it, until it is flushed and its last reader is gone: then it is used again for a later generation.
  */
 final class MemoryTable {
-    private final Deque<byte[]> spareChunks = new ArrayDeque<>();
+
     private final List<NewestChanges> tables;
     // Of combining tables only the sum is kept: at most one entry per leaf, whatever is written.
     private final LeafSums leaves = new LeafSums();
@@ -33,6 +33,11 @@ final class MemoryTable {
     private boolean shared;
 
     MemoryTable() {
+        this(new ArrayDeque<>());
+    }
+
+    /** @param spareChunks where its memory comes from, and returns to; other tables of the same loop may use it too */
+    MemoryTable(Deque<byte[]> spareChunks) {
         this.tables = Stream.of(Table.values())
                 .map(table -> new NewestChanges(table, spareChunks))
                 .toList();

@@ -48,7 +48,10 @@ final class MemoryTables {
     private final Deque<FrozenTable> frozen = new ArrayDeque<>();
     // Flushed and without readers, to be used again.
     private final Deque<MemoryTable> spare = new ArrayDeque<>(MOST_FROZEN);
-    private MemoryTable active = new MemoryTable();
+    // The active table grows into the chunks of the one before as soon as that is flushed, so the two need little more
+    // than the memory of one.
+    private final Deque<byte[]> spareChunks = new ArrayDeque<>();
+    private MemoryTable active = new MemoryTable(spareChunks);
     private long activeSinceNanos = System.nanoTime();
     private double activeShare = drawShare();
 
@@ -154,10 +157,8 @@ final class MemoryTables {
         full.freeze();
         frozen.addLast(new FrozenTable(full, checkpointLsn));
         MemoryTable again = spare.poll();
-        if (again != null) {
-            again.beginAgain();
-        }
-        active = again == null ? new MemoryTable() : again;
+
+        active = again == null ? new MemoryTable(spareChunks) : again;
         activeShare = drawShare();
         return full;
     }
@@ -180,6 +181,7 @@ final class MemoryTables {
         // One that a replay filled may be several times as large as any other.
         boolean usual = flushed.bytes() <= 2 * tableBytes;
         if (usual && !flushed.isPinned() && spare.size() < MOST_FROZEN) {
+            flushed.beginAgain();
             spare.add(flushed);
         }
     }

@@ -63,6 +63,41 @@ class MemoryTableTest {
     }
 
     @Test
+    void aTableGrowsIntoTheChunksOfAFlushedOneUnlessThatHasAReader() {
+        MemoryTables tables = new MemoryTables(8 << 20);
+        fill(tables, 1);
+        MemoryTable read = tables.freeze(1);
+        read.pin();
+        fill(tables, 2);
+        MemoryTable unread = tables.freeze(2);
+
+        tables.flushedUpTo(2);
+        fill(tables, 3);
+
+        assertThat(unread.isEmpty()).isTrue();
+        assertThat(read.range(Table.META, KeyRange.ALL))
+                .toIterable()
+                .hasSize(300)
+                .allMatch(change -> valueOf(1).equals(change.value()));
+        tables.unpin(read);
+        assertThat(read.isEmpty()).isTrue();
+        assertThat(tables.active().range(Table.META, KeyRange.ALL))
+                .toIterable()
+                .hasSize(300)
+                .allMatch(change -> valueOf(3).equals(change.value()));
+    }
+
+    private static void fill(MemoryTables tables, int lsn) {
+        for (int key = 0; key < 300; key++) {
+            tables.apply(lsn, WriteBatch.put(Table.META, Bytes.utf8("k" + key), valueOf(lsn)));
+        }
+    }
+
+    private static Bytes valueOf(int lsn) {
+        return Bytes.utf8(Integer.toString(lsn).repeat(8_000));
+    }
+
+    @Test
     void countsItsEntriesAndAllWrites() {
         MemoryTable table = new MemoryTable();
         assertThat(table.isEmpty()).isTrue();
