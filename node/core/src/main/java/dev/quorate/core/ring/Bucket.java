@@ -3,6 +3,7 @@ package dev.quorate.core.ring;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Check;
 import dev.quorate.core.model.Mode;
+import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 
 /**
@@ -185,24 +186,7 @@ public record Bucket(
     }
 
     public Bucket withDictionary(Bytes other) {
-        return new Bucket(
-                name,
-                id,
-                n,
-                r,
-                w,
-                blindWrites,
-                readMode,
-                writeMode,
-                readRepair,
-                other,
-                expireAfterSeconds,
-                longestLifeSeconds,
-                type,
-                firstVersion,
-                shareGroup,
-                local,
-                feed);
+        return with(copy -> copy.dictionary = other);
     }
 
     /** With at most so many replicas; if that lowers n, with majorities for r and w. */
@@ -218,45 +202,18 @@ public record Bucket(
     }
 
     public Bucket withQuorums(int replicas, int reads, int writes) {
-        return new Bucket(
-                name,
-                id,
-                replicas,
-                reads,
-                writes,
-                blindWrites,
-                readMode,
-                writeMode,
-                readRepair,
-                dictionary,
-                expireAfterSeconds,
-                longestLifeSeconds,
-                type,
-                firstVersion,
-                shareGroup,
-                local,
-                feed);
+        return with(copy -> {
+            copy.n = replicas;
+            copy.r = reads;
+            copy.w = writes;
+        });
     }
 
     public Bucket withType(BucketType other, long first) {
-        return new Bucket(
-                name,
-                id,
-                n,
-                r,
-                w,
-                blindWrites,
-                readMode,
-                writeMode,
-                readRepair,
-                dictionary,
-                expireAfterSeconds,
-                longestLifeSeconds,
-                other,
-                first,
-                shareGroup,
-                local,
-                feed);
+        return with(copy -> {
+            copy.type = other;
+            copy.firstVersion = first;
+        });
     }
 
     /** A counter bucket gets a group that no former founding of this cluster had, since epochs begin again with each (rules.md N7). */
@@ -267,24 +224,7 @@ public record Bucket(
     }
 
     public Bucket withShareGroup(int group) {
-        return new Bucket(
-                name,
-                id,
-                n,
-                r,
-                w,
-                blindWrites,
-                readMode,
-                writeMode,
-                readRepair,
-                dictionary,
-                expireAfterSeconds,
-                longestLifeSeconds,
-                type,
-                firstVersion,
-                group,
-                local,
-                feed);
+        return with(copy -> copy.shareGroup = group);
     }
 
     /** What the names of this cluster's shares have in the place of its number. */
@@ -293,66 +233,15 @@ public record Bucket(
     }
 
     public Bucket withLocal(boolean staysHere) {
-        return new Bucket(
-                name,
-                id,
-                n,
-                r,
-                w,
-                blindWrites,
-                readMode,
-                writeMode,
-                readRepair,
-                dictionary,
-                expireAfterSeconds,
-                longestLifeSeconds,
-                type,
-                firstVersion,
-                shareGroup,
-                staysHere,
-                feed);
+        return with(copy -> copy.local = staysHere);
     }
 
     public Bucket withFeed(ChangeFeed other) {
-        return new Bucket(
-                name,
-                id,
-                n,
-                r,
-                w,
-                blindWrites,
-                readMode,
-                writeMode,
-                readRepair,
-                dictionary,
-                expireAfterSeconds,
-                longestLifeSeconds,
-                type,
-                firstVersion,
-                shareGroup,
-                local,
-                other);
+        return with(copy -> copy.feed = other);
     }
 
     public Bucket withId(int other) {
-        return new Bucket(
-                name,
-                other,
-                n,
-                r,
-                w,
-                blindWrites,
-                readMode,
-                writeMode,
-                readRepair,
-                dictionary,
-                expireAfterSeconds,
-                longestLifeSeconds,
-                type,
-                firstVersion,
-                shareGroup,
-                local,
-                feed);
+        return with(copy -> copy.id = other);
     }
 
     /** Other owners that must know the new row before a dead one's successor may count (rules.md A18). */
@@ -362,5 +251,49 @@ public record Bucket(
 
     public boolean compresses() {
         return !dictionary.isEmpty();
+    }
+
+    private Bucket with(Consumer<Copy> change) {
+        Copy copy = new Copy();
+        change.accept(copy);
+        return new Bucket(
+                copy.name,
+                copy.id,
+                copy.n,
+                copy.r,
+                copy.w,
+                copy.blindWrites,
+                copy.readMode,
+                copy.writeMode,
+                copy.readRepair,
+                copy.dictionary,
+                copy.expireAfterSeconds,
+                copy.longestLifeSeconds,
+                copy.type,
+                copy.firstVersion,
+                copy.shareGroup,
+                copy.local,
+                copy.feed);
+    }
+
+    /** The components of this record, to be changed by name. */
+    private final class Copy {
+        String name = name();
+        int id = id();
+        int n = n();
+        int r = r();
+        int w = w();
+        BlindWrites blindWrites = blindWrites();
+        Mode readMode = readMode();
+        Mode writeMode = writeMode();
+        Repair readRepair = readRepair();
+        Bytes dictionary = dictionary();
+        int expireAfterSeconds = expireAfterSeconds();
+        int longestLifeSeconds = longestLifeSeconds();
+        BucketType type = type();
+        long firstVersion = firstVersion();
+        int shareGroup = shareGroup();
+        boolean local = local();
+        ChangeFeed feed = feed();
     }
 }
