@@ -18,9 +18,9 @@ final class CompareChart {
     static final String BEHIND = "#e16f24";
     static final String UNDECIDED = "#9aa4af";
 
-    private static final int WIDTH = 960;
+    private static final int WIDTH = 980;
     private static final int MARGIN = 20;
-    private static final int COLUMNS_LEFT = 290;
+    private static final int COLUMNS_LEFT = 310;
     private static final int HEADS_TOP = 112;
     private static final int ROWS_TOP = 168;
     private static final int ROW_HEIGHT = 22;
@@ -178,7 +178,7 @@ final class CompareChart {
         if (bar.factor >= 1) {
             label(svg, Math.min(even, low) - 5, y, Anchor.end, number);
         } else {
-            label(svg, Math.max(even, high) + 5, y, Anchor.start, number + " worse");
+            label(svg, Math.max(even, high) + 5, y, Anchor.start, number);
         }
     }
 

@@ -137,7 +137,7 @@ final class ValkeyTarget implements Target {
                 List<Response<?>> answers = new ArrayList<>(requests.size());
                 requests.forEach(request -> answers.add(send(pipeline, request)));
                 Response<KeyValue<Long, Long>> synced =
-                        requests.get(0).operation == Operation.GET ? null : pipeline.waitAOF(1, 1, timeout.toMillis());
+                        requests.get(0).operation == Operation.GET ? null : askForSync(pipeline);
                 pipeline.sync();
                 boolean durable = synced == null
                         || (synced.get().getKey() >= 1 && synced.get().getValue() >= 1);
@@ -149,6 +149,15 @@ final class ValkeyTarget implements Target {
                 disconnect();
                 return Collections.nCopies(requests.size(), failure.getClass().getSimpleName());
             }
+        }
+
+        private Response<KeyValue<Long, Long>> askForSync(Pipeline pipeline) {
+            if (batched) {
+                // Without other writers, WAITAOF alone takes up to a second. After WAIT, it asks replicas that already
+                // have the writes.
+                pipeline.waitReplicas(1, timeout.toMillis());
+            }
+            return pipeline.waitAOF(1, 1, timeout.toMillis());
         }
 
         private Response<?> send(Pipeline pipeline, Request request) {

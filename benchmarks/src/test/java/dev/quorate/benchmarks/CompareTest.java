@@ -84,10 +84,13 @@ class CompareTest {
         String svg = CompareChart.svg(result(OURS, THEIRS));
 
         assertThat(Pattern.compile(">([0-9.]+×[^<]*)<").matcher(svg).results().map(found -> found.group(1)))
-                .containsExactly("2.0×", "4.0× worse", "1.2×", "2.0× worse", "2.0× worse", "2.0× worse");
+                .containsExactly("2.0×", "4.0×", "1.2×", "2.0×", "2.0×", "2.0×");
         assertThat(svg)
                 .containsSubsequence(
                         ">wins<", CompareChart.AHEAD, ">loses<", CompareChart.BEHIND, ">open<", CompareChart.UNDECIDED);
+        assertThat(svg.substring(svg.indexOf(">p99 latency<")))
+                .contains(CompareChart.BEHIND)
+                .doesNotContain(CompareChart.AHEAD);
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,20 @@ class ValkeyTargetTest {
             }
         }
         assertThat(folder).isEmptyDirectory();
+    }
+
+    /** At a second for each batch, as with WAITAOF alone, this would exceed the time limit of the class. */
+    @Test
+    void aBatchNeedsNoOtherWriterToBeConfirmed(@TempDir Path folder) throws Exception {
+        assumeTrue(Programs.output(folder, PROGRAM, "--version").isPresent(), "needs " + PROGRAM);
+        try (ValkeyCluster valkey = new ValkeyCluster(folder.resolve("valkey"), PROGRAM)) {
+            valkey.start();
+            try (Target target = connect(valkey, true, Duration.ofMinutes(1))) {
+                for (int key = 0; key < 400; key++) {
+                    assertThat(Loads.once(Operation.PUT, target, key, key + 1)).isEmpty();
+                }
+            }
+        }
     }
 
     private static Target connect(ValkeyCluster valkey, boolean batched, Duration timeout) {
