@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -510,6 +511,15 @@ enum Mutant {
     Plan plan(long seed) {
         if (name().startsWith("O")) {
             return PlainWritePlans.plan(seed);
+        }
+        if (this == A12_ALONE) {
+            // Only a third of the plans change the ring. The others give way to that of a seed far away.
+            return LongStream.iterate(seed, earlier -> earlier + (1L << 32))
+                    .limit(1000)
+                    .mapToObj(PlanGenerator::basePlan)
+                    .filter(plan -> !plan.first().changes().isEmpty())
+                    .findFirst()
+                    .orElseThrow();
         }
         return this == U1 || this == D3_HALF || this == D3_FAR
                 ? PlanGenerator.plan(seed)
