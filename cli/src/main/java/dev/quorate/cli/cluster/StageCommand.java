@@ -62,7 +62,7 @@ abstract class StageCommand extends KvctlCommand {
             description = "Stage: give new nodes their share of the data.",
             footer = {
                 "",
-                "A node that starts with 'join: {seeds: [...], token: ...}' in its configuration becomes"
+                "A new node that starts with the seeds of this cluster becomes"
                         + " JOINING, and its change is staged at once. This command is needed only if 'kvctl cluster"
                         + " clear' has dropped that change."
             })

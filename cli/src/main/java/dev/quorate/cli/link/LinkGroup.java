@@ -11,7 +11,6 @@ import picocli.CommandLine.Command;
         footer = {
             "",
             "Found the second cluster with 'kvctl cluster init --like', then run in each:",
-            "  kvctl cluster upgrade",
             "  kvctl link add OTHER --at HOST:7401"
         })
 public final class LinkGroup {}

@@ -15,10 +15,10 @@ final class RightOptions {
     static final String KEYS = "KEYS is a bucket, like carts; a bucket and a prefix of keys, like carts/eu-; or '*' for"
             + " all buckets, also future ones. Each option can be repeated.";
 
-    @Option(names = "--read", paramLabel = "KEYS", description = "Allow get and scan.")
+    @Option(names = "--read", paramLabel = "KEYS", description = "Allow get, scan and watch.")
     private List<String> read = new ArrayList<>();
 
-    @Option(names = "--write", paramLabel = "KEYS", description = "Allow get, scan, put, delete and touch.")
+    @Option(names = "--write", paramLabel = "KEYS", description = "Allow all reads and writes.")
     private List<String> write = new ArrayList<>();
 
     /** Writing includes reading, so keys that are named for both get one right. */
