@@ -21,6 +21,27 @@
 
   <build>
     <plugins>
+      <!-- The Dockerfile and the manual find the packages by a pattern, which would also match those of another version. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>former-packages</id>
+            <phase>prepare-package</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes><include>quorate*.tar.gz</include><include>quorate*.deb</include><include>quorate*.changes</include></includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- In this order. Maven leaves out the first when it is offline, and the package then has no sbom.json. -->
       <plugin>
         <groupId>org.cyclonedx</groupId>

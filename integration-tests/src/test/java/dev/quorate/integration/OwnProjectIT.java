@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -70,11 +72,15 @@ final class OwnProjectIT {
         assertThat(Files.readString(CHECKOUT.resolve("sdk-java/README.md")))
                 .contains("gRPC " + GRPC + " or newer and protobuf-java " + PROTOBUF + " or newer");
 
+        cluster.administer("bucket", "create", "carts", "--type", "set");
+        Files.writeString(folder.resolve("src/main/java/FirstCart.java"), cartOfTheReadme());
+
         String classPath = build("oldest");
 
         assertThat(classPath).contains("grpc-netty-shaded-" + GRPC, "protobuf-java-" + PROTOBUF, "quorate-proto-kv");
         assertThat(missingFrom(classPath)).isNotEmpty().allMatch(line -> line.contains("JacksonCodecs"));
         assertThat(java(classPath, "Shop")).startsWith(OUTPUT_BEFORE_JSON + "Codec.json needs Jackson 3");
+        assertThat(java(classPath, "FirstCart")).isEqualTo("[book]\n");
     }
 
     @Test
@@ -87,6 +93,16 @@ final class OwnProjectIT {
         assertThat(java(classPath, "Shop")).isEqualTo(OUTPUT_BEFORE_JSON + "{\"name\":\"book\",\"count\":2}\n");
         assertThat(java(classPath, "TracedShop"))
                 .isEqualTo("get default UNSET\nput default UNSET\ndelete nowhere ERROR\n");
+    }
+
+    /** The first program of the SDK's page, with the address and the credentials of this cluster. */
+    private static String cartOfTheReadme() throws IOException {
+        Matcher program = Pattern.compile("(?s)```java\n(.*?)```")
+                .matcher(Files.readString(CHECKOUT.resolve("sdk-java/README.md")));
+        String localCluster = "QuorateClient.builder().seeds(\"127.0.0.1:7400\")";
+        assertThat(program.find()).isTrue();
+        assertThat(program.group(1)).contains(localCluster);
+        return program.group(1).replace(localCluster, "Shop.builder()");
     }
 
     /** Returns the class path of the dependencies. */
@@ -102,7 +118,8 @@ final class OwnProjectIT {
                 "-Dprotobuf.oldest=" + PROTOBUF,
                 "-Dspring-boot.version=" + System.getProperty("spring-boot.version"),
                 "-Dmaven.repo.local=" + folder.resolve("repository"),
-                "-Dmaven.repo.local.tail=" + System.getProperty("local.repository"),
+                // Maven would prefer an installed SDK of the same version to the one of this build.
+                "-Dmaven.repo.local.tail=" + ARTIFACTS + "," + System.getProperty("local.repository"),
                 "-Dmaven.repo.local.tail.ignoreAvailability=true",
                 "compile",
                 "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath",

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.integration.Programs.Ended;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -29,8 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @ExtendWith(DevPorts.class)
 final class PackageIT {
-    private static final Path BUILT = Path.of(System.getProperty("repository"), "distribution/target");
-
     @TempDir
     private Path folder;
 
@@ -38,7 +35,7 @@ final class PackageIT {
         // To record class archives would take longer than all the rest.
         Map<String, String> environment =
                 Map.of("KVCTL_BUILD", "never", "KVNODE_HEAP", "192m", "XDG_CACHE_HOME", folder.toString());
-        return Programs.run(List.of(command), environment, folder, Duration.ofMinutes(1));
+        return Programs.run(List.of(command), environment, folder, Duration.ofMinutes(2));
     }
 
     private String kvctl(String... arguments) throws IOException, InterruptedException {
@@ -56,12 +53,7 @@ final class PackageIT {
 
     @BeforeEach
     void unpack() throws Exception {
-        List<Path> packages = new ArrayList<>();
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(BUILT, "quorate-*.tar.gz")) {
-            found.forEach(packages::add);
-        }
-        assertThat(packages).hasSize(1);
-        Ended unpacked = run("tar", "-xzf", packages.get(0).toString(), "--strip-components=1");
+        Ended unpacked = run("tar", "-xzf", ThisRelease.archive().toString(), "--strip-components=1");
         assertThat(unpacked.exitCode()).as("%s", unpacked).isZero();
     }
 
@@ -71,7 +63,7 @@ final class PackageIT {
     void foundsAClusterWithOneFileForAllMachines() throws Exception {
         List<SeededNode> nodes = List.of(new SeededNode(folder), new SeededNode(folder), new SeededNode(folder));
         Matcher documented = Pattern.compile("(?s)```yaml\n(.*?)```")
-                .matcher(Files.readString(BUILT.resolve("../../docs/install.md")));
+                .matcher(Files.readString(ThisRelease.CHECKOUT.resolve("docs/install.md")));
         assertThat(documented.find()).isTrue();
         String seeds = nodes.stream().map(node -> node.host).collect(Collectors.joining(", "));
         Path file = Files.writeString(
@@ -91,7 +83,7 @@ final class PackageIT {
             }
             String first = nodes.get(0).host;
             assertThat(kvctl("-e", first, "--ca", "ca.pem", "cluster", "init", "--nodes", "3"))
-                    .contains("n1", "n2", "n3");
+                    .contains("n1", "n2", "n3", ThisRelease.version());
             nodes.forEach(SeededNode::awaitReady);
             kvctl("-e", first, "--ca", "ca.pem", "put", "hello", "world");
         } finally {
@@ -100,10 +92,22 @@ final class PackageIT {
     }
 
     @Test
-    void runsAClusterWithoutTheCheckout() throws Exception {
+    void bothProgramsKnowTheirVersion() throws Exception {
+        assertThat(kvctl("version")).startsWith("kvctl " + ThisRelease.version() + " ");
+        assertThat(run("env", "KVNODE_BUILD=never", "bin/kvnode", "--version").out())
+                .isEqualTo("kvnode " + ThisRelease.version() + "\n");
+    }
+
+    @Test
+    void runsTheQuickStartOfTheReadme() throws Exception {
+        ReadmeCommands quickStart = ReadmeCommands.quickStart();
+        run("sh", "-c", quickStart.script("bin/kvctl"));
+        quickStart.assertOutputsIn(folder);
+    }
+
+    @Test
+    void hasTheBenchmarkAndTheSimulation() throws Exception {
         kvctl("dev", "up", "--nodes", "1");
-        kvctl("put", "hello", "world");
-        assertThat(kvctl("get", "hello")).isEqualTo("world\n");
         assertThat(kvctl("bench", "--key-count", "10", "--warm-up", "1ms", "--duration", "2s"))
                 .startsWith("throughput");
         assertThat(kvctl("sim", "gossip", "--nodes", "3", "--loss", "0")).startsWith("nodes");

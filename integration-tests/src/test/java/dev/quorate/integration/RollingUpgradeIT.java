@@ -8,6 +8,7 @@ import dev.quorate.core.ring.Feature;
 import dev.quorate.proto.admin.v1.StageChangeRequest;
 import dev.quorate.proto.admin.v1.StagedChange;
 import dev.quorate.sdk.Bucket;
+import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.Consistency;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.ReadOptions;
@@ -16,6 +17,8 @@ import dev.quorate.sdk.WriteOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Alone
 final class RollingUpgradeIT {
     private static final int OPERATIONS = 300;
+    private static final int UNTOUCHED_KEYS = 100;
     private static final ReadOptions LOCAL = ReadOptions.DEFAULT.withConsistency(Consistency.LOCAL_QUORUM);
 
     private static final WriteOptions EXPIRING = WriteOptions.DEFAULT.withExpireAfter(Duration.ofHours(1));
@@ -35,6 +39,7 @@ final class RollingUpgradeIT {
     @TempDir
     private Path folder;
 
+    /** The cluster has TLS, a user and two event loops on each node. */
     @Test
     void aClusterThatThePreviousReleaseFoundedGoesForwardAndBack() throws Exception {
         String previous = FormerRelease.PREVIOUS.classPath();
@@ -44,26 +49,39 @@ final class RollingUpgradeIT {
                 QuorateClient client = cluster.client()) {
             Bucket<byte[]> bucket = client.bucket("default");
             bucket.put("expiring", new byte[1], EXPIRING);
+            assertThat(cluster.nodes()).allSatisfy(node -> {
+                assertThat(node.cluster().getLevel()).isLessThan(Feature.RUNS.level());
+                assertThat(node.metric("loops")).isEqualTo(2);
+            });
+            Map<String, String> untouched = writeOnce(client, "before the upgrade");
             for (ClusterNode node : cluster.nodes()) {
                 replace(trial, node, Programs.THIS_RELEASE);
             }
 
             ClusterNode back = cluster.node(3);
             goBack(trial, back, previous);
+            untouched.putAll(writeOnce(client, "with both releases"));
             assertThat(cluster.kvctl("bucket", "create", "counter", "--type", "counter")
                             .err())
                     .contains("kvctl cluster upgrade");
             replace(trial, back, Programs.THIS_RELEASE);
-            cluster.upgrade();
-            assertThat(back.cluster().getLevel()).isEqualTo(Feature.LATEST_LEVEL);
+
+            trial.phase("the level is raised, and the nodes convert", Duration.ZERO);
+            cluster.administer("cluster", "upgrade", "--yes");
+            untouched.putAll(writeOnce(client, "at the new level"));
             await("the conversion to sorted runs")
                     .atMost(Duration.ofSeconds(90))
                     .until(() -> cluster.nodes().stream().allMatch(node -> node.metric("storage_only_runs") == 1));
+            assertThat(back.cluster().getLevel()).isEqualTo(Feature.LATEST_LEVEL);
+            trial.goOnFor(OPERATIONS);
             assertServesTypes(cluster, client);
             assertThat(bucket.scan(ScanOptions.DEFAULT.withPrefix("expiring"))).hasSize(1);
             trial.endLoad();
             trial.awaitEqual(Duration.ofSeconds(90));
             trial.judge();
+            await("all replicas hold the keys that were written once")
+                    .atMost(Duration.ofSeconds(90))
+                    .untilAsserted(() -> assertEveryReplicaHolds(cluster, untouched));
         }
     }
 
@@ -106,6 +124,29 @@ final class RollingUpgradeIT {
             trial.awaitEqual(Duration.ofSeconds(90));
             trial.judge();
         }
+    }
+
+    /** The load overwrites its keys all the time, which would hide a lost record. These keys are never written again. */
+    private static Map<String, String> writeOnce(QuorateClient client, String when) {
+        Map<String, String> values = new TreeMap<>();
+        for (int number = 0; number < UNTOUCHED_KEYS; number++) {
+            // Up to 4 kB, because large records are stored apart.
+            values.put(when + " " + number, number + "x".repeat(40 * number));
+        }
+        Bucket<String> bucket = client.bucket("default", Codec.utf8());
+        WriteOptions patient = WriteOptions.DEFAULT.withTimeout(Trial.TIMEOUT);
+        values.forEach((key, value) -> bucket.put(key, value, patient));
+        return values;
+    }
+
+    private static void assertEveryReplicaHolds(Cluster cluster, Map<String, String> values) {
+        values.forEach((key, value) -> assertThat(
+                        Replicas.inspect(cluster.node(1), key).getReplicasList())
+                .as(key)
+                .hasSize(Load.REPLICAS)
+                .allSatisfy(replica -> assertThat(replica.getSiblingsList())
+                        .extracting(sibling -> sibling.getValue().toStringUtf8())
+                        .containsOnly(value)));
     }
 
     /** The client has been running since before the upgrade. */
