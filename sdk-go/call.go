@@ -101,8 +101,7 @@ func (c *call) do(ctx context.Context) (proto.Message, error) {
 		c.node.send(a)
 		result := c.await(ctx, a)
 		if c.timedSince != 0 {
-			c.node.pace.measured(time.Since(programStart) - c.timedSince)
-			c.timedSince = 0
+			c.endTiming(result)
 		}
 		if result.err == nil {
 			a.recycle()
@@ -114,6 +113,16 @@ func (c *call) do(ctx context.Context) (proto.Message, error) {
 	noNodes := newError(ReasonConnectFailed,
 		"Config.Seeds is empty, or a local quorum finds no node in Config.Datacenter")
 	return nil, c.finalError(ctx, cmp.Or(last, c.client.interruption(ctx), noNodes))
+}
+
+// endTiming counts a failure as slow. Otherwise a node that refuses at once would attract all reads.
+func (c *call) endTiming(result outcome) {
+	took := time.Since(programStart) - c.timedSince
+	if result.err != nil {
+		took = max(took, patience)
+	}
+	c.node.pace.measured(took)
+	c.timedSince = 0
 }
 
 // prepare fetches the first ring, and refuses a request that must not be sent.

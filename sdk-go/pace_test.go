@@ -4,6 +4,10 @@ import (
 	"strconv"
 	"testing"
 	"time"
+
+	"google.golang.org/grpc/status"
+
+	"quorate.dev/sdk-go/internal/kvpb"
 )
 
 func TestARestartedNodeGetsEachKeyBackOnce(t *testing.T) {
@@ -41,4 +45,25 @@ func TestOnlyReadsLeaveASlowNodeUntilItAnswersFast(t *testing.T) {
 	expectEqual(t, slow.yieldsTo(&other, true, 0.5, now+recheckInterval), false)
 	slow.measured(slowMargin)
 	expectEqual(t, slow.yieldsTo(&other, true, 0.5, now), false)
+}
+
+func TestARefusalDoesNotMakeANodeSeemFast(t *testing.T) {
+	bucket := fakeNode{
+		// Only the reads of a key with several owners are timed.
+		describe: func(topology *kvpb.Topology) {
+			topology.Owners, topology.RowWidth, topology.Buckets[0].N = []uint32{0, 0}, 2, 2
+		},
+		perform: func(_ *kvpb.PipelineRequest_Operation, answer *kvpb.PipelineResponse_Outcome) {
+			answer.Outcome = &kvpb.PipelineResponse_Outcome_Error{Error: status.Convert(refusal(ReasonOverloaded)).Proto()}
+		},
+	}.start(t, Config{})
+	var latency time.Duration
+	for end := time.Now().Add(time.Minute); latency == 0 && time.Now().Before(end); {
+		_, err := bucket.Read(t.Context(), "key")
+		expectEqual(t, refused(err, ReasonOverloaded), true)
+		latency = time.Duration(bucket.client.ring.Load().nodes[0].pace.latency.Load())
+	}
+	if latency < patience/4 {
+		t.Errorf("the node seems to answer in %v", latency)
+	}
 }

@@ -1,5 +1,10 @@
 import unittest
+from unittest import mock
 
+from fake_node import NodeTestCase, refusal
+
+from quorate import QuorateError
+from quorate._call import PATIENCE_SECONDS
 from quorate._pace import RECHECK_SECONDS, Pace, key_draw
 
 
@@ -32,3 +37,11 @@ class PaceTest(unittest.TestCase):
         self.assertEqual(len(kept(slow, other, RECHECK_SECONDS, read=True)), 100)
         slow.measured(0.002)
         self.assertEqual(len(kept(slow, other, 0, read=True)), 100)
+
+
+class TimingTest(NodeTestCase):
+    async def test_a_refusal_does_not_make_a_node_seem_fast(self) -> None:
+        self.node.before_answer = lambda outcome: outcome.error.CopyFrom(refusal("OVERLOADED"))
+        with mock.patch.object(Pace, "measured") as measured, self.assertRaises(QuorateError):
+            await self.bucket.get("key")
+        self.assertGreaterEqual(measured.call_args.args[0], PATIENCE_SECONDS)

@@ -152,7 +152,11 @@ export class Call<R extends Request> {
         end(result) {
           clearTimeout(timer);
           signal?.removeEventListener('abort', abort);
-          if (timed && !attempt.ended) node.pace.measured(performance.now() - began);
+          if (timed && !attempt.ended) {
+            // A failure counts as slow. Otherwise a node that refuses at once would attract all reads.
+            const leastMillis = result instanceof QuorateError ? PATIENCE_MILLIS : 0;
+            node.pace.measured(Math.max(leastMillis, performance.now() - began));
+          }
           attempt.ended = true;
           resolve({ result, boot: attempt.boot });
         },

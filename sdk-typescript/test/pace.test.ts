@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { keyDraw, Pace } from '../src/transport/pace.js';
+import { connected, type Operation } from './fake-node.js';
 
 const DRAWS = Array.from({ length: 100 }, (_, number) => keyDraw(Buffer.from(`key${number}`)));
 
@@ -33,4 +34,12 @@ void test('only reads leave a slow node, until it answers fast', () => {
   assert.equal(percentKept(slow, other, 250, true), 100);
   slow.measured(2);
   assert.equal(percentKept(slow, other, 0, true), 100);
+});
+
+void test('a refusal does not make a node seem fast', async (context) => {
+  const { node, bucket } = await connected(context);
+  Object.assign(node, { perform: ({ id }: Operation) => ({ id, error: { code: 8 } }) });
+  const measured = context.mock.method(Pace.prototype, 'measured');
+  await assert.rejects(bucket.get('key'));
+  assert.ok(measured.mock.calls.some((call) => call.arguments[0] >= 500));
 });

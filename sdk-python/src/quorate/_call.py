@@ -126,7 +126,9 @@ class Call(Generic[Response]):
                 if now >= attempt.deadline or self._should_leave(router, node, attempt):
                     attempt.end(QuorateError("DEADLINE", f"{node.address} has not answered in time"))
         if timed_since is not None:
-            node.pace.measured(time.monotonic() - timed_since)
+            # A failure counts as slow. Otherwise a node that refuses at once would attract all reads.
+            least = PATIENCE_SECONDS if isinstance(attempt.result, QuorateError) else 0.0
+            node.pace.measured(max(least, time.monotonic() - timed_since))
         return attempt.result
 
     def _should_leave(self, router: Router, slow: Node, attempt: Attempt) -> bool:

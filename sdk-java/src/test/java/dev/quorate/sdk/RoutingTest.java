@@ -57,7 +57,7 @@ class RoutingTest {
     }
 
     /** The calls begin in a callback, so that the client usually routes them all before it reads an answer. */
-    private static long nodesAskedByBurst(FakeCluster cluster, Bucket<byte[]> bucket, int calls) {
+    private static long nodesAskedByBurst(FakeCluster cluster, Bucket<?> bucket, int calls) {
         bucket.getAsync("first")
                 .thenCompose(first -> {
                     cluster.nodes.forEach(node -> node.received.clear());
@@ -153,9 +153,11 @@ class RoutingTest {
             long before = System.nanoTime();
             cluster.nodes.get(0).restart(false);
             // Beyond half of the time a slow start would allow as much as the others get.
-            await().atMost(Duration.ofNanos(SlowStart.RAMP_NANOS / 2))
-                    .untilAsserted(
-                            () -> assertThat(shareOfFirst(cluster, bucket)).isGreaterThan(slowShare(before)));
+            await().atMost(Duration.ofNanos(SlowStart.RAMP_NANOS / 2)).untilAsserted(() -> {
+                // Fewer calls at a time could all stay with another node.
+                nodesAskedByBurst(cluster, bucket, READS);
+                assertThat(cluster.nodes.get(0).received).hasSizeGreaterThan(slowShare(before));
+            });
         }
     }
 
