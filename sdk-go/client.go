@@ -12,7 +12,7 @@ import (
 )
 
 // Version is the version of this module.
-const Version = "0.1.0"
+const Version = "1.0.0"
 
 const (
 	defaultTimeout = 5 * time.Second

@@ -15,7 +15,7 @@ import (
 
 func main() {
 	source := flag.String("source", "", "the folder of the SDK")
-	version := flag.String("version", "", "the version, such as v0.1.0")
+	version := flag.String("version", "", "the version, such as v1.0.0")
 	out := flag.String("out", "", "the root folder of the proxy")
 	flag.Parse()
 	if err := pack(module.Version{Path: "quorate.dev/sdk-go", Version: *version}, *source, *out); err != nil {
