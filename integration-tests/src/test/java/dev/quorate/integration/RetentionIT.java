@@ -22,10 +22,10 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Buckets of every type with a change feed give their space back at the real times. {@code -Dchanges.full=true} runs this, for half an hour. */
+/** Buckets of every type with a change feed give their space back at the real times. {@code -Dchanges.full=true} runs this, for 35 minutes. */
 @EnabledIfSystemProperty(named = "changes.full", matches = "true")
 @ExtendWith(NodeLogs.class)
-@Timeout(value = 60, unit = TimeUnit.MINUTES)
+@Timeout(value = 90, unit = TimeUnit.MINUTES)
 final class RetentionIT {
     private static final List<String> TYPES = List.of("siblings", "latest", "linearizable", "counter", "set");
     private static final List<String> KEPT = keys("kept");
@@ -35,6 +35,9 @@ final class RetentionIT {
 
     /** Tombstones and the entries of a feed stay so much longer than the retention. */
     private static final Duration MARGINS = Duration.ofMinutes(20);
+
+    /** A collection begins so long after a record may go. */
+    private static final Duration RIPENING = Duration.ofMinutes(10);
 
     private static final Duration PATIENCE = Duration.ofMinutes(15);
 
@@ -60,7 +63,7 @@ final class RetentionIT {
             assertThat(cluster.nodes()).allMatch(node -> node.metric("changes_log_bytes") > 0);
 
             await("the first collection")
-                    .atMost(RETENTION.plus(MARGINS).plus(PATIENCE))
+                    .atMost(RETENTION.plus(MARGINS).plus(RIPENING).plus(PATIENCE))
                     .pollInterval(Duration.ofSeconds(10))
                     .ignoreException(StatusRuntimeException.class)
                     .until(() -> cluster.node(1).metric("tombstones_collected_total") > 0);
