@@ -14,7 +14,6 @@ import dev.quorate.sdk.WriteOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,14 +144,9 @@ final class BenchOutageCommand extends StressCommand {
     }
 
     private void append(int round, List<OutageSecond> seconds) throws IOException {
-        if (timeline == null) {
-            return;
+        if (timeline != null) {
+            OutageSecond.append(path(timeline), round, seconds);
         }
-        List<String> lines = new ArrayList<>();
-        for (int i = 0; i < seconds.size(); i++) {
-            lines.add(seconds.get(i).csv(round, seconds.get(Math.max(0, i - 1))));
-        }
-        Files.write(path(timeline), lines, StandardOpenOption.APPEND);
     }
 
     private ExitCode tell(List<OutageRound> results) throws IOException, InterruptedException {

@@ -2,6 +2,12 @@ package dev.quorate.benchmarks;
 
 import static dev.quorate.benchmarks.Text.format;
 
+import dev.quorate.cli.local.ClusterFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -9,7 +15,7 @@ import java.util.Locale;
  * One second of an outage.
  *
  * @param atSeconds when it ended, in seconds since the load began
- * @param hints that waited in all nodes together
+ * @param hints that waited in all nodes together, or {@link #NOT_COUNTED}
  * @param cpuMicros of each node since its process began; 0 for one that does not run
  */
 record OutageSecond(Stage stage, double atSeconds, Recording.Interval load, long hints, List<Long> cpuMicros) {
@@ -20,6 +26,23 @@ record OutageSecond(Stage stage, double atSeconds, Recording.Interval load, long
         AWAY,
         STARTING,
         REPLAY
+    }
+
+    static final long NOT_COUNTED = -1;
+
+    static List<Long> cpuMicrosOf(List<ClusterFile.Node> nodes) {
+        return nodes.stream()
+                .map(ClusterFile.Node::process)
+                .map(process -> process == null ? 0L : new ServerProcesses(List.of(process.pid())).cpuMicros())
+                .toList();
+    }
+
+    static void append(Path timeline, int round, List<OutageSecond> seconds) throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (int i = 0; i < seconds.size(); i++) {
+            lines.add(seconds.get(i).csv(round, seconds.get(Math.max(0, i - 1))));
+        }
+        Files.write(timeline, lines, StandardOpenOption.APPEND);
     }
 
     /** The names of the columns, and their number. */
@@ -35,7 +58,7 @@ record OutageSecond(Stage stage, double atSeconds, Recording.Interval load, long
     String csv(int round, OutageSecond before) {
         Latencies response = Latencies.of(load.response());
         StringBuilder line = new StringBuilder(format(
-                "%d,%.1f,%s,%d,%.1f,%.1f,%.1f,%d,%d",
+                "%d,%.1f,%s,%d,%.1f,%.1f,%.1f,%d,%s",
                 round,
                 atSeconds,
                 stage.name().toLowerCase(Locale.ROOT),
@@ -44,7 +67,7 @@ record OutageSecond(Stage stage, double atSeconds, Recording.Interval load, long
                 response.p99Micros() / 1e3,
                 response.maxMicros() / 1e3,
                 load.failed(),
-                hints));
+                hints == NOT_COUNTED ? "" : hints));
         for (int node = 0; node < cpuMicros.size(); node++) {
             // A new process counts from zero.
             long since = cpuMicros.get(node) - before.cpuMicros().get(node);

@@ -166,7 +166,11 @@ final class OutageTrial {
             long nowNanos = System.nanoTime();
             metrics = running.metrics();
             timeline.add(new OutageSecond(
-                    stage, (nowNanos - beganNanos) / 1e9, interval, Math.round(metrics.sum("hints")), cpuMicros()));
+                    stage,
+                    (nowNanos - beganNanos) / 1e9,
+                    interval,
+                    Math.round(metrics.sum("hints")),
+                    OutageSecond.cpuMicrosOf(running.nodes())));
             if (System.nanoTime() > giveUpAtNanos) {
                 throw new CommandFailure(
                         ExitCode.DEADLINE,
@@ -175,13 +179,6 @@ final class OutageTrial {
                         "allow more time with --patience");
             }
         } while (goOn.test(metrics));
-    }
-
-    private List<Long> cpuMicros() {
-        return running.nodes().stream()
-                .map(ClusterFile.Node::process)
-                .map(process -> process == null ? 0L : new ServerProcesses(List.of(process.pid())).cpuMicros())
-                .toList();
     }
 
     private static double secondsSince(long nanos) {

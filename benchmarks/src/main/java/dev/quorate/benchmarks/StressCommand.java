@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 /** Measurements that offer three nodes a load relative to their maximum throughput. */
 abstract class StressCommand extends OwnNodesCommand {
     static final int NODES = 3;
-    private static final int USERS = 64;
+    static final int USERS = 64;
     private static final Duration MEASURED = Duration.ofSeconds(10);
 
     @Option(names = "--key-count", paramLabel = "NUMBER", description = "Number of keys. Default: ${DEFAULT-VALUE}.")

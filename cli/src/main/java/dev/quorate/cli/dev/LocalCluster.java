@@ -43,11 +43,14 @@ public final class LocalCluster implements ProxiedNetwork {
     private static final Pattern PAGE_SETTING = Pattern.compile("(?m)^[\"']?metrics\\b");
 
     private final ClusterFolder folder;
-    private final Path launcher;
+    private Path launcher;
     private final Consumer<String> progress;
     private final NodeLogs logs;
     /** Environment of the nodes that this object starts. */
     private final Map<String, String> variables = new TreeMap<>(Map.of("KVNODE_BUILD", "never"));
+
+    /** A developer waits for a local node, so it starts without a warm-up. */
+    private Map<String, String> variant = Map.of("QUORATE_WARM_UP", "0s");
 
     private boolean attached;
     private ClusterFile cluster;
@@ -184,6 +187,12 @@ public final class LocalCluster implements ProxiedNetwork {
      */
     public void override(String variable, String value) {
         variables.put(variable, value);
+    }
+
+    /** From now on, nodes start through that launcher and warm up as installed ones do. The variables replace those of an earlier call. */
+    public void runAsInstalled(Path otherLauncher, Map<String, String> moreVariables) {
+        launcher = otherLauncher;
+        variant = Map.copyOf(moreVariables);
     }
 
     ClusterFolder folder() {
@@ -339,6 +348,7 @@ public final class LocalCluster implements ProxiedNetwork {
         logs.begin(node);
         Map<String, String> withHeap = new TreeMap<>(variables);
         withHeap.put("KVNODE_HEAP", node.heap());
+        withHeap.putAll(variant);
         if (!PAGE_SETTING.matcher(folder.readConfiguration(node)).find()) {
             int usual = pagePort(node);
             withHeap.putIfAbsent(PAGE_VARIABLE, "127.0.0.1:" + (FreePorts.free(usual) ? usual : 0));
@@ -393,7 +403,7 @@ public final class LocalCluster implements ProxiedNetwork {
     }
 
     /** Stops all nodes at once: with SIGTERM, and with SIGKILL after a grace period. */
-    private void stop(List<ClusterFile.Node> nodes) throws IOException, InterruptedException {
+    public void stop(List<ClusterFile.Node> nodes) throws IOException, InterruptedException {
         List<ProcessIdentity> running = new ArrayList<>();
         for (ClusterFile.Node node : nodes) {
             ProcessIdentity process = node.process();

@@ -26,7 +26,14 @@ class ArchitectureTest {
 
     /** Each package may use only those before it. */
     private static final List<String> GRPC_PACKAGES = Stream.of(
-                    "grpc", "grpc.monitoring", "grpc.calls", "grpc.peer", "grpc.kv", "grpc.join", "grpc.admin")
+                    "grpc",
+                    "grpc.monitoring",
+                    "grpc.calls",
+                    "grpc.peer",
+                    "grpc.kv",
+                    "grpc.join",
+                    "grpc.admin",
+                    "grpc.warmup")
             .map(name -> SERVER + "." + name)
             .toList();
 
@@ -125,7 +132,7 @@ class ArchitectureTest {
                                 "AddressBook CallingMembers HostLookup NewMembership NodeAccess OpenConnections PeerGrpcService",
                                 "LoopMetrics NodeMonitoring PrometheusText ReportMessages",
                                 "AcceptedConnection CurrentTls TransportSecurity AuditFile AuditLog",
-                                "Daemons IdentityFile Kvnode LogRateLimits LogSetup LogWriter NativeLibraries NodeProcess")
+                                "Daemons IdentityFile Kvnode LogRateLimits LogSetup LogWriter NativeLibraries NodeProcess WarmUp")
                         .flatMap(names -> Stream.of(names.split(" ")))
                         .toList());
     }

@@ -19,12 +19,10 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
@@ -56,7 +54,7 @@ final class ArchiveRecording {
     private static void record(Path folder)
             throws IOException, ConfigException, IdentityException, InterruptedException {
         LmdbStorage.loadLibrary();
-        List<Integer> ports = freePorts();
+        List<Integer> ports = ScratchCluster.freePorts(NODES * PORTS_OF_A_NODE);
         for (int number = 2; number <= NODES; number++) {
             NodeProcess.start(
                     ConfigFile.read(configuration(folder, number, ports), Map.of(), warning -> {}),
@@ -139,20 +137,6 @@ final class ArchiveRecording {
         requests.onNext(batch.build());
         requests.onCompleted();
         ended.await(LIMIT.toSeconds(), TimeUnit.SECONDS);
-    }
-
-    private static List<Integer> freePorts() throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        List<Integer> ports = new ArrayList<>();
-        for (int i = 0; i < NODES * PORTS_OF_A_NODE; i++) {
-            ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            sockets.add(socket);
-            ports.add(socket.getLocalPort());
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return ports;
     }
 
     private static Path configuration(Path folder, int number, List<Integer> ports) throws IOException {

@@ -12,6 +12,7 @@ import dev.quorate.server.grpc.monitoring.HotKeys;
 import dev.quorate.server.grpc.monitoring.NodeReport;
 import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.grpc.peer.PeerGrpcService;
+import dev.quorate.server.grpc.warmup.WarmUpDecision;
 import dev.quorate.server.metrics.HttpAnswer;
 import dev.quorate.server.metrics.LivePage;
 import dev.quorate.server.metrics.LoadMeter;
@@ -23,6 +24,7 @@ import dev.quorate.server.system.NettyEventLoop;
 import io.grpc.BindableService;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -42,6 +44,10 @@ final class NodeMonitoring {
     // By loop.
     private final List<HotKeys> hotKeys;
     private final ClusterPoll poll;
+
+    /** Apart from the other, whose first answer would else be the cached one of a node that starts. */
+    private final ClusterPoll pollOfStart;
+
     private final PrometheusText metricsText;
 
     /** Gets at most one task a second, besides reading the page. */
@@ -61,6 +67,8 @@ final class NodeMonitoring {
         this.hotKeys = core.shards().stream().map(HotKeys::new).toList();
         NodeReport report = new NodeReport(cluster.node(), core, metrics, meter);
         this.poll = new ClusterPoll(cluster.node(), cluster.clusterName(), core, members, report, context.clock());
+        this.pollOfStart =
+                new ClusterPoll(cluster.node(), cluster.clusterName(), core, members, report, context.clock());
         this.metricsText = new PrometheusText(metrics, context.loop());
     }
 
@@ -79,6 +87,11 @@ final class NodeMonitoring {
 
     PrometheusText metricsText() {
         return metricsText;
+    }
+
+    /** See {@link WarmUpDecision}. Call on any thread. */
+    CompletableFuture<Optional<String>> reasonToServe() {
+        return CompletableFuture.completedFuture(pollOfStart).thenComposeAsync(WarmUpDecision::ask, context.loop());
     }
 
     BindableService service() {

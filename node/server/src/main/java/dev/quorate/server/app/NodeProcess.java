@@ -98,6 +98,7 @@ public final class NodeProcess implements AutoCloseable {
     private final NodeCore core;
     private final PeerNetwork network;
     private final NodeMonitoring monitoring;
+    private final WarmUp warmUp;
     private final Server admin;
 
     // By loop.
@@ -214,6 +215,7 @@ public final class NodeProcess implements AutoCloseable {
                 servers.add(new LoopServer(cluster, settings, core, each, own, addressBook, network, monitoring));
             }
             metrics.gauge("log_lines_lost", "Log lines lost: standard error too slow", LogSetup::lostLines);
+            this.warmUp = new WarmUp(settings.storage().directory(), settings.warmUp(), metrics);
             this.health = new NodeHealth(loop.loops(), core, this::serves);
 
             RecoverFile recover = new RecoverFile(settings.storage().directory());
@@ -359,6 +361,7 @@ public final class NodeProcess implements AutoCloseable {
         awaitZero(index -> index == 0 ? network.untriedPeers() : 0, PEERS_LIMIT);
         requireWelcome(cluster);
         await("ask its peers about its last run", core::checkForOldCopy);
+        warmUp.run(servers.size(), monitoring::reasonToServe);
         await("start serving", core::serve);
         requireWelcome(cluster);
         runOnLoop(() -> ringLog.started(core.whole().ring().state()));
@@ -479,6 +482,7 @@ public final class NodeProcess implements AutoCloseable {
         monitoring.metricsText().close();
         onEachLoop(index -> adapters.get(index).close());
         loop.stop();
+        warmUp.awaitEnd();
     }
 
     /** Returns when the numbers of all loops are zero or the time is over, with their sum. */

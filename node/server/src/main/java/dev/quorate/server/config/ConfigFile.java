@@ -179,6 +179,7 @@ public final class ConfigFile {
         Duration slow = logging.duration("slow", Duration.ofMillis(500), Duration.ZERO, Duration.ofHours(1));
         logging.end();
         int loops = root.integerOrAuto("loops", LoopCount.MOST);
+        Duration warmUp = root.duration("warmUp", Duration.ofSeconds(30), Duration.ZERO, Duration.ofMinutes(5));
         root.end();
         return new NodeSettings(
                 origin,
@@ -194,6 +195,7 @@ public final class ConfigFile {
                 maxChangeLogBytes,
                 limits,
                 loops,
+                warmUp,
                 metricsListen,
                 level,
                 slow,

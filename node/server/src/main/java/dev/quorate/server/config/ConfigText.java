@@ -198,6 +198,7 @@ public final class ConfigText {
         line("  peerQueue: " + Quantities.writeSize(limits.peerQueueBytes()));
         line("  unaryShortcut: " + limits.unaryShortcut());
         line("loops: " + (settings.loops() == LoopCount.AUTO ? "auto" : String.valueOf(settings.loops())));
+        line("warmUp: " + Quantities.write(settings.warmUp()));
         settings.metricsListen().ifPresent(address -> line("metrics: {listen: " + quoted(address) + "}"));
         line("logging: {level: " + YamlSection.writtenAs(settings.logLevel()) + ", slow: "
                 + Quantities.write(settings.logSlow())

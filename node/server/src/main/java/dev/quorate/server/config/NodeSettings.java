@@ -23,6 +23,7 @@ import java.util.function.UnaryOperator;
  *
  * @param joinToken the secret by which a node may join; without one, this node admits no others
  * @param loops see {@link LoopCount}
+ * @param warmUp the longest time for which a restarted node exercises its code before it serves
  * @param logSlow operations that take this long leave a line in the log
  * @param auditFile empty if audit records go to the log
  * @param insecure allows plaintext with other machines
@@ -41,6 +42,7 @@ public record NodeSettings(
         long maxChangeLogBytes,
         RequestLimits limits,
         int loops,
+        Duration warmUp,
         Optional<Address> metricsListen,
         LogLevel logLevel,
         Duration logSlow,
@@ -234,6 +236,7 @@ public record NodeSettings(
                 maxChangeLogBytes,
                 limits,
                 loops,
+                warmUp,
                 metricsListen,
                 logLevel,
                 logSlow,

@@ -81,7 +81,11 @@ final class LocalNodes implements AutoCloseable {
         Path file = directory.resolve("kvnode.yaml");
         Files.writeString(file, yaml);
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
-        NodeSettings settings = ConfigFile.read(file, yaml.contains("loops:") ? Map.of() : LOOPS, fatal::add);
+        Map<String, String> overrides = new TreeMap<>(yaml.contains("loops:") ? Map.of() : LOOPS);
+        if (!yaml.contains("warmUp:")) {
+            overrides.put("QUORATE_WARM_UP", "0s");
+        }
+        NodeSettings settings = ConfigFile.read(file, overrides, fatal::add);
         NodeProcess node =
                 NodeProcess.start(settings, lifecycle, (what, cause) -> fatal.add(what + ": " + cause), named -> {});
         running.put(number, node);

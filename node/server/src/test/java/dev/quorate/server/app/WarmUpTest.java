@@ -1,0 +1,126 @@
+package dev.quorate.server.app;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.google.protobuf.ByteString;
+import dev.quorate.proto.kv.v1.MultiGetRequest;
+import dev.quorate.server.metrics.LoopMetrics;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+class WarmUpTest {
+    private static final Duration LONG = Duration.ofMinutes(5);
+
+    @TempDir
+    Path folder;
+
+    private final LoopMetrics metrics = new LoopMetrics();
+
+    @Test
+    void runsOperationsUntilTheNodeIsNeededAndLeavesNoTrace() throws Exception {
+        Logger audit = (Logger) LoggerFactory.getLogger("audit");
+        Level before = audit.getLevel();
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        audit.addAppender(lines);
+        audit.setLevel(Level.INFO);
+        try {
+            WarmUp warmUp = new WarmUp(folder, LONG, metrics);
+            warmUp.run(2, () -> {
+                audit.info("of the real node");
+                return completedFuture(
+                        Optional.of("it is needed").filter(why -> metrics.value("warm_up_operations") > 2500));
+            });
+            warmUp.awaitEnd();
+        } finally {
+            audit.setLevel(before);
+            audit.detachAppender(lines);
+        }
+
+        assertThat(metrics.value("warm_up_operations")).isGreaterThan(2500);
+        assertThat(metrics.value("warm_up_millis")).isPositive();
+        assertThat(lines.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .hasSizeGreaterThan(1)
+                .containsOnly("of the real node");
+        assertNothingIsLeft();
+    }
+
+    @Test
+    void canEndBeforeItsClusterIsFounded() throws Exception {
+        WarmUp warmUp = new WarmUp(folder, LONG, metrics);
+
+        warmUp.run(
+                1,
+                () -> completedFuture(Optional.of("it is needed")
+                        .filter(why -> Files.exists(folder.resolve(WarmUp.FOLDER + "/n0")))));
+
+        assertThat(metrics.value("warm_up_millis")).isPositive();
+        assertNothingIsLeft();
+    }
+
+    private void assertNothingIsLeft() {
+        await().atMost(LONG).untilAsserted(() -> {
+            assertThat(folder).isEmptyDirectory();
+            assertThat(Thread.getAllStackTraces().keySet()).noneMatch(thread -> {
+                ThreadGroup group = thread.getThreadGroup();
+                return group != null
+                        && group.getName().equals("warm-up")
+                        && thread.getName().matches("(node|warm-up).*");
+            });
+        });
+    }
+
+    @Test
+    void deletesWhatAKilledProcessLeftEvenIfItIsOff() throws Exception {
+        Files.createFile(
+                Files.createDirectories(folder.resolve(WarmUp.FOLDER + "/n0")).resolve("identity"));
+        Path own = Files.createFile(folder.resolve("identity"));
+
+        new WarmUp(folder, Duration.ZERO, metrics).run(1, () -> completedFuture(Optional.empty()));
+
+        assertThat(folder.resolve(WarmUp.FOLDER)).doesNotExist();
+        assertThat(own).exists();
+        assertThat(metrics.value("warm_up_millis")).isZero();
+    }
+
+    @Test
+    void aNodeWarmsUpOnlyWhenItReturnsToABusyCluster() throws Exception {
+        try (LocalNodes nodes = LocalNodes.start(folder, 3, "loops: 2\nwarmUp: 4s\n")) {
+            assertThat(nodes.metric(3, "quorate_warm_up_millis")).isZero();
+            TlsChannels.eventually(() -> TlsChannels.put(nodes.kv(1).getChannel(), "kept"));
+            MultiGetRequest reads = MultiGetRequest.newBuilder()
+                    .addAllKeys(IntStream.range(0, 100)
+                            .mapToObj(key -> ByteString.copyFromUtf8("k" + key))
+                            .toList())
+                    .setOptions(dev.quorate.proto.kv.v1.ReadOptions.newBuilder().setR(1))
+                    .build();
+
+            // On a slow machine, a late report or a low rate rightly prevents a warm-up.
+            await().atMost(LONG).pollInSameThread().until(() -> {
+                nodes.stop(3);
+                for (int call = 0; call < 50; call++) {
+                    nodes.kv(1).multiGet(reads).forEachRemaining(answer -> {});
+                }
+                nodes.startNode(3);
+                TlsChannels.eventually(() -> nodes.metric(3, "quorate_warm_up_millis"));
+                return nodes.metric(3, "quorate_warm_up_millis") > 0;
+            });
+
+            TlsChannels.eventually(() -> TlsChannels.assertStored(nodes.kv(3).getChannel(), "kept"));
+            assertThat(nodes.fatal).isEmpty();
+        }
+    }
+}
