@@ -55,7 +55,10 @@ final class WarmUp {
     WarmUp(Path dataDirectory, Duration limit, Metrics metrics) {
         this.folder = dataDirectory.resolve(FOLDER);
         this.limit = limit;
-        metrics.gauge("warm_up_millis", "Time for which the warm-up delayed this start", () -> tookMillis);
+        metrics.gauge(
+                "warm_up_seconds",
+                "Time for which the warm-up delayed this start, rounded up",
+                () -> (tookMillis + 999) / 1000);
         metrics.gauge("warm_up_operations", "Operations of the warm-up on its scratch cluster", operations::get);
     }
 

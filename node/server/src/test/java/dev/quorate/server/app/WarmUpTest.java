@@ -50,7 +50,7 @@ class WarmUpTest {
         }
 
         assertThat(metrics.value("warm_up_operations")).isGreaterThan(2500);
-        assertThat(metrics.value("warm_up_millis")).isPositive();
+        assertThat(metrics.value("warm_up_seconds")).isPositive();
         assertThat(lines.list)
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .hasSizeGreaterThan(1)
@@ -67,7 +67,7 @@ class WarmUpTest {
                 () -> completedFuture(Optional.of("it is needed")
                         .filter(why -> Files.exists(folder.resolve(WarmUp.FOLDER + "/n0")))));
 
-        assertThat(metrics.value("warm_up_millis")).isPositive();
+        assertThat(metrics.value("warm_up_seconds")).isPositive();
         assertNothingIsLeft();
     }
 
@@ -93,13 +93,13 @@ class WarmUpTest {
 
         assertThat(folder.resolve(WarmUp.FOLDER)).doesNotExist();
         assertThat(own).exists();
-        assertThat(metrics.value("warm_up_millis")).isZero();
+        assertThat(metrics.value("warm_up_seconds")).isZero();
     }
 
     @Test
     void aNodeWarmsUpOnlyWhenItReturnsToABusyCluster() throws Exception {
         try (LocalNodes nodes = LocalNodes.start(folder, 3, "loops: 2\nwarmUp: 4s\n")) {
-            assertThat(nodes.metric(3, "quorate_warm_up_millis")).isZero();
+            assertThat(nodes.metric(3, "quorate_warm_up_seconds")).isZero();
             TlsChannels.eventually(() -> TlsChannels.put(nodes.kv(1).getChannel(), "kept"));
             MultiGetRequest reads = MultiGetRequest.newBuilder()
                     .addAllKeys(IntStream.range(0, 100)
@@ -115,8 +115,8 @@ class WarmUpTest {
                     nodes.kv(1).multiGet(reads).forEachRemaining(answer -> {});
                 }
                 nodes.startNode(3);
-                TlsChannels.eventually(() -> nodes.metric(3, "quorate_warm_up_millis"));
-                return nodes.metric(3, "quorate_warm_up_millis") > 0;
+                TlsChannels.eventually(() -> nodes.metric(3, "quorate_warm_up_seconds"));
+                return nodes.metric(3, "quorate_warm_up_seconds") > 0;
             });
 
             TlsChannels.eventually(() -> TlsChannels.assertStored(nodes.kv(3).getChannel(), "kept"));
