@@ -20,12 +20,12 @@ import dev.quorate.proto.kv.v1.WriteOptions;
 import dev.quorate.server.access.Access;
 import dev.quorate.server.config.Address;
 import dev.quorate.server.grpc.ProtoValues;
+import dev.quorate.server.grpc.peer.DirectChannel;
 import dev.quorate.server.system.NettyEventLoop;
 import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.StatusException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.MetadataUtils;
 import java.util.HashMap;
@@ -55,12 +55,8 @@ public final class WarmUpClient implements AutoCloseable {
     /** @param admin for {@link #found} and {@link #addUser}; operations carry the token */
     public WarmUpClient(Address node, ChannelCredentials admin, String token, NettyEventLoop loop) {
         this.token = token;
-        this.channel = NettyChannelBuilder.forAddress(node.resolve(), admin)
-                .eventLoopGroup(loop.group())
-                .channelType(loop.channel())
-                .directExecutor()
-                .disableRetry()
-                .build();
+        this.channel =
+                DirectChannel.to(node.resolve(), admin, loop).directExecutor().build();
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
         this.kv = KvServiceGrpc.newBlockingV2Stub(channel)
