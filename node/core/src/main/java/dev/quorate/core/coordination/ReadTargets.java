@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes that one read may ask, best first: this node, the reachable owners in its datacenter, those in others, then fallbacks. Among near owners
- * and among far ones, the order of preference decides, unless an owner is slow or has just come back. This class only chooses; it sends nothing.
+ * and among far ones, the order of preference decides, unless the view prefers an owner. This class only chooses; it sends nothing.
  */
 final class ReadTargets {
     /** What the coordinator knows about the nodes. It is itself reachable and near. */
@@ -16,7 +16,7 @@ final class ReadTargets {
 
         boolean isReachable(NodeId other);
 
-        /** Whether to ask one peer before the other, which is much slower or has just come back. */
+        /** See {@link dev.quorate.core.peer.PeerCalls#prefers}. */
         boolean prefers(NodeId one, NodeId other);
 
         /** Whether the node is in the coordinator's datacenter. */

@@ -149,7 +149,7 @@ public final class PeerCalls {
         return transport.reachable(peer) && !health.silent(peer);
     }
 
-    /** Whether a read should ask one peer before the other, because that is much slower or has just come back. */
+    /** Whether a read should ask one peer before the other, because that is much slower, has just come back, or would need a message of its own. */
     public boolean prefers(NodeId one, NodeId other) {
         return health.prefers(one, other);
     }

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * How fast one peer answers reads, and how long ago it came back. A coordinator compares these to choose the replicas that it asks first. One read is
- * timed at a time, so most reads of a busy node cost no look at the clock. Confined to the event loop.
+ * timed at a time, so the others need no state here. Confined to the event loop.
  */
 final class PeerPace {
     /** A peer that has answered for a shorter time may be a new process, which is slow at first and lacks the writes that it missed. */
