@@ -348,7 +348,7 @@ public final class Shard {
     }
 
     PeerReply unlessExhausted(PeerReply reply) {
-        return reply instanceof PeerReply.Refused || !capacity.isExhaustedForPeers()
+        return reply instanceof PeerReply.Refused || capacity.hasRoomForPeer(reply.valueBytes())
                 ? reply
                 : PeerReply.Refused.OVERLOADED;
     }

@@ -144,6 +144,24 @@ class CapacityTest {
     }
 
     @Test
+    void largeAnswersToPeersLeaveRoomForSmallOnes() {
+        for (int owner = 0; owner < 3; owner++) {
+            capacity(owner).holdForPeer(2 * Capacity.DEFAULT_BYTES - VALUE.length());
+        }
+        CompletableFuture<Result<ClientAnswer>> large = cluster.get(owners.get(0), "k", 2);
+        CompletableFuture<Result<ClientAnswer>> forwarded = cluster.get(outsider(), "k", 1);
+        cluster.deliver();
+        assertThat(List.of(large, forwarded)).allMatch(get -> failure(get) == Failure.Kind.OVERLOADED);
+
+        CompletableFuture<Result<ClientAnswer>> put =
+                cluster.write(owners.get(0), ManualCluster.put("k", "small", Bytes.EMPTY));
+        cluster.deliver();
+        CompletableFuture<Result<ClientAnswer>> small = cluster.get(owners.get(0), "k", 2);
+        cluster.deliver();
+        assertThat(List.of(put, small)).allMatch(each -> failure(each) == null);
+    }
+
+    @Test
     void largeValuesLeaveRoomForSmallOnes() {
         Capacity capacity = new Capacity(10_000, 32 << 20, new ManualTime());
         int served = 0;

@@ -32,6 +32,15 @@ public sealed interface PeerReply {
         return Objects.toString(refusal(), "unexpected answer");
     }
 
+    /** The size of the values that a client's request has made this node read. */
+    default long valueBytes() {
+        return 0;
+    }
+
+    private static long bytesOf(@Nullable VersionedObject object) {
+        return object == null ? 0 : object.valueBytes();
+    }
+
     /** To {@link PeerRequest.Replicate}: the object is merged into the replica's record, durably. */
     record Replicated(Contest contest) implements PeerReply {
         /** For writes that the owners do not judge. */
@@ -39,7 +48,14 @@ public sealed interface PeerReply {
     }
 
     /** To {@link PeerRequest.ScanPage}: ascending by hash, and complete up to {@code coveredTo}. */
-    record PageScanned(List<KeyedObject> records, KeyHash coveredTo) implements PeerReply {}
+    record PageScanned(List<KeyedObject> records, KeyHash coveredTo) implements PeerReply {
+        @Override
+        public long valueBytes() {
+            return records.stream()
+                    .mapToLong(record -> bytesOf(record.object()))
+                    .sum();
+        }
+    }
 
     /**
      * To {@link PeerRequest.Vouch}, from one member or for a whole cluster.
@@ -66,18 +82,38 @@ public sealed interface PeerReply {
     record FloorWatched(long above, long floor) implements PeerReply {}
 
     /** To {@link PeerRequest.Read}; null when the replica holds no record. */
-    record ReadReply(@Nullable VersionedObject object) implements PeerReply {}
+    record ReadReply(@Nullable VersionedObject object) implements PeerReply {
+        @Override
+        public long valueBytes() {
+            return bytesOf(object);
+        }
+    }
 
     /**
      * To {@link PeerRequest.Inspect}: the content of {@link ReadReply}, and the owners for which the node keeps hints.
      */
-    record Inspected(@Nullable VersionedObject object, List<NodeId> hintedFor) implements PeerReply {}
+    record Inspected(@Nullable VersionedObject object, List<NodeId> hintedFor) implements PeerReply {
+        @Override
+        public long valueBytes() {
+            return bytesOf(object);
+        }
+    }
 
     /** To {@link PeerRequest.Vote}; {@code object} is null unless the coordinator lacks its state. */
-    record VoteCast(Ballots before, @Nullable VersionedObject object) implements PeerReply {}
+    record VoteCast(Ballots before, @Nullable VersionedObject object) implements PeerReply {
+        @Override
+        public long valueBytes() {
+            return bytesOf(object);
+        }
+    }
 
     /** To {@link PeerRequest.ForwardGet}. */
-    record ForwardedGet(Result<GetAnswer> result) implements PeerReply {}
+    record ForwardedGet(Result<GetAnswer> result) implements PeerReply {
+        @Override
+        public long valueBytes() {
+            return result.match(answer -> bytesOf(answer.object()), failure -> 0L);
+        }
+    }
 
     /** To {@link PeerRequest.ForwardWrite}. */
     record ForwardedWrite(Result<WriteAnswer> result) implements PeerReply {}

@@ -285,7 +285,7 @@ public final class ReplicaSide {
                 answer.accept(reply);
                 return;
             }
-            if (capacity.isExhaustedForPeers()) {
+            if (!capacity.hasRoomForPeer(bytes)) {
                 answer.accept(new PeerReply.Refused(PeerReply.Refusal.OVERLOADED));
                 return;
             }

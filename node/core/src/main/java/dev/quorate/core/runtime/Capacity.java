@@ -94,6 +94,12 @@ public final class Capacity {
         return peerBytes >= PEER_SHARE * maxBytes;
     }
 
+    /** Like {@link #hasRoomFor}, for values that were read for a peer. */
+    public boolean hasRoomForPeer(long size) {
+        long limit = PEER_SHARE * maxBytes;
+        return !isExhaustedForPeers() && (peerBytes <= limit / 2 || size <= (limit - peerBytes) / 2);
+    }
+
     /** Like {@link #hold}, for a peer. */
     public void holdForPeer(long size) {
         peerBytes = add(peerBytes, size);
