@@ -19,6 +19,9 @@ final class PeerPace {
     /** Without a new measurement the latency fades, so that a slow peer is tried again. */
     private static final long HALF_LIFE_NANOS = Duration.ofMillis(500).toNanos();
 
+    /** A refusal for overload counts as this much slower than it was. Otherwise it would attract more reads. */
+    private static final long OVERLOAD_NANOS = Duration.ofMillis(50).toNanos();
+
     private static final int SMOOTHING = 4;
     private static final long NO_READ = 0;
 
@@ -53,22 +56,29 @@ final class PeerPace {
     }
 
     void answered(long operationId, PeerReply reply, long nowNanos) {
-        if (operationId == timedRead && reply.refusal() == PeerReply.Refusal.NOT_READY) {
+        if (operationId != timedRead) {
+            return;
+        }
+        if (reply.refusal() == PeerReply.Refusal.NOT_READY) {
             // A peer that starts or recovers refuses quickly. Its ramp must not pass meanwhile.
             interrupted();
         } else {
-            ended(operationId, nowNanos);
+            measured(reply.refusal() == PeerReply.Refusal.OVERLOADED ? OVERLOAD_NANOS : 0, nowNanos);
         }
     }
 
-    /** Any call has got its answer, or has timed out. */
+    /** Any call has ended without an answer. */
     void ended(long operationId, long nowNanos) {
         if (operationId == timedRead) {
-            long before = fadedNanos(nowNanos);
-            latencyNanos = before + (nowNanos - timedSinceNanos - before) / SMOOTHING;
-            measuredAtNanos = nowNanos;
-            timedRead = NO_READ;
+            measured(0, nowNanos);
         }
+    }
+
+    private void measured(long penaltyNanos, long nowNanos) {
+        long before = fadedNanos(nowNanos);
+        latencyNanos = before + (nowNanos - timedSinceNanos + penaltyNanos - before) / SMOOTHING;
+        measuredAtNanos = nowNanos;
+        timedRead = NO_READ;
     }
 
     /**

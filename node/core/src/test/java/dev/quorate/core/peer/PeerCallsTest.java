@@ -250,6 +250,16 @@ class PeerCallsTest {
         assertThat(percentKept()).isLessThan(3);
     }
 
+    @Test
+    void aQuickRefusalForOverloadSendsReadsElsewhereForAWhile() {
+        answerFor(Duration.ofSeconds(30));
+        ask(PEER, LONG);
+        calls.onReply(PEER, connection, last().id(), PeerReply.Refused.OVERLOADED);
+        assertThat(percentKept()).isZero();
+        answerFor(Duration.ofSeconds(2));
+        assertThat(percentKept()).isEqualTo(100);
+    }
+
     private long percentKept() {
         return IntStream.range(0, 100)
                 .filter(read -> !calls.prefers(OTHER, PEER))
