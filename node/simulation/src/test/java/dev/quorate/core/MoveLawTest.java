@@ -9,6 +9,7 @@ import dev.quorate.simulation.CatchingSeeds;
 import dev.quorate.simulation.PlantedMistake;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -88,14 +89,24 @@ class MoveLawTest {
     }
 
     /**
-     * An old owner that lost its disk knew of its move only from the ring, and began it as if no former process could
-     * have requested its end. The receiver did not have what this node then acknowledged alone.
+     * An old owner that lost its disk knows of its move only from the ring. A former process may have requested its end,
+     * and then the receiver would lack what this node acknowledges alone.
      */
     @Test
+    @PlantedMistake
     void anOldOwnerThatLostItsDiskDoubtsAllItsMoves() {
-        assertThat(new MoveWorld(2892, new TransferRules()).trustingEmptyDisks().run(STEPS))
-                .isNotEmpty();
-        assertThat(new MoveWorld(2892, new TransferRules()).run(STEPS)).isEmpty();
+        LongFunction<MoveWorld> world = seed -> new MoveWorld(seed, new TransferRules()).losingAFlippingDisk();
+        long found = CatchingSeeds.of(MoveLawTest.class)
+                .find(
+                        "EMPTY_DISK_TRUSTED",
+                        seed -> !world.apply(seed)
+                                .trustingEmptyDisks()
+                                .run(STEPS)
+                                .isEmpty());
+
+        assertThat(world.apply(found).run(STEPS))
+                .as("seed %d without the mistake", found)
+                .isEmpty();
     }
 
     @ParameterizedTest

@@ -120,6 +120,7 @@ final class MoveWorld extends Testbed<MoveWorld.Node> {
     private @Nullable RingVersion announced;
     private int announcements;
     private boolean admitsLostDisks = true;
+    private boolean losesFlippingDisk;
     private int writes;
     private boolean chaos;
 
@@ -157,6 +158,13 @@ final class MoveWorld extends Testbed<MoveWorld.Node> {
     /** Plants a mistake: a node that lost its disk takes its moves for new ones. */
     MoveWorld trustingEmptyDisks() {
         admitsLostDisks = false;
+        return this;
+    }
+
+    /** The one disk that may be lost is that of an old owner which has asked for the end of its move. */
+    MoveWorld losingAFlippingDisk() {
+        losesFlippingDisk = true;
+        wipes = 1;
         return this;
     }
 
@@ -415,8 +423,9 @@ final class MoveWorld extends Testbed<MoveWorld.Node> {
         }
         if (node.isUp() && up > 3) {
             note("crashes");
+            boolean flipping = node.isFlipping();
             node.fail();
-            if (wipes > 0 && chance(0.3)) {
+            if (wipes > 0 && (losesFlippingDisk ? flipping : chance(0.3))) {
                 // One of the two disks with an acknowledged write may be lost.
                 wipes--;
                 note("disks lost");

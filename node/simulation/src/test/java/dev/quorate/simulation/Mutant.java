@@ -26,10 +26,13 @@ import dev.quorate.core.version.VersionRules;
 import dev.quorate.core.version.VersionedObject;
 import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.PlanGenerator;
+import dev.quorate.simulation.world.ClusterSpec;
+import dev.quorate.simulation.world.Fault;
 import dev.quorate.simulation.world.Subject;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -512,18 +515,30 @@ enum Mutant {
         if (name().startsWith("O")) {
             return PlainWritePlans.plan(seed);
         }
-        if (this == A12_ALONE) {
-            // Only a third of the plans change the ring. The others give way to that of a seed far away.
-            return LongStream.iterate(seed, earlier -> earlier + (1L << 32))
-                    .limit(1000)
-                    .mapToObj(PlanGenerator::basePlan)
-                    .filter(plan -> !plan.first().changes().isEmpty())
-                    .findFirst()
-                    .orElseThrow();
-        }
-        return this == U1 || this == D3_HALF || this == D3_FAR
-                ? PlanGenerator.plan(seed)
-                : PlanGenerator.basePlan(seed);
+        return switch (this) {
+            case A12_ALONE -> planWhere(seed, cluster -> !cluster.changes().isEmpty());
+            case A7 ->
+                planWhere(
+                        seed,
+                        cluster -> cluster.setup().n() >= 3
+                                && cluster.faults().stream().anyMatch(fault -> fault.kind() == Fault.Kind.WIPED_DISK));
+            case I7 ->
+                planWhere(
+                        seed,
+                        cluster -> cluster.setup().n() >= 3 && cluster.setup().repair() == Bucket.Repair.BLOCKING);
+            case U1, D3_HALF, D3_FAR -> PlanGenerator.plan(seed);
+            default -> PlanGenerator.basePlan(seed);
+        };
+    }
+
+    /** For a mistake that few plans can show. An unsuitable plan gives way to that of a seed far away. */
+    private static Plan planWhere(long seed, Predicate<ClusterSpec> suits) {
+        return LongStream.iterate(seed, earlier -> earlier + (1L << 32))
+                .limit(1000)
+                .mapToObj(PlanGenerator::basePlan)
+                .filter(plan -> suits.test(plan.first()))
+                .findFirst()
+                .orElseThrow();
     }
 
     Subject subject() {
