@@ -9,6 +9,7 @@ import { EMPTY, serialize } from '../src/protocol.js';
 import { Ring } from '../src/ring.js';
 import { Route } from '../src/route.js';
 import type { Node } from '../src/transport/node.js';
+import { Pace } from '../src/transport/pace.js';
 import { FakeNode, type Operation } from './fake-node.js';
 
 const HOUR = 3_600_000;
@@ -151,7 +152,7 @@ void test('a lease is renewed in the background', async (context) => {
 });
 
 void test('a wider ring adds owners, but a linearizable key stays at its first', () => {
-  const nodes = ['a', 'b', 'c'].map((address) => ({ address }) as Node);
+  const nodes = ['a', 'b', 'c'].map((address) => ({ address, pace: new Pace() }) as Node);
   const scope = { key: 'key', keyBytes: Buffer.from('key'), deadline: 0, options: {} };
   for (const [rowWidth, n] of [
     [1, 1],
