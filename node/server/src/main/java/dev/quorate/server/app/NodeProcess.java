@@ -260,8 +260,13 @@ public final class NodeProcess implements AutoCloseable {
                 monitoring.serveOn(metricsListener, health);
             }
         } catch (IOException | IdentityException | RuntimeException | InterruptedException failed) {
+            // A pending interrupt would end the waits below, and leave the storage open.
+            boolean interrupted = Thread.interrupted();
             undo.forEach(Runnable::run);
             storage.close(forOneLoop);
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
             throw failed;
         }
     }

@@ -30,6 +30,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -41,6 +42,7 @@ final class ScratchCluster implements AutoCloseable {
 
     private static final int PORTS_OF_A_NODE = 3;
     private static final long POLL_MILLIS = 200;
+    private static final long START_GRACE_SECONDS = 5;
 
     private final Path folder;
     private final int loops;
@@ -169,6 +171,9 @@ final class ScratchCluster implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
+        // An interrupt closes the files that a start is writing, so starts get time to pass that stage.
+        starters.shutdown();
+        var unused = starters.awaitTermination(START_GRACE_SECONDS, TimeUnit.SECONDS);
         // Interrupts the nodes that still wait for the founding.
         starters.shutdownNow().forEach(queued -> ((Future<?>) queued).cancel(false));
         for (int node : List.copyOf(nodes.keySet())) {

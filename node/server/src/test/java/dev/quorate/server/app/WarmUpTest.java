@@ -78,7 +78,7 @@ class WarmUpTest {
                 ThreadGroup group = thread.getThreadGroup();
                 return group != null
                         && group.getName().equals("warm-up")
-                        && thread.getName().matches("(node|warm-up).*");
+                        && thread.getName().matches("(node|warm-up|quorate-upkeep).*");
             });
         });
     }
