@@ -80,7 +80,8 @@ spec:
           readinessProbe:
             httpGet: {path: /readyz, port: monitoring}
             # Many releases of Kubernetes ignore minReadySeconds when they roll Parallel pods.
-            initialDelaySeconds: 30
+            # This allows 30 s for the setting warmUp, and 30 s for hints.
+            initialDelaySeconds: 60
             periodSeconds: 2
             timeoutSeconds: 2
           # Memory beyond 1.2 GiB caches data. A limit for the processor would pause the event loop.
