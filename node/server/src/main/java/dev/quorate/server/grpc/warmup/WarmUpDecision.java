@@ -3,6 +3,7 @@ package dev.quorate.server.grpc.warmup;
 import dev.quorate.core.NodeState;
 import dev.quorate.proto.admin.v1.GetLoadResponse;
 import dev.quorate.proto.admin.v1.NodeLoad;
+import dev.quorate.proto.admin.v1.Problem;
 import dev.quorate.server.grpc.monitoring.ClusterPoll;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -13,7 +14,8 @@ public final class WarmUpDecision {
     /** For each member. A node that has compiled nothing keeps up with fewer. */
     private static final int BUSY_OPERATIONS_PER_SECOND = 100;
 
-    private static final long RECENT_SECONDS = 5;
+    /** Nodes sample their counters each second, and are asked as often. Older failures are over, such as those at the moment of this node's stop. */
+    private static final long RECENT_SECONDS = 2;
 
     /** A report names its problems only in words. All releases have these in common. The rate of errors would also count conditions that were not met. */
     private static final Pattern FAILURES = Pattern.compile("too few replicas answered|was overloaded");
@@ -45,10 +47,10 @@ public final class WarmUpDecision {
             }
             operations += load.getGetsPerSecond() + load.getWritesPerSecond();
         }
-        if (cluster.getProblemsList().stream()
-                .anyMatch(problem -> FAILURES.matcher(problem.getText()).find()
-                        && problem.getAgo().getSeconds() < RECENT_SECONDS)) {
-            return Optional.of("operations of clients fail");
+        for (Problem problem : cluster.getProblemsList()) {
+            if (FAILURES.matcher(problem.getText()).find() && problem.getAgo().getSeconds() < RECENT_SECONDS) {
+                return Optional.of("another node reports: " + problem.getText());
+            }
         }
         return operations < BUSY_OPERATIONS_PER_SECOND * cluster.getNodesCount()
                 ? Optional.of("the cluster has little load")

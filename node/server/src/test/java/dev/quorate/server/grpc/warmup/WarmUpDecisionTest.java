@@ -78,13 +78,13 @@ class WarmUpDecisionTest {
         Problem.Builder problem =
                 cluster.addProblemsBuilder().setText(kind.text).setAgo(Durations.fromSeconds(1));
         assertThat(reason().isPresent()).isEqualTo(kind == IncidentKind.UNAVAILABLE || kind == IncidentKind.OVERLOADED);
-        problem.setAgo(Durations.fromSeconds(60));
+        problem.setAgo(Durations.fromSeconds(3));
         assertThat(reason()).isEmpty();
     }
 
     @Test
     void understandsTheFailuresOfAnEarlierRelease() {
         cluster.addProblemsBuilder().setText("Operations failed: too few replicas answered in time");
-        assertThat(reason()).contains("operations of clients fail");
+        assertThat(reason()).contains("another node reports: Operations failed: too few replicas answered in time");
     }
 }
