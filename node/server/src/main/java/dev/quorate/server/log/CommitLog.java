@@ -95,7 +95,6 @@ public final class CommitLog {
     private volatile boolean parked;
     private volatile long queuedBytes;
     private volatile long syncedLsn;
-    private volatile long remainingBytes;
     private volatile int singleGroups;
     private volatile long usualSyncNanos;
 
@@ -107,7 +106,6 @@ public final class CommitLog {
         this.writer = new GroupWriter(segments, limits.segmentBytes(), run, recovery.lastLsn());
         this.appendedLsn = recovery.lastLsn();
         this.syncedLsn = recovery.lastLsn();
-        this.remainingBytes = writer.remainingBytes();
         this.thread = Daemons.thread("quorate-log", this::run);
     }
 
@@ -230,7 +228,8 @@ public final class CommitLog {
      */
     public boolean hasSpace() {
         // A spare alone holds a full queue and the largest batch, even if the rest of the segment in use is wasted.
-        return segments.spares() > 0 || remainingBytes >= limits.queueBytes() + limits.batchBytes() + BATCH_SHARE_BYTES;
+        return segments.spares() > 0
+                || writer.remainingBytes() >= limits.queueBytes() + limits.batchBytes() + BATCH_SHARE_BYTES;
     }
 
     /** Whether a batch of this size can be appended at all. */
@@ -393,7 +392,6 @@ public final class CommitLog {
             }
             long synced = writer.force();
             long nanos = System.nanoTime() - startNanos;
-            remainingBytes = writer.remainingBytes();
             syncedLsn = synced;
             singleGroups = group.size() == 1 ? Math.min(SINGLE_GROUPS, singleGroups + 1) : 0;
             usualSyncNanos = (7 * usualSyncNanos + nanos) / 8;

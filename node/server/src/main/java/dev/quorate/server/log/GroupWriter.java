@@ -25,7 +25,7 @@ final class GroupWriter {
     private ByteBuffer frame = blocks;
 
     private Segment segment;
-    private long position;
+    private volatile long position;
     private long nextLsn;
     private long syncedLsn;
     private int batches;
@@ -94,8 +94,9 @@ final class GroupWriter {
         int bytes = Frames.aligned(frame.position());
         if (position + bytes > segmentBytes) {
             segments.seal(segment, nextLsn - 1);
-            segment = segments.take();
+            // In this order, or the log would seem to have neither a spare nor room, and writes would be refused.
             moveToStart();
+            segment = segments.take();
         }
         Frames.seal(frame, segment.number(), position, run, nextLsn, batches, syncedLsn, crc);
         int end = written() + bytes;
@@ -108,7 +109,7 @@ final class GroupWriter {
     private Place advance(int bytes) {
         int end = written() + bytes;
         Place place = new Place(segment.number(), position, bytes);
-        position += bytes;
+        position = place.offset() + bytes;
         nextLsn += batches;
         blocks.clear().put(0, blocks, end - written(), written());
         return place;
@@ -129,6 +130,7 @@ final class GroupWriter {
         return syncedLsn;
     }
 
+    /** Any thread may ask. */
     long remainingBytes() {
         return segmentBytes - position;
     }

@@ -33,6 +33,7 @@ class CommitLogTest {
 
     private final LoopMetrics metrics = new LoopMetrics();
     private volatile boolean idle;
+    private volatile Runnable segmentTaken = () -> {};
     private LogAppender appender;
 
     @AfterEach
@@ -147,6 +148,20 @@ class CommitLogTest {
     }
 
     @Test
+    void theLogHasSpaceWhileItMovesToItsOnlySpare() throws IOException, InterruptedException {
+        CommitLog log = start();
+        CompletableFuture<Boolean> hadSpace = new CompletableFuture<>();
+        segmentTaken = () -> hadSpace.complete(log.hasSpace());
+
+        while (!hadSpace.isDone()) {
+            appendOne(log);
+        }
+
+        assertThat(hadSpace).isCompletedWithValue(true);
+        assertThat(log.close(10_000)).isTrue();
+    }
+
+    @Test
     void closeWritesWhatIsQueued() throws IOException, InterruptedException {
         CommitLog log = start();
         CompletionStage<Durable> last = loop.call(() -> {
@@ -254,7 +269,7 @@ class CommitLogTest {
                 return idle;
             }
         };
-        CommitLog log = CommitLog.recover(files, LIMITS, 0, false, false, () -> {}, (lsn, batch) -> {})
+        CommitLog log = CommitLog.recover(files, LIMITS, 0, false, false, () -> segmentTaken.run(), (lsn, batch) -> {})
                 .start(1L << 32, (what, cause) -> fatal.complete(cause));
         appender = log.appender(counting, metrics);
         return log;
