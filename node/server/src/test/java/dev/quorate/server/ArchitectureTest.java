@@ -122,7 +122,7 @@ class ArchitectureTest {
                         .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""))
                         .distinct())
                 .containsExactlyInAnyOrderElementsOf(Stream.of(
-                                "CommitLog DiskLogFiles Segments DirectoryLock",
+                                "CommitLog DiskLogFiles GroupWriter Segments DirectoryLock",
                                 "Checkpoints DiskSpace DiskWatcher Flusher Headroom LmdbStorage LmdbTables NativeCalls Reads SharedStorage",
                                 "DamagedRuns Merger RunCounts RunFile RunReader RunStore ValueGarbage",
                                 "ReadPool",
