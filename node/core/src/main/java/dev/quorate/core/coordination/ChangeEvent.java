@@ -129,7 +129,7 @@ final class ChangeEvent {
         for (NodeId owner : owners) {
             node.ask(owner, round.own, request, patience(), reply -> {
                 if (reply instanceof PeerReply.ReadReply read) {
-                    round.hold(read.object() == null ? 0 : read.object().valueBytes());
+                    round.hold(read.valueBytes());
                     ofOwners.put(owner, read.object());
                     merge(read.object());
                 }

@@ -224,14 +224,14 @@ final class ReadAttempt {
         if (reply instanceof PeerReply.ReadReply read) {
             if (phase != ReadPhase.COLLECTING) {
                 late(replica, read.object());
-            } else if (!hold(read.object())) {
+            } else if (!hold(read.valueBytes())) {
                 // No other replica is asked instead, since there is no memory for its answer.
                 phase = ReadPhase.ABANDONING;
                 letGo();
                 finish(Result.failed(Failure.of(Failure.Kind.OVERLOADED)
                         .with("node", node.self())
                         .with("cause", coordinator.capacity.account())
-                        .with(Failure.VALUE_BYTES, bytesOf(read.object()))));
+                        .with(Failure.VALUE_BYTES, read.valueBytes())));
             } else {
                 times = ReplicaTimes.plus(times, local, begunNanos, replica, true);
                 boolean asOwner = local.rules().countsAsOwner(replica.equals(owners.get(position)));
@@ -474,8 +474,7 @@ final class ReadAttempt {
     }
 
     /** Returns false if there is no memory for it. */
-    private boolean hold(@Nullable VersionedObject object) {
-        long bytes = bytesOf(object);
+    private boolean hold(long bytes) {
         // Else the first answers of many reads could take all the memory, and none of them would get its second.
         long expectedBytes = heldBytes == 0 ? bytes * required : bytes;
         if (bytes > 0 && !coordinator.capacity.hasRoomFor(expectedBytes, heldBytes)) {
@@ -485,10 +484,6 @@ final class ReadAttempt {
         heldBytes += bytes;
         coordinator.capacity.hold(bytes);
         return true;
-    }
-
-    private static long bytesOf(@Nullable VersionedObject object) {
-        return object == null ? 0 : object.valueBytes();
     }
 
     private void release() {

@@ -158,7 +158,7 @@ final class PeerHealth {
 
     void timedOut(Health peer, long operationId) {
         gaveUp(peer);
-        peer.pace.ended(operationId, clock.nanos());
+        peer.pace.timedOut(operationId, clock.nanos());
     }
 
     /** A waiting request has ended without an answer. */

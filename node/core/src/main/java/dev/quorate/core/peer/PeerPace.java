@@ -67,8 +67,7 @@ final class PeerPace {
         }
     }
 
-    /** Any call has ended without an answer. */
-    void ended(long operationId, long nowNanos) {
+    void timedOut(long operationId, long nowNanos) {
         if (operationId == timedRead) {
             measured(0, nowNanos);
         }

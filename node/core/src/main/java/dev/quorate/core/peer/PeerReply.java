@@ -32,7 +32,7 @@ public sealed interface PeerReply {
         return Objects.toString(refusal(), "unexpected answer");
     }
 
-    /** The size of the values that a client's request has made this node read. */
+    /** The size of the values in an answer to a read, a scan or a vote; 0 for other answers. */
     default long valueBytes() {
         return 0;
     }

@@ -275,9 +275,9 @@ public final class ReplicaSide {
                             && !local.lifetimes().isWithheld(key, found.record().object())
                     ? found.record().object()
                     : null;
-            long bytes = object == null ? 0 : object.valueBytes();
-            local.work().read(hash, bytes);
             PeerReply reply = new PeerReply.ReadReply(object);
+            long bytes = reply.valueBytes();
+            local.work().read(hash, bytes);
             Bucket bucket = local.keyspace().bucketOf(key);
             boolean reliedOn = bucket != null && bucket.readRepair() == Bucket.Repair.BLOCKING
                     || forTouch && object != null && local.lifetimes().isTouchable(object);

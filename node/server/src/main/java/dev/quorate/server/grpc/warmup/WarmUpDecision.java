@@ -14,7 +14,7 @@ public final class WarmUpDecision {
     /** For each member. A node that has compiled nothing keeps up with fewer. */
     private static final int BUSY_OPERATIONS_PER_SECOND = 100;
 
-    /** Nodes sample their counters each second, and are asked as often. Older failures are over, such as those at the moment of this node's stop. */
+    /** Nodes sample their counters each second, and are asked as often. So an older failure is over. */
     private static final long RECENT_SECONDS = 2;
 
     /** A report names its problems only in words. All releases have these in common. The rate of errors would also count conditions that were not met. */
