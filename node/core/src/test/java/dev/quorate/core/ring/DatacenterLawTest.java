@@ -15,22 +15,30 @@ import org.junit.jupiter.api.Test;
 class DatacenterLawTest {
     @Test
     void noDatacenterHoldsMoreThanItsEvenShareOfARow() {
-        forEachSeed(200, seed -> {
-            AnyRing any = new AnyRing(seed, 2 + (int) (seed % 3));
-            int replicas = any.replicas() + 1;
-            SlotTable table = SlotAllocator.initial(any.members(), replicas, 6);
-            for (int change = 0; change < 3; change++) {
-                table = SlotAllocator.plan(table, any.changed(table.members()), Set.of(), replicas, true)
-                        .table();
-                long share = evenShare(table);
-                for (int slot = 0; slot < table.slots(); slot++) {
-                    assertThat(byDatacenter(table, table.owners(slot)).values()).allMatch(owners -> owners <= share);
-                }
+        forEachSeed(200, DatacenterLawTest::assertPlansAreEvenAndComplete);
+    }
+
+    /** In this ring, the first rounding of the shares cannot be reached with single moves. */
+    @Test
+    void aPlanLeavesNoMoveThatAnotherRoundingOfEqualSharesWouldFind() {
+        assertPlansAreEvenAndComplete(153_696_417);
+    }
+
+    private static void assertPlansAreEvenAndComplete(long seed) {
+        AnyRing any = new AnyRing(seed, 2 + (int) (seed % 3));
+        int replicas = any.replicas() + 1;
+        SlotTable table = SlotAllocator.initial(any.members(), replicas, 6);
+        for (int change = 0; change < 3; change++) {
+            table = SlotAllocator.plan(table, any.changed(table.members()), Set.of(), replicas, true)
+                    .table();
+            long share = evenShare(table);
+            for (int slot = 0; slot < table.slots(); slot++) {
+                assertThat(byDatacenter(table, table.owners(slot)).values()).allMatch(owners -> owners <= share);
             }
-            assertThat(SlotAllocator.plan(table, table.members(), Set.of(), replicas, true)
-                            .moves())
-                    .isEmpty();
-        });
+        }
+        assertThat(SlotAllocator.plan(table, table.members(), Set.of(), replicas, true)
+                        .moves())
+                .isEmpty();
     }
 
     @Test
