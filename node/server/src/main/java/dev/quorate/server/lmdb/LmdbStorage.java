@@ -162,7 +162,6 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
             SharedStorage shared = new SharedStorage(config, fatalErrors, lock, files, runDisk);
             LmdbStorage storage = new LmdbStorage(shared, shared.replayed, loop, metrics);
             storage.beginAsFirst(metrics);
-            DiskLogFiles.syncDirectory(config.directory());
             return storage;
         } catch (LmdbException failure) {
             lock.close();

@@ -74,6 +74,7 @@ final class SharedStorage {
         this.lock = lock;
         this.disk = new DiskSpace(config.directory(), config.diskReserveBytes(), config.diskReservePercent());
         Path lmdbDirectory = DataDirectory.create(config.directory().resolve("lmdb"));
+        DiskLogFiles.syncDirectory(config.directory());
         this.replayed = new MemoryTables(config.memoryTableBytes());
         this.diskWatcher = new DiskWatcher(logFiles, disk, this::fatal);
         // The first segment of a new log takes the disk a while: meanwhile LMDB is loaded and opened.

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -64,6 +65,22 @@ class LmdbStorageTest {
                 assertThat(mode).as(file.toString()).isEqualTo(Files.isDirectory(file) ? "rwx------" : "rw-------");
             }
         }
+    }
+
+    /** The warm-up interrupts the starts of its nodes, and the process goes on. */
+    @Test
+    void anInterruptAfterTheThreadsHaveStartedStillReturnsAStorageToClose() throws IOException, InterruptedException {
+        SilentMetrics interrupting = new SilentMetrics() {
+            @Override
+            public void gauge(String name, String help, LongSupplier value) {
+                Thread.currentThread().interrupt();
+            }
+        };
+        LmdbStorage storage = LmdbStorage.open(config(), loop, interrupting, (what, cause) -> fatal.complete(cause));
+
+        assertThat(Thread.interrupted()).isTrue();
+        storage.close();
+        assertThat(fatal).isNotDone();
     }
 
     /** Linux says of a mapping that is read in no order {@code rr}. */

@@ -4,7 +4,7 @@ import dev.quorate.core.runtime.Metrics;
 import java.util.function.LongSupplier;
 
 /** For tests that do not look at metrics. */
-public final class SilentMetrics implements Metrics {
+public class SilentMetrics implements Metrics {
     @Override
     public Counter counter(String name, String help) {
         return amount -> {};
