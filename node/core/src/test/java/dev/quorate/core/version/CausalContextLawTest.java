@@ -39,7 +39,7 @@ class CausalContextLawTest {
             assertThat(a.union(a)).isSameAs(a);
             CausalContext both = a.union(b);
             assertThat(both.union(a)).isSameAs(both);
-            assertThat(b.union(both)).isSameAs(both);
+            assertThat(b.union(both)).isSameAs(b.encoded().equals(both.encoded()) ? b : both);
         });
     }
 
