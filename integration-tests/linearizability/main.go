@@ -30,7 +30,7 @@ func main() {
 	flag.StringVar(&load.bucket, "bucket", "", "the bucket")
 	flag.Uint64Var(&load.seed, "seed", 1, "chooses the operations")
 	flag.IntVar(&load.rate, "rate", 1000, "the most operations a second")
-	flag.DurationVar(&load.rest, "rest", 13*time.Minute, "after this time, by which its tombstone may be collected, a key is used once more")
+	flag.DurationVar(&load.rest, "rest", 18*time.Minute, "after this time, by which its tombstone may be collected, a key is used once more")
 	flag.Parse()
 
 	cluster, err := newCluster(*authority, *token)

@@ -31,8 +31,10 @@ final class LinearizabilityIT {
     private static final int FOUNDERS = 4;
     private static final int OPERATIONS_PER_FAULT = 1500;
     private static final int RATE = 1200;
-    /** After this time a key is used again. Its tombstone is due for collection after ten minutes. */
-    private static final Duration REST = Duration.ofMinutes(13);
+    /** After this time a tombstone is due. */
+    private static final Duration RIPENING = Duration.ofMinutes(10);
+    /** After this time a key is used again. It leaves room for a collection, which takes up to six minutes. */
+    private static final Duration REST = RIPENING.plusMinutes(8);
 
     private static final Duration PATIENCE = Duration.ofMinutes(4);
 
@@ -115,13 +117,21 @@ final class LinearizabilityIT {
     }
 
     private void longRun() throws Exception {
-        long endNanos = System.nanoTime() + REST.plusMinutes(2).toNanos();
-        while (answered() < OPERATIONS || collected() == 0 || System.nanoTime() - endNanos < 0) {
+        long beganNanos = System.nanoTime();
+        while (System.nanoTime() - beganNanos < RIPENING.minusMinutes(2).toNanos()) {
             eachFault();
-            // Collection needs all members, and a ring that stays as it is.
-            goOn("a quiet time", OPERATIONS / 10);
         }
-        System.out.println("LinearizabilityIT: living nodes have collected " + collected() + " records");
+        // A restart or a new member voids the collection that is under way (rules G4 and G9).
+        await("a collection before any key is used again")
+                .atMost(REST.minusNanos(System.nanoTime() - beganNanos))
+                .pollInterval(Duration.ofSeconds(5))
+                .until(() -> collected() > 0);
+        // By then, each key that was just collected has ended its rest.
+        long endNanos = System.nanoTime() + REST.minus(RIPENING).toNanos();
+        goOn(collected() + " records collected", OPERATIONS / 20);
+        do {
+            eachFault();
+        } while (answered() < OPERATIONS || System.nanoTime() - endNanos < 0);
     }
 
     private long collected() {
