@@ -504,13 +504,16 @@ final class Proposer {
                 }
                 if (!isWriteBack || inDoubt.contains(value)) {
                     end(new ChangeOutcome.Committed(value));
+                } else if (keeper.version().compareTo(value.version()) < 0) {
+                    // The keeper has refused this ring, and the next ballot would find it again.
+                    pause();
                 } else {
                     begin();
                 }
             });
         }
 
-        /** Another node proposes as well, or too few answer: tries again after a random delay. */
+        /** Tries again after a random delay, for example if another node proposes as well, or too few answer. */
         private void pause() {
             phase++;
             int thisPhase = phase;

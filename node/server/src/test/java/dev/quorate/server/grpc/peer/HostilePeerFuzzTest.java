@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,6 +41,13 @@ class HostilePeerFuzzTest {
     @ValueSource(longs = {216, 2150})
     void norForRingsThatNoClusterMakes(long seed) {
         talk(seed);
+    }
+
+    /** Messages take no time here, so a proposer that never pauses keeps the clock from advancing. */
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aProposerPausesIfItsNodeRefusesTheRingOfTheVoters() {
+        talk(377);
     }
 
     private static void talk(long seed) {
