@@ -93,11 +93,12 @@ class FoundingIT {
         List<SeededNode> nodes = machines(3);
         SeededNode first = nodes.get(0);
         SeededNode second = nodes.get(1);
+        SeededNode third = nodes.get(2);
         String ca = secretFile("ca.pem", Authority.create(Instant.now()).pem());
         String[] words = {"--ca", ca, "--seeds", second.host};
         first.start(Map.of("QUORATE_METRICS_LISTEN", first.host + ":7403", "QUORATE_LOGGING_LEVEL", "debug"), words);
         second.start(Map.of(), words);
-        nodes.get(2).start(Map.of(), words);
+        third.start(withMonitoring(third), words);
         nodes.forEach(node -> node.awaitLine("JoinClient"));
         assertThat(kvctl(first, "get k").err()).contains("belongs to no cluster yet", "kvctl cluster init");
 
@@ -129,15 +130,18 @@ class FoundingIT {
         onlyMonitoringAnswersStrangers(first, second);
         noSecretIsShown(first, nodes);
 
+        awaitVoting(first);
+        awaitVoting(third);
         // It votes, and it is the only seed.
         second.kill();
         Path formerDisk = Files.move(second.data(), folder.resolve("former"));
-        second.start(Map.of(), words);
+        second.start(withMonitoring(second), words);
         assertThat(second.awaitReady()).isEqualTo("n2");
         await().atMost(PATIENCE)
                 .untilAsserted(() ->
                         assertThat(succeeds(second, "--ca ca.pem get k --r 3")).startsWith("v"));
-        nodes.get(2).kill();
+        awaitVoting(second);
+        third.kill();
         succeeds(first, "--ca ca.pem --timeout 20s bucket create carts");
 
         second.kill();
@@ -183,6 +187,17 @@ class FoundingIT {
         assertThat(shown)
                 .contains("RIGHT_MISSING", "TOKEN_UNKNOWN", "quorate_access_denied_total", "--seeds")
                 .doesNotContain(token, "confidential", keyOfAuthority);
+    }
+
+    private static Map<String, String> withMonitoring(SeededNode node) {
+        return Map.of("QUORATE_METRICS_LISTEN", node.host + ":7403");
+    }
+
+    /** A new disk may serve reads before it has recalled its votes, for which it needs both other voters. */
+    private static void awaitVoting(SeededNode node) {
+        await(node.host + " votes")
+                .atMost(PATIENCE)
+                .until(() -> monitoring(node, "/metrics").contains("quorate_ring_abstaining 0"));
     }
 
     private static String monitoring(SeededNode node, String path) throws Exception {

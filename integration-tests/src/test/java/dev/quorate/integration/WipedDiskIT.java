@@ -1,5 +1,9 @@
 package dev.quorate.integration;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -8,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One of three nodes loses its disk under load and comes back empty. */
+/** One of three nodes loses its disk and comes back empty. */
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @Alone
@@ -43,5 +47,30 @@ final class WipedDiskIT {
             trial.awaitEqual(SOON);
             trial.judge();
         }
+    }
+
+    /** With a founding file, because a node with seeds is not admitted while another owner is down. */
+    @Test
+    void anEmptyVoterShowsThatItAbstainsUntilBothOthersAnswer() throws Exception {
+        try (Cluster cluster = Cluster.start(folder, ClusterPlan.plaintextAtLevelOne(3, Trial.SEED))) {
+            cluster.nodes().forEach(WipedDiskIT::awaitVoting);
+            ClusterNode empty = cluster.node(1);
+            cluster.node(3).kill();
+            empty.kill();
+            empty.wipe();
+
+            empty.start();
+            await().atMost(SOON)
+                    .ignoreException(StatusRuntimeException.class)
+                    .untilAsserted(
+                            () -> assertThat(empty.metric("ring_abstaining")).isOne());
+
+            cluster.node(3).start();
+            awaitVoting(empty);
+        }
+    }
+
+    private static void awaitVoting(ClusterNode node) {
+        await(node.id() + " votes").atMost(SOON).until(() -> node.metric("ring_abstaining") == 0);
     }
 }

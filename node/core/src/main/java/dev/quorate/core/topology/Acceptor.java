@@ -55,6 +55,10 @@ final class Acceptor {
         this.storage = storage;
         this.loop = loop;
         this.refusals = metrics.counter("ring_ballots_refused_total", "Ballots refused for a later one");
+        metrics.gauge(
+                "ring_abstaining",
+                "1 while this node cannot vote, because its disk may lack earlier votes",
+                () -> forgetful ? 1 : 0);
     }
 
     /** @param mayHaveVoted whether the node could be back without its disk */

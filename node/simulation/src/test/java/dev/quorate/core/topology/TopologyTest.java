@@ -386,6 +386,25 @@ class TopologyTest {
     }
 
     @Test
+    void aVoterWithANewDiskNeedsBothOthersToRecallItsVotes() {
+        TopologyWorld world = new TopologyWorld(3);
+        committed(world.await(done -> world.node(1).topology().pause(true, TIMEOUT, done)));
+        world.node(2).crash();
+        world.isolate(3);
+        world.node(2).wipe();
+        assertThat(reason(world.await(done -> world.node(1).topology().split(Duration.ofSeconds(5), done))))
+                .isEqualTo(Reason.NO_VOTER_MAJORITY);
+        assertThat(world.node(2).topology().isForgetful()).isTrue();
+
+        world.heal();
+        world.pass(Duration.ofSeconds(5));
+
+        assertThat(world.node(2).topology().isForgetful()).isFalse();
+        world.node(3).crash();
+        committed(world.await(done -> world.node(1).topology().split(TIMEOUT, done)));
+    }
+
+    @Test
     void theOnlyVoterCannotRecallItsVotes() {
         TopologyWorld world = new TopologyWorld(2);
         RingState before =
