@@ -1642,6 +1642,8 @@ type PipelineResponse struct {
 	Outcomes      []*PipelineResponse_Outcome `protobuf:"bytes,2,rep,name=outcomes,proto3" json:"outcomes,omitempty"`
 	Load          uint32                      `protobuf:"varint,3,opt,name=load,proto3" json:"load,omitempty"`
 	Epoch         uint64                      `protobuf:"varint,4,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	Share         *uint32                     `protobuf:"varint,5,opt,name=share,proto3,oneof" json:"share,omitempty"`
+	Pong          bool                        `protobuf:"varint,6,opt,name=pong,proto3" json:"pong,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1702,6 +1704,20 @@ func (x *PipelineResponse) GetEpoch() uint64 {
 		return x.Epoch
 	}
 	return 0
+}
+
+func (x *PipelineResponse) GetShare() uint32 {
+	if x != nil && x.Share != nil {
+		return *x.Share
+	}
+	return 0
+}
+
+func (x *PipelineResponse) GetPong() bool {
+	if x != nil {
+		return x.Pong
+	}
+	return false
 }
 
 type MultiWriteRequest_Write struct {
@@ -2048,6 +2064,7 @@ type PipelineResponse_Greeting struct {
 	Epoch         uint64                 `protobuf:"varint,4,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	Loops         uint32                 `protobuf:"varint,5,opt,name=loops,proto3" json:"loops,omitempty"`
 	Loop          uint32                 `protobuf:"varint,6,opt,name=loop,proto3" json:"loop,omitempty"`
+	Pings         bool                   `protobuf:"varint,7,opt,name=pings,proto3" json:"pings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2122,6 +2139,13 @@ func (x *PipelineResponse_Greeting) GetLoop() uint32 {
 		return x.Loop
 	}
 	return 0
+}
+
+func (x *PipelineResponse_Greeting) GetPings() bool {
+	if x != nil {
+		return x.Pings
+	}
+	return false
 }
 
 type PipelineResponse_Outcome struct {
@@ -2443,12 +2467,14 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\tincrement\x18\x06 \x01(\v2\".quorate.sdkgo.v1.IncrementRequestH\x00R\tincrement\x12C\n" +
 	"\n" +
 	"update_set\x18\a \x01(\v2\".quorate.sdkgo.v1.UpdateSetRequestH\x00R\tupdateSetB\x04\n" +
-	"\x02op\"\xe1\x05\n" +
+	"\x02op\"\xb0\x06\n" +
 	"\x10PipelineResponse\x12G\n" +
 	"\bgreeting\x18\x01 \x01(\v2+.quorate.sdkgo.v1.PipelineResponse.GreetingR\bgreeting\x12F\n" +
 	"\boutcomes\x18\x02 \x03(\v2*.quorate.sdkgo.v1.PipelineResponse.OutcomeR\boutcomes\x12\x12\n" +
 	"\x04load\x18\x03 \x01(\rR\x04load\x12\x14\n" +
-	"\x05epoch\x18\x04 \x01(\x04R\x05epoch\x1a\x91\x01\n" +
+	"\x05epoch\x18\x04 \x01(\x04R\x05epoch\x12\x19\n" +
+	"\x05share\x18\x05 \x01(\rH\x00R\x05share\x88\x01\x01\x12\x12\n" +
+	"\x04pong\x18\x06 \x01(\bR\x04pong\x1a\xa7\x01\n" +
 	"\bGreeting\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x12\n" +
 	"\x04boot\x18\x02 \x01(\x06R\x04boot\x12\x1d\n" +
@@ -2456,7 +2482,8 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"cluster_id\x18\x03 \x01(\tR\tclusterId\x12\x14\n" +
 	"\x05epoch\x18\x04 \x01(\x04R\x05epoch\x12\x14\n" +
 	"\x05loops\x18\x05 \x01(\rR\x05loops\x12\x12\n" +
-	"\x04loop\x18\x06 \x01(\rR\x04loop\x1a\xfd\x02\n" +
+	"\x04loop\x18\x06 \x01(\rR\x04loop\x12\x14\n" +
+	"\x05pings\x18\a \x01(\bR\x05pings\x1a\xfd\x02\n" +
 	"\aOutcome\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x121\n" +
 	"\x03get\x18\x02 \x01(\v2\x1d.quorate.sdkgo.v1.GetResponseH\x00R\x03get\x121\n" +
@@ -2466,7 +2493,8 @@ const file_quorate_sdkgo_v1_kv_service_proto_rawDesc = "" +
 	"\tincrement\x18\x06 \x01(\v2#.quorate.sdkgo.v1.IncrementResponseH\x00R\tincrement\x12D\n" +
 	"\n" +
 	"update_set\x18\a \x01(\v2#.quorate.sdkgo.v1.UpdateSetResponseH\x00R\tupdateSetB\t\n" +
-	"\aoutcome2\xaa\x06\n" +
+	"\aoutcomeB\b\n" +
+	"\x06_share2\xaa\x06\n" +
 	"\tKvService\x12B\n" +
 	"\x03Get\x12\x1c.quorate.sdkgo.v1.GetRequest\x1a\x1d.quorate.sdkgo.v1.GetResponse\x12B\n" +
 	"\x03Put\x12\x1c.quorate.sdkgo.v1.PutRequest\x1a\x1d.quorate.sdkgo.v1.PutResponse\x12K\n" +
@@ -2632,6 +2660,7 @@ func file_quorate_sdkgo_v1_kv_service_proto_init() {
 		(*MultiWriteResponse_Increment)(nil),
 		(*MultiWriteResponse_UpdateSet)(nil),
 	}
+	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[22].OneofWrappers = []any{}
 	file_quorate_sdkgo_v1_kv_service_proto_msgTypes[23].OneofWrappers = []any{
 		(*MultiWriteRequest_Write_Put)(nil),
 		(*MultiWriteRequest_Write_Delete)(nil),

@@ -435,22 +435,24 @@ class PipelineRequest(_message.Message):
     def __init__(self, operations: _Optional[_Iterable[_Union[PipelineRequest.Operation, _Mapping]]] = ...) -> None: ...
 
 class PipelineResponse(_message.Message):
-    __slots__ = ("greeting", "outcomes", "load", "epoch")
+    __slots__ = ("greeting", "outcomes", "load", "epoch", "share", "pong")
     class Greeting(_message.Message):
-        __slots__ = ("node", "boot", "cluster_id", "epoch", "loops", "loop")
+        __slots__ = ("node", "boot", "cluster_id", "epoch", "loops", "loop", "pings")
         NODE_FIELD_NUMBER: _ClassVar[int]
         BOOT_FIELD_NUMBER: _ClassVar[int]
         CLUSTER_ID_FIELD_NUMBER: _ClassVar[int]
         EPOCH_FIELD_NUMBER: _ClassVar[int]
         LOOPS_FIELD_NUMBER: _ClassVar[int]
         LOOP_FIELD_NUMBER: _ClassVar[int]
+        PINGS_FIELD_NUMBER: _ClassVar[int]
         node: str
         boot: int
         cluster_id: str
         epoch: int
         loops: int
         loop: int
-        def __init__(self, node: _Optional[str] = ..., boot: _Optional[int] = ..., cluster_id: _Optional[str] = ..., epoch: _Optional[int] = ..., loops: _Optional[int] = ..., loop: _Optional[int] = ...) -> None: ...
+        pings: bool
+        def __init__(self, node: _Optional[str] = ..., boot: _Optional[int] = ..., cluster_id: _Optional[str] = ..., epoch: _Optional[int] = ..., loops: _Optional[int] = ..., loop: _Optional[int] = ..., pings: _Optional[bool] = ...) -> None: ...
     class Outcome(_message.Message):
         __slots__ = ("id", "get", "put", "delete", "error", "increment", "update_set")
         ID_FIELD_NUMBER: _ClassVar[int]
@@ -472,11 +474,15 @@ class PipelineResponse(_message.Message):
     OUTCOMES_FIELD_NUMBER: _ClassVar[int]
     LOAD_FIELD_NUMBER: _ClassVar[int]
     EPOCH_FIELD_NUMBER: _ClassVar[int]
+    SHARE_FIELD_NUMBER: _ClassVar[int]
+    PONG_FIELD_NUMBER: _ClassVar[int]
     greeting: PipelineResponse.Greeting
     outcomes: _containers.RepeatedCompositeFieldContainer[PipelineResponse.Outcome]
     load: int
     epoch: int
-    def __init__(self, greeting: _Optional[_Union[PipelineResponse.Greeting, _Mapping]] = ..., outcomes: _Optional[_Iterable[_Union[PipelineResponse.Outcome, _Mapping]]] = ..., load: _Optional[int] = ..., epoch: _Optional[int] = ...) -> None: ...
+    share: int
+    pong: bool
+    def __init__(self, greeting: _Optional[_Union[PipelineResponse.Greeting, _Mapping]] = ..., outcomes: _Optional[_Iterable[_Union[PipelineResponse.Outcome, _Mapping]]] = ..., load: _Optional[int] = ..., epoch: _Optional[int] = ..., share: _Optional[int] = ..., pong: _Optional[bool] = ...) -> None: ...
 
 class MergedValue(_message.Message):
     __slots__ = ("kind", "entries")

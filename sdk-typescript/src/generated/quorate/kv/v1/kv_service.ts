@@ -164,6 +164,8 @@ export interface PipelineResponse {
   outcomes: PipelineResponse_Outcome[];
   load: number;
   epoch: bigint;
+  share?: number | undefined;
+  pong: boolean;
 }
 
 export interface PipelineResponse_Greeting {
@@ -173,6 +175,7 @@ export interface PipelineResponse_Greeting {
   epoch: bigint;
   loops: number;
   loop: number;
+  pings: boolean;
 }
 
 export interface PipelineResponse_Outcome {
@@ -1947,7 +1950,7 @@ export const PipelineRequest_Operation: MessageFns<PipelineRequest_Operation> = 
 };
 
 function createBasePipelineResponse(): PipelineResponse {
-  return { greeting: undefined, outcomes: [], load: 0, epoch: 0n };
+  return { greeting: undefined, outcomes: [], load: 0, epoch: 0n, share: undefined, pong: false };
 }
 
 export const PipelineResponse: MessageFns<PipelineResponse> = {
@@ -1966,6 +1969,12 @@ export const PipelineResponse: MessageFns<PipelineResponse> = {
         throw new globalThis.Error("value provided for field message.epoch of type uint64 too large");
       }
       writer.uint32(32).uint64(message.epoch);
+    }
+    if (message.share !== undefined) {
+      writer.uint32(40).uint32(message.share);
+    }
+    if (message.pong !== false) {
+      writer.uint32(48).bool(message.pong);
     }
     return writer;
   },
@@ -2015,6 +2024,22 @@ export const PipelineResponse: MessageFns<PipelineResponse> = {
             message.epoch = reader.uint64() as bigint;
             continue;
           }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.share = reader.uint32();
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.pong = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -2029,7 +2054,7 @@ export const PipelineResponse: MessageFns<PipelineResponse> = {
 };
 
 function createBasePipelineResponse_Greeting(): PipelineResponse_Greeting {
-  return { node: "", boot: 0n, clusterId: "", epoch: 0n, loops: 0, loop: 0 };
+  return { node: "", boot: 0n, clusterId: "", epoch: 0n, loops: 0, loop: 0, pings: false };
 }
 
 export const PipelineResponse_Greeting: MessageFns<PipelineResponse_Greeting> = {
@@ -2057,6 +2082,9 @@ export const PipelineResponse_Greeting: MessageFns<PipelineResponse_Greeting> = 
     }
     if (message.loop !== 0) {
       writer.uint32(48).uint32(message.loop);
+    }
+    if (message.pings !== false) {
+      writer.uint32(56).bool(message.pings);
     }
     return writer;
   },
@@ -2120,6 +2148,14 @@ export const PipelineResponse_Greeting: MessageFns<PipelineResponse_Greeting> = 
             }
 
             message.loop = reader.uint32();
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.pings = reader.bool();
             continue;
           }
         }
