@@ -203,6 +203,7 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
         stream.open(identity.pipelineGreeting().toBuilder()
                 .setLoops(context.loop().siblings().size())
                 .setLoop(context.loop().index())
+                .setPings(true)
                 .build());
         if (stopping) {
             stream.nodeStops();

@@ -76,6 +76,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private @Nullable Status refusal;
 
     private boolean epochDue;
+    private boolean pongDue;
     private boolean closed;
 
     PipelineStream(
@@ -137,6 +138,10 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
             noMore = true;
             completeIfIdle();
             return;
+        }
+        if (request.getOperationsCount() == 0) {
+            pongDue = true;
+            scheduleDrain();
         }
         open += request.getOperationsCount();
         arrivedNanos = context.clock().nanos();
@@ -271,10 +276,13 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
 
     /** Sends outcomes while the client reads them, and continues when it reads more. */
     private void drain() {
-        while (!closed && (epochDue || !outcomes.isEmpty()) && observer.isReady()) {
-            PipelineResponse.Builder message =
-                    PipelineResponse.newBuilder().setLoad(operations.load()).setEpoch(epoch.getAsLong());
+        while (!closed && (epochDue || pongDue || !outcomes.isEmpty()) && observer.isReady()) {
+            PipelineResponse.Builder message = PipelineResponse.newBuilder()
+                    .setLoad(operations.load())
+                    .setEpoch(epoch.getAsLong())
+                    .setPong(pongDue);
             epochDue = false;
+            pongDue = false;
             long bytes = 0;
             while (!outcomes.isEmpty()
                     && (bytes == 0 || bytes + outcomes.peek().getSerializedSize() <= MESSAGE_BYTES)) {
