@@ -242,7 +242,7 @@ class DevCommandsTest {
         Run heal = kvctl("dev", "heal");
         assertThat(heal.exitCode()).isZero();
         assertThat(heal.err()).contains("n1->n3 works again (was cut)");
-        assertThat(kvctl("dev", "heal").err()).isEqualTo("all connections work already\n");
+        assertThat(kvctl("dev", "heal").err()).startsWith("nothing to heal: all connections work");
 
         assertThat(kvctl("dev", "disturb", "--one-way", "1", "2,3", "--delay", "20ms", "--reset")
                         .err())
@@ -263,12 +263,12 @@ class DevCommandsTest {
     void linksOfNodesWithoutAProxyCannotBeBroken() throws IOException {
         upWithNodesThatEnd("--nodes", "2");
         for (String[] command :
-                new String[][] {{"dev", "partition", "1", "2"}, {"dev", "heal"}, {"dev", "disturb", "1", "2", "--reset"}
-                }) {
+                new String[][] {{"dev", "partition", "1", "2"}, {"dev", "disturb", "1", "2", "--reset"}}) {
             Run run = kvctl(command);
             assertThat(run.exitCode()).isEqualTo(6);
             assertThat(run.err()).contains("are connected directly", "next: ", "kvctl dev up --proxied");
         }
+        assertThat(kvctl("dev", "heal").exitCode()).isZero();
         Run proxied = kvctl("dev", "up", "--proxied");
         assertThat(proxied.exitCode()).isEqualTo(6);
         assertThat(proxied.err()).contains("was created without --proxied");

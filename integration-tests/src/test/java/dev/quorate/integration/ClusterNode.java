@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.certificates.Authority;
 import dev.quorate.certificates.PemException;
+import dev.quorate.cli.faults.DiskFault;
+import dev.quorate.cli.faults.Pauser;
+import dev.quorate.cli.faults.Pauses;
 import dev.quorate.core.FreePorts;
 import dev.quorate.proto.admin.v1.ClusterServiceGrpc;
 import dev.quorate.proto.admin.v1.GetClusterRequest;
@@ -52,6 +55,7 @@ final class ClusterNode {
     private List<String> launcher = List.of();
     private String release = Programs.THIS_RELEASE;
     private @Nullable Process process;
+    private @Nullable Pauser pauser;
     private @Nullable Path authority;
     private @Nullable ManagedChannel adminChannel;
 
@@ -79,6 +83,10 @@ final class ClusterNode {
 
     private Path log() {
         return folder.resolve("log");
+    }
+
+    private Path diskFault() {
+        return folder.resolve("disk-fault");
     }
 
     String clientAddress() {
@@ -127,8 +135,10 @@ final class ClusterNode {
         List<String> command = new ArrayList<>(launcher);
         command.addAll(
                 Programs.kvnodeOf(release, "run", "--config", configuration().toString()));
-        Process started = new ProcessBuilder(command)
-                .directory(folder.toFile())
+        heal();
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().put(DiskFault.VARIABLE, diskFault().toString());
+        Process started = builder.directory(folder.toFile())
                 .redirectInput(Path.of("/dev/null").toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
@@ -142,6 +152,7 @@ final class ClusterNode {
         assertThat(process().destroyForcibly().waitFor(STOP_PATIENCE.toSeconds(), TimeUnit.SECONDS))
                 .as("%s ends when killed", id())
                 .isTrue();
+        endPauses();
     }
 
     /** Deletes its data while it is down. */
@@ -159,6 +170,7 @@ final class ClusterNode {
     /** Stops it with SIGTERM, as a service manager does; returns the exit code. */
     int stop() throws InterruptedException {
         disconnect();
+        heal();
         process().destroy();
         return awaitEnd();
     }
@@ -172,10 +184,40 @@ final class ClusterNode {
 
     /** It keeps its connections, but does not answer. */
     void pause() throws IOException, InterruptedException {
+        endPauses();
         signal("STOP");
     }
 
+    /** It pauses again and again, until it is healed or ends. */
+    void pause(Pauses pauses) throws IOException {
+        endPauses();
+        pauser = Pauser.start(process().pid(), process()::isAlive, pauses);
+    }
+
+    /** The syncs of its commit log wait, until it is healed or ends. Nodes of earlier releases ignore this. */
+    void disturb(DiskFault fault) throws IOException {
+        fault.write(diskFault());
+    }
+
+    /** Ends the fault of its disk and its repeated pauses. */
+    void heal() {
+        endPauses();
+        try {
+            Files.deleteIfExists(diskFault());
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    private void endPauses() {
+        if (pauser != null) {
+            pauser.close();
+            pauser = null;
+        }
+    }
+
     void resume() throws IOException, InterruptedException {
+        endPauses();
         signal("CONT");
     }
 

@@ -90,6 +90,17 @@ final class DevFaultsIT {
                 .atMost(SOON)
                 .until(() -> kvctl("get", "hello", "--r", "3").exitCode() == 0);
 
+        succeeds("dev", "disk", "2", "--stall");
+        succeeds("dev", "pause", "3", "--for", "100ms", "--every", "1s");
+        assertThat(kvctl("put", "stalled", "v", "--w", "3", "--timeout", "1s").exitCode())
+                .as("a write that needs the stalled disk")
+                .isNotZero();
+        assertThat(kvctl("dev", "status").err()).contains("n2 has a stalled disk", "n3 has pauses of 100 ms");
+        succeeds("dev", "heal");
+        await("all three sync")
+                .atMost(SOON)
+                .until(() -> kvctl("put", "healed", "v", "--w", "3").exitCode() == 0);
+
         succeeds("dev", "wipe", "2");
         assertThat(folder.resolve("dev/n2/data")).doesNotExist();
         succeeds("dev", "start", "2");
@@ -99,7 +110,9 @@ final class DevFaultsIT {
         status().getAsJsonArray("nodes")
                 .forEach(node -> processes.add(node.getAsJsonObject().get("pid").getAsLong()));
         assertThat(processes).hasSize(4);
-        succeeds("dev", "down");
+        succeeds("dev", "disk", "1", "--stall");
+        kvctl("put", "waits", "v", "--w", "3", "--timeout", "500ms");
+        assertThat(kvctl("dev", "down").err()).startsWith("3 nodes stopped");
         // Without a process that reaps orphans, ended processes keep an entry.
         assertThat(processes).noneMatch(pid -> ProcessIdentity.of(pid).isPresent());
         succeeds("dev", "down", "--wipe");

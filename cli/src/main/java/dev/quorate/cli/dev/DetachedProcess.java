@@ -122,7 +122,7 @@ final class DetachedProcess {
         return await(() -> !process.alive(), patience);
     }
 
-    private static boolean await(BooleanSupplier condition, Duration patience) throws InterruptedException {
+    static boolean await(BooleanSupplier condition, Duration patience) throws InterruptedException {
         long giveUpAtNanos = System.nanoTime() + patience.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > giveUpAtNanos) {

@@ -16,10 +16,11 @@ import picocli.CommandLine.Command;
             NodesCommand.Start.class,
             NodesCommand.Pause.class,
             NodesCommand.Resume.class,
+            NodesCommand.Disk.class,
             NodesCommand.Wipe.class,
             NetworkCommand.Partition.class,
             NetworkCommand.Disturb.class,
-            NetworkCommand.Heal.class,
+            DevHealCommand.class,
             DevDownCommand.class
         })
 public final class DevGroup {}

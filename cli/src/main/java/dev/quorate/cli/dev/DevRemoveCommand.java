@@ -48,7 +48,7 @@ public final class DevRemoveCommand extends DevCommand {
             List<ClusterFile.Node> others = cluster.file().nodes().stream()
                     .filter(other -> other.number() != node.number())
                     .toList();
-            boolean runs = node.alive() && !LocalCluster.paused(node);
+            boolean runs = node.alive() && (cluster.faultsOf(node).pauses().isPresent() || !LocalCluster.paused(node));
             if (!dead && !runs) {
                 throw CommandFailure.precondition(
                         node.id() + " does not run, so it cannot send its data to the other nodes",

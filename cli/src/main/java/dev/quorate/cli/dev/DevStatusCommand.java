@@ -93,6 +93,9 @@ public final class DevStatusCommand extends DevCommand {
                         .map(process -> "the autoscaler runs as process " + process.pid() + "; its log: "
                                 + folder.autoscalerLog())
                         .orElse("the autoscaler does not run; start it with: kvctl dev up")));
+        for (ClusterFile.Node node : cluster.file().nodes()) {
+            cluster.faultsOf(node).words().forEach(fault -> say(node.id() + " has " + fault));
+        }
         cluster.faults().disturbances().forEach((direction, fault) -> say(direction + " " + fault));
         folder.original()
                 .ifPresent(original -> say("this folder is a copy of " + original + ", whose nodes are not shown;"
@@ -138,7 +141,8 @@ public final class DevStatusCommand extends DevCommand {
         NodeProbe.prepare();
         NodeProbe probe = new NodeProbe(folder, cluster, patience);
         return cluster.nodes().stream()
-                .map(node -> NodeCondition.of(node, probe))
+                .map(node -> NodeCondition.of(
+                        node, probe, new NodeFaults(folder, node).pauses().isPresent()))
                 .toList();
     }
 
@@ -161,12 +165,13 @@ public final class DevStatusCommand extends DevCommand {
         return json;
     }
 
-    static JsonObject json(ClusterFolder folder, ClusterFile cluster, FaultPlan faults) {
+    static JsonObject json(ClusterFolder folder, ClusterFile cluster, FaultPlan faults) throws IOException {
         return json(folder, cluster, faults, conditions(folder, cluster, NodeProbe.PATIENCE));
     }
 
     private static JsonObject json(
-            ClusterFolder folder, ClusterFile cluster, FaultPlan faults, List<NodeCondition> conditions) {
+            ClusterFolder folder, ClusterFile cluster, FaultPlan faults, List<NodeCondition> conditions)
+            throws IOException {
         JsonObject json = new JsonObject();
         json.addProperty("folder", folder.root().toString());
         json.addProperty("clusterId", cluster.clusterId());
@@ -196,6 +201,7 @@ public final class DevStatusCommand extends DevCommand {
             entry.addProperty("state", condition.state().name());
             entry.addProperty("storageProblem", condition.storageProblem());
             entry.add("notes", Json.strings(condition.notes()));
+            entry.add("faults", new NodeFaults(folder, node).toJson());
             ProcessIdentity process = node.process();
             if (process != null && node.alive()) {
                 entry.addProperty("pid", process.pid());

@@ -349,6 +349,10 @@ public final class LocalCluster implements ProxiedNetwork {
         Map<String, String> withHeap = new TreeMap<>(variables);
         withHeap.put("KVNODE_HEAP", node.heap());
         withHeap.putAll(variant);
+        if (!attached) {
+            // Attached nodes are measured, so they write their log as installed ones do.
+            withHeap.putAll(faultsOf(node).prepare());
+        }
         if (!PAGE_SETTING.matcher(folder.readConfiguration(node)).find()) {
             int usual = pagePort(node);
             withHeap.putIfAbsent(PAGE_VARIABLE, "127.0.0.1:" + (FreePorts.free(usual) ? usual : 0));
@@ -375,11 +379,18 @@ public final class LocalCluster implements ProxiedNetwork {
         ProcessIdentity process = requireProcess(node);
         DetachedProcess.signal("KILL", process);
         DetachedProcess.awaitEnd(process, GRACE);
+        faultsOf(node).end();
     }
 
     /** The process keeps its connections and does not answer, like a machine that swaps or a very long garbage collection. */
     public void pause(ClusterFile.Node node) throws IOException, InterruptedException {
-        DetachedProcess.pause(requireProcess(node), GRACE);
+        ProcessIdentity process = requireProcess(node);
+        faultsOf(node).endPauses();
+        DetachedProcess.pause(process, GRACE);
+    }
+
+    NodeFaults faultsOf(ClusterFile.Node node) {
+        return new NodeFaults(folder, node);
     }
 
     /** Kills the node and deletes its data, like a lost disk. */
@@ -391,7 +402,9 @@ public final class LocalCluster implements ProxiedNetwork {
     }
 
     public void resume(ClusterFile.Node node) throws IOException, InterruptedException {
-        DetachedProcess.signal("CONT", requireProcess(node));
+        ProcessIdentity process = requireProcess(node);
+        faultsOf(node).endPauses();
+        DetachedProcess.signal("CONT", process);
     }
 
     public void stopAll() throws IOException, InterruptedException {
@@ -406,6 +419,8 @@ public final class LocalCluster implements ProxiedNetwork {
     public void stop(List<ClusterFile.Node> nodes) throws IOException, InterruptedException {
         List<ProcessIdentity> running = new ArrayList<>();
         for (ClusterFile.Node node : nodes) {
+            // A node cannot stop in good order while its disk is stalled.
+            faultsOf(node).end();
             ProcessIdentity process = node.process();
             if (process != null && process.alive()) {
                 DetachedProcess.signal("TERM", process);
@@ -431,7 +446,7 @@ public final class LocalCluster implements ProxiedNetwork {
         }
     }
 
-    private static ProcessIdentity requireProcess(ClusterFile.Node node) {
+    static ProcessIdentity requireProcess(ClusterFile.Node node) {
         ProcessIdentity process = node.process();
         if (process == null || !process.alive()) {
             throw CommandFailure.precondition(

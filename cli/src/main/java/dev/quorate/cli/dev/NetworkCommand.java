@@ -157,39 +157,6 @@ abstract class NetworkCommand extends DevCommand {
         }
     }
 
-    /** Ends all cuts and disturbances. */
-    @Command(name = "heal", description = "Restore all connections that 'dev partition' and 'dev disturb' changed.")
-    static final class Heal extends NetworkCommand {
-        private static final Duration CATCH_UP = Duration.ofSeconds(30);
-
-        @Override
-        void act(ProxiedNetwork network) throws IOException, InterruptedException {
-            FaultPlan faults = network.faults();
-            network.disturb(faults.healed());
-            if (faults.disturbances().isEmpty()) {
-                say("all connections work already");
-            } else {
-                faults.disturbances()
-                        .forEach((direction, disturbance) ->
-                                say(network.words(direction) + " works again (was " + disturbance + ")"));
-                say(
-                        network instanceof LinkedClusters clusters
-                                ? catchUp(clusters)
-                                : "next: 'kvctl cluster status' shows when the nodes are connected again");
-            }
-        }
-
-        /** Waits, so that the next read shows the writes of both sides. A long backlog is no failure of this command. */
-        private String catchUp(LinkedClusters clusters) throws IOException, InterruptedException {
-            try {
-                new Mesh(clusters, options().timeout()).awaitDelivery(CATCH_UP);
-                return "the nodes that run have exchanged their writes";
-            } catch (CommandFailure late) {
-                return late.text();
-            }
-        }
-    }
-
     /** Nodes on one side of a fault, as {@code 1,2} or {@code n1,n2} names them. */
     record NodeGroup(SortedSet<Integer> numbers) {
         /** Groups without a node in common. */

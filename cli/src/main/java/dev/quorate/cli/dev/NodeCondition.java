@@ -28,8 +28,9 @@ record NodeCondition(ClusterFile.Node node, State state, List<String> notes, Opt
         DOWN
     }
 
-    static NodeCondition of(ClusterFile.Node node, NodeProbe probe) {
-        if (LocalCluster.paused(node)) {
+    /** @param pausesRepeatedly then the node counts as paused only if it does not continue before the probe gives up */
+    static NodeCondition of(ClusterFile.Node node, NodeProbe probe, boolean pausesRepeatedly) {
+        if (LocalCluster.paused(node) && !(pausesRepeatedly && probe.serving(node))) {
             return new NodeCondition(node, State.PAUSED, List.of(), Optional.empty());
         }
         ProcessIdentity process = node.process();

@@ -1,4 +1,4 @@
-/** A proxy for TCP connections between nodes on this machine, which can cut, delay, throttle and break them. */
+/** Faults for nodes on this machine: a proxy that can cut, delay, throttle and break their TCP connections, slow disks, and repeated pauses. */
 @NullMarked
 package dev.quorate.cli.faults;
 

@@ -137,6 +137,20 @@ public final class ClusterFolder {
         return nodeFolder(node).resolve("kvnode.log");
     }
 
+    /** The control file from which the node reads how slow its disk is. */
+    public Path diskFault(ClusterFile.Node node) {
+        return nodeFolder(node).resolve("disk-fault");
+    }
+
+    /** See {@link PausesFile}. */
+    public Path pauses(ClusterFile.Node node) {
+        return nodeFolder(node).resolve("pauses.json");
+    }
+
+    public Path pausesLog(ClusterFile.Node node) {
+        return nodeFolder(node).resolve("pauses.log");
+    }
+
     /** The cuts and disturbances that the proxy is to apply. */
     public Path faults() {
         return root.resolve("faults.json");

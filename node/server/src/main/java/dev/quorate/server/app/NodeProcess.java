@@ -174,7 +174,7 @@ public final class NodeProcess implements AutoCloseable {
         ClusterSettingsLoader loader = new ClusterSettingsLoader(given);
         this.security = TransportSecurity.open(given, loop, metrics);
         this.access = new NodeAccess(given, security, loop, metrics);
-        this.storage = LmdbStorage.open(given.storage(), loop, metrics, fatal);
+        this.storage = LmdbStorage.open(given.storage(), DiskFaults.of(System.getenv()), loop, metrics, fatal);
         Deque<Runnable> undo = new ArrayDeque<>();
         Function<List<Storage.Entry>, WriteBatch> forOneLoop = unknown -> new WriteBatch();
         try {

@@ -15,6 +15,7 @@ import dev.quorate.server.log.CommitLog;
 import dev.quorate.server.log.DiskLogFiles;
 import dev.quorate.server.log.FatalErrors;
 import dev.quorate.server.log.LogAppender;
+import dev.quorate.server.log.LogFiles;
 import dev.quorate.server.system.NativeLibraries;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.LmdbException;
 import org.lmdbjava.Meta;
@@ -149,8 +151,30 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
         return open(config, loop, metrics, fatalErrors, RunDisk.REAL);
     }
 
+    /** @param logDisk makes the files that the commit log uses from the real ones */
+    public static LmdbStorage open(
+            StorageConfig config,
+            UnaryOperator<LogFiles> logDisk,
+            EventLoop loop,
+            Metrics metrics,
+            FatalErrors fatalErrors)
+            throws IOException {
+        return open(config, logDisk, loop, metrics, fatalErrors, RunDisk.REAL);
+    }
+
     static LmdbStorage open(
             StorageConfig config, EventLoop loop, Metrics metrics, FatalErrors fatalErrors, RunDisk runDisk)
+            throws IOException {
+        return open(config, UnaryOperator.identity(), loop, metrics, fatalErrors, runDisk);
+    }
+
+    private static LmdbStorage open(
+            StorageConfig config,
+            UnaryOperator<LogFiles> logDisk,
+            EventLoop loop,
+            Metrics metrics,
+            FatalErrors fatalErrors,
+            RunDisk runDisk)
             throws IOException {
         DataDirectory.create(config.directory());
         DirectoryLock lock = DirectoryLock.acquire(config.directory());
@@ -159,7 +183,7 @@ public final class LmdbStorage implements Storage, Checkpoints.Participant {
             DataDirectory.turnOffCopyOnWrite(config.directory());
             Path logDirectory = DataDirectory.create(config.directory().resolve("log"));
             DiskLogFiles files = new DiskLogFiles(logDirectory);
-            SharedStorage shared = new SharedStorage(config, fatalErrors, lock, files, runDisk);
+            SharedStorage shared = new SharedStorage(config, fatalErrors, lock, files, logDisk, runDisk);
             LmdbStorage storage = new LmdbStorage(shared, shared.replayed, loop, metrics);
             storage.beginAsFirst(metrics);
             return storage;

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,7 +68,12 @@ final class SharedStorage {
     private volatile long flushedLsn;
 
     SharedStorage(
-            StorageConfig config, FatalErrors fatalErrors, DirectoryLock lock, DiskLogFiles logFiles, RunDisk runDisk)
+            StorageConfig config,
+            FatalErrors fatalErrors,
+            DirectoryLock lock,
+            DiskLogFiles realFiles,
+            UnaryOperator<LogFiles> logDisk,
+            RunDisk runDisk)
             throws IOException {
         this.config = config;
         this.fatalErrors = fatalErrors;
@@ -76,7 +82,8 @@ final class SharedStorage {
         Path lmdbDirectory = DataDirectory.create(config.directory().resolve("lmdb"));
         DiskLogFiles.syncDirectory(config.directory());
         this.replayed = new MemoryTables(config.memoryTableBytes());
-        this.diskWatcher = new DiskWatcher(logFiles, disk, this::fatal);
+        this.diskWatcher = new DiskWatcher(realFiles, disk, this::fatal);
+        LogFiles logFiles = logDisk.apply(realFiles);
         // The first segment of a new log takes the disk a while: meanwhile LMDB is loaded and opened.
         boolean isNew = logFiles.names().isEmpty() && !Files.exists(lmdbDirectory.resolve(LmdbFile.NAME));
         CompletableFuture<CommitLog.Recovery> newLog = isNew ? createLog(logFiles) : null;
