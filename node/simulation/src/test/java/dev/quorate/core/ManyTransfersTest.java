@@ -9,6 +9,7 @@ import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.Move;
 import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotTable;
+import dev.quorate.core.storage.Storage;
 import dev.quorate.core.transfer.TransferStatus;
 import dev.quorate.core.transfer.TransferStatus.State;
 import java.time.Duration;
@@ -65,6 +66,63 @@ class ManyTransfersTest {
 
         cluster.pass(ALL_SLOTS.plusSeconds(5));
         assertThat(cluster.committedRing().moves()).isEmpty();
+    }
+
+    @Test
+    void refusedMovesDoNotCountTowardsThePace() {
+        countReads(10_000);
+        cluster.node(FOURTH).storage.refuse(Storage.Pressure.OVERLOADED);
+        moveAll(slot -> 0, FOURTH);
+        readOnTheFirstNode(Duration.ofMillis(1500));
+        assertThat(cluster.committedRing().moves()).hasSize(SLOTS);
+
+        cluster.node(FOURTH).storage.refuse(null);
+        readOnTheFirstNode(Duration.ofSeconds(1));
+
+        assertThat(cluster.committedRing().moves()).hasSize(SLOTS - 4);
+    }
+
+    @Test
+    void anOldOwnerWhoseCopiesFailLeavesTheReceiverToTheOthers() {
+        cluster.lose(message -> message.from().equals(FIRST) && message.request() instanceof PeerRequest.SyncRange);
+        moveTwoSlotsOfTheFirstNodeAndThenOthers();
+
+        cluster.pass(Duration.ofSeconds(20));
+
+        assertThat(cluster.committedRing().moves())
+                .hasSize(2)
+                .allMatch(move -> move.from().equals(FIRST));
+    }
+
+    @Test
+    void anOldOwnerThatIsCutOffLeavesTheReceiverToTheOthers() {
+        cluster.lose(message -> message.from().equals(FIRST) && message.request() instanceof PeerRequest.SyncRange);
+        moveTwoSlotsOfTheFirstNodeAndThenOthers();
+
+        cluster.isolate(FIRST.number());
+        cluster.pass(Duration.ofSeconds(5));
+
+        assertThat(cluster.committedRing().moves())
+                .hasSize(2)
+                .allMatch(move -> move.from().equals(FIRST));
+    }
+
+    /** The first node takes both places at the receiver, and the second then has four slots to send. */
+    private void moveTwoSlotsOfTheFirstNodeAndThenOthers() {
+        cluster.hold(message -> !message.from().equals(FIRST)
+                && message.isRequest()
+                && message.request() instanceof PeerRequest.MoveBegin);
+        cluster.commit(edit -> {
+            for (int slot = 0; slot < 6; slot++) {
+                int position = slot < 2 ? 0 : 1;
+                edit.plan(Move.MoveKind.MOVE, slot, position, new NodeId(position + 1), FOURTH);
+            }
+            return edit;
+        });
+        cluster.allAdoptTheRing();
+        cluster.pass(Duration.ofMillis(600));
+        assertThat(transfers(FOURTH)).hasSize(2);
+        cluster.releaseAll();
     }
 
     /** Counts 5,000 reads a second. */

@@ -24,6 +24,7 @@ import dev.quorate.simulation.world.Setup;
 import dev.quorate.simulation.world.SimCluster;
 import dev.quorate.simulation.world.SimProcess;
 import dev.quorate.simulation.world.Subject;
+import dev.quorate.simulation.world.Tuning;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,13 +43,17 @@ record OperatedCluster(Fleet fleet, SimCluster cluster) {
 
     /** Four founders and a fifth node that may join, with 16 slots, raised from the first level to the latest. */
     static OperatedCluster start(long seed, int mostLoops) {
+        return start(seed, mostLoops, 4, Tuning.DEFAULTS);
+    }
+
+    static OperatedCluster start(long seed, int mostLoops, int log2Slots, Tuning tuning) {
         Setup setup = new Setup(
                 seed,
                 5,
                 3,
                 2,
                 2,
-                4,
+                log2Slots,
                 1,
                 1,
                 Bucket.BlindWrites.OVERWRITE_SEEN,
@@ -71,7 +76,12 @@ record OperatedCluster(Fleet fleet, SimCluster cluster) {
                 1 << 20,
                 4);
         Deployment deployment = new Deployment(List.of(), 1, 0, 0, Deployment.Lifecycle.COLLECTING);
-        Fleet fleet = Fleet.of(ClusterSpec.of(setup).withDeployment(deployment).withLoops(mostLoops), new Subject());
+        Fleet fleet = Fleet.of(
+                ClusterSpec.of(setup)
+                        .withDeployment(deployment)
+                        .withTuning(tuning)
+                        .withLoops(mostLoops),
+                new Subject());
         OperatedCluster started = new OperatedCluster(fleet, fleet.first());
         fleet.first().startAll();
         started.pass(5);

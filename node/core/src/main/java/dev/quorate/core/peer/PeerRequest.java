@@ -238,8 +238,8 @@ public sealed interface PeerRequest {
     /**
      * Begin to receive this slot from the sender, or continue, and answer when ready for its data.
      *
-     * @param held whether the receiver has completed the copy before: one that lost it since must not simply begin
-     *     again
+     * @param held whether the sender has completed or given up the copy: the slot then needs no place among the
+     *     receiver's moves, and a receiver that lost its data must not simply begin again
      */
     record MoveBegin(int slot, MoveAttempt moveAttempt, boolean held) implements PeerRequest {}
 

@@ -191,7 +191,8 @@ final class MoveSource {
         }
     }
 
-    void begin() {
+    /** @param notBegun runs if the receiver refuses or does not answer */
+    void begin(Runnable notBegun) {
         enter(MovePhase.BEGINNING);
         problem = "";
         counters.begun().increment();
@@ -206,12 +207,16 @@ final class MoveSource {
                 if (isNoMove(reply)) {
                     local.whole().fetchRing(move.to(), () -> {});
                 }
+                if (reply == null) {
+                    freePlaceAtReceiver();
+                }
                 postpone("the receiver did not begin: " + (reply == null ? failure : reply.problem()));
                 if (isRefused(reply, PeerReply.Refusal.NOT_READY)) {
                     // The receiver clears the slot first. Mostly it is empty, so that the receiver is ready at the next
                     // check.
                     nextAtNanos = node.clock().nanos();
                 }
+                notBegun.run();
             }
         });
     }
@@ -342,8 +347,17 @@ final class MoveSource {
     /** Before the receiver can be the owner: this node continues alone, and begins the move again later. */
     private void setBack(String why) {
         counters.setBack().increment();
+        freePlaceAtReceiver();
         release(true);
         postpone(why);
+    }
+
+    /**
+     * Tells the receiver that this node does not copy the slot now. It would otherwise keep one of its few places for the slot, while this node
+     * waits there with other slots. The request begins nothing, and if it is lost, the receiver frees the place after a time of silence.
+     */
+    private void freePlaceAtReceiver() {
+        call(new PeerRequest.MoveBegin(slot(), moveAttempt(), true), config.callTimeout(), (reply, failure) -> {});
     }
 
     private void postpone(String why) {

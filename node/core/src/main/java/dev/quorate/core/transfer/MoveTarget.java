@@ -58,8 +58,9 @@ final class MoveTarget {
     private final SortedMap<Integer, MoveAttempt> markers;
     private final SortedMap<Integer, MoveAttempt> clearingFor = new TreeMap<>();
     private final SortedMap<Integer, Long> heardAtNanos;
-    // Slots whose old owner has sent everything, and waits for the ring. They do not count towards the limit.
-    private final BitSet complete = new BitSet();
+    // Slots of which no copy is under way: the old owner has sent everything, has given up, was refused, or is
+    // unreachable. They do not count towards the limit.
+    private final BitSet resting = new BitSet();
     // In the order of arrival, so that old owners take turns: with refusals, the one that frees a place would always
     // get it again.
     private final List<Applicant> waiting = new ArrayList<>();
@@ -115,7 +116,7 @@ final class MoveTarget {
     /** The slots have been split that many times since: the parts of a received slot count as received. */
     void cut(int times) {
         clearingFor.clear();
-        complete.clear();
+        resting.clear();
         if (times == 0 || markers.isEmpty()) {
             return;
         }
@@ -148,10 +149,22 @@ final class MoveTarget {
     }
 
     void begin(NodeId from, PeerRequest.MoveBegin request, Consumer<PeerReply> answer) {
+        if (request.held() && local.ownership().isInRange(request.slot())) {
+            withdraw(request.slot());
+        }
         serve(new Applicant(from, request, answer, node.clock().nanos() + longestWaitNanos));
         if (request.held()) {
             look();
         }
+    }
+
+    /** The old owner does not copy the slot now, so it needs neither a place nor a turn. */
+    private void withdraw(int slot) {
+        resting.set(slot);
+        List<Applicant> outdated =
+                waiting.stream().filter(asking -> asking.request.slot() == slot).toList();
+        waiting.removeAll(outdated);
+        outdated.forEach(asking -> refuse(asking.answer, PeerReply.Refusal.NOT_READY));
     }
 
     private void serveWaiting() {
@@ -165,6 +178,8 @@ final class MoveTarget {
         if (waiting.size() < MOST_WAITING && asking.untilNanos - node.clock().nanos() > 0) {
             waiting.add(asking);
         } else {
+            // A slot that is still being cleared gets its marker later, and must not keep a place with it.
+            resting.set(asking.request.slot());
             refused.increment();
             refuse(asking.answer, refusal);
         }
@@ -199,9 +214,12 @@ final class MoveTarget {
             waitOrRefuse(asking, PeerReply.Refusal.NOT_READY);
             return;
         }
-        heardAtNanos.put(slot, node.clock().nanos());
-        complete.set(slot, request.held());
         if (marker != null && marker.moveId() == moveAttempt.moveId()) {
+            if (!request.held() && !isBeingCopied(slot) && !permits.take()) {
+                waitOrRefuse(asking, PeerReply.Refusal.OVERLOADED);
+                return;
+            }
+            heard(request);
             // Data of earlier attempts is kept: the old owner finds out what is missing.
             if (marker.equals(moveAttempt)) {
                 answerWhenDurable(node.storage().barrier(), answer);
@@ -225,6 +243,7 @@ final class MoveTarget {
             waitOrRefuse(asking, PeerReply.Refusal.OVERLOADED);
             return;
         }
+        heard(request);
         clearingFor.put(slot, moveAttempt);
         if (!clearingAlready) {
             clearing.clear(slot, () -> cleared(slot));
@@ -236,6 +255,11 @@ final class MoveTarget {
         } else {
             answerWhenDurable(durable, answer);
         }
+    }
+
+    private void heard(PeerRequest.MoveBegin request) {
+        heardAtNanos.put(request.slot(), node.clock().nanos());
+        resting.set(request.slot(), request.held());
     }
 
     private void cleared(int slot) {
@@ -251,19 +275,36 @@ final class MoveTarget {
     }
 
     private int running() {
-        long idle = node.clock().nanos() - IDLE.toNanos();
         int running = clearingFor.size();
         for (int slot : markers.keySet()) {
-            Long heard = heardAtNanos.get(slot);
-            running += !complete.get(slot) && isToReceive(slot) && heard != null && heard - idle > 0 ? 1 : 0;
+            running += isBeingCopied(slot) ? 1 : 0;
         }
         return running;
     }
 
+    /** Whether the old owner of a slot with a marker is copying it now, as far as this node knows. */
+    private boolean isBeingCopied(int slot) {
+        Long heard = heardAtNanos.get(slot);
+        return !resting.get(slot)
+                && isToReceive(slot)
+                && heard != null
+                && node.clock().nanos() - heard < IDLE.toNanos();
+    }
+
     /** Call several times a second. */
     void look() {
+        for (int slot : markers.keySet()) {
+            // An old owner that has crashed or is cut off cannot say that it has given up.
+            if (isBeingCopied(slot) && !node.peers().reachable(oldOwnerOf(slot))) {
+                resting.set(slot);
+            }
+        }
         serveWaiting();
         permits.releaseUnused();
+    }
+
+    private NodeId oldOwnerOf(int slot) {
+        return Objects.requireNonNull(node.ring().state().currentMove(slot)).from();
     }
 
     private CompletionStage<Storage.Durable> mark(int slot, MoveAttempt moveAttempt) {

@@ -537,8 +537,14 @@ public final class Transfers implements ChangeForwarder {
         MoveSource next = nextDue(ring);
         if (next != null && permits.take()) {
             countInGroup();
-            next.begin();
+            next.begin(this::notBegun);
         }
+    }
+
+    /** A move that the receiver did not accept has cost next to nothing, so another may take its place in the group. */
+    private void notBegun() {
+        leftInGroup++;
+        permits.releaseUnused();
     }
 
     private boolean waitsForThrottle() {

@@ -73,7 +73,8 @@ public final class FeedPlans {
                 TUNING.links(),
                 TUNING.floorInterval(),
                 TUNING.antiEntropyInterval(),
-                small ? random.between(300, 2000) : 0);
+                small ? random.between(300, 2000) : 0,
+                null);
         return withFeeds(withFaults(tuning), FeedSchedule.AWAKE, small ? RETENTION_SECONDS : 4);
     }
 

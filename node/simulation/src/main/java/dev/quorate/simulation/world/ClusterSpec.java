@@ -43,6 +43,10 @@ public record ClusterSpec(
         return new ClusterSpec(number, setup, other, tuning, mostLoops, faults, changes, firstReplicas);
     }
 
+    public ClusterSpec withTuning(Tuning other) {
+        return new ClusterSpec(number, setup, deployment, other, mostLoops, faults, changes, firstReplicas);
+    }
+
     public ClusterSpec withLoops(int most) {
         return new ClusterSpec(number, setup, deployment, tuning, most, faults, changes, firstReplicas);
     }

@@ -16,6 +16,7 @@ import dev.quorate.core.transfer.TransferConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -91,7 +92,7 @@ public final class NodeSettings {
         this.membership = hasty(setup.random("membership", 0));
         this.antiEntropy = exchanges(deployment.collects()
                 || spec.changes().stream().anyMatch(change -> change.kind() != RingChange.Command.UPGRADE));
-        this.transfer = handOvers();
+        this.transfer = Objects.requireNonNullElseGet(spec.tuning().transfer(), this::handOvers);
         this.ringPatience = Duration.ofMillis(setup.random("ring patience", 0).between(0, 3_000));
         this.lifecycle = deployment.collects()
                 ? quickCollection(ofFirstCluster.random("collection", 0))

@@ -2,6 +2,7 @@ package dev.quorate.simulation.world;
 
 import dev.quorate.core.link.LinkConfig;
 import dev.quorate.core.node.LifecycleConfig;
+import dev.quorate.core.transfer.TransferConfig;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -11,13 +12,22 @@ import org.jspecify.annotations.Nullable;
  * @param floorInterval a cluster that collects changes its ring this often, even while nothing is deleted
  * @param antiEntropyInterval null leaves it to the seed, which may also switch anti-entropy off
  * @param maxChangeLogBytes of each node in a cluster that collects; 0 for the default
+ * @param transfer null leaves the limits and times of moves to the seed
  */
 public record Tuning(
-        LinkConfig links, Duration floorInterval, @Nullable Duration antiEntropyInterval, long maxChangeLogBytes) {
+        LinkConfig links,
+        Duration floorInterval,
+        @Nullable Duration antiEntropyInterval,
+        long maxChangeLogBytes,
+        @Nullable TransferConfig transfer) {
     public static final Tuning DEFAULTS =
             new Tuning(LinkConfig.DEFAULTS, LifecycleConfig.DEFAULTS.floorInterval(), null);
 
     public Tuning(LinkConfig links, Duration floorInterval, @Nullable Duration antiEntropyInterval) {
-        this(links, floorInterval, antiEntropyInterval, 0);
+        this(links, floorInterval, antiEntropyInterval, 0, null);
+    }
+
+    public Tuning withTransfer(TransferConfig config) {
+        return new Tuning(links, floorInterval, antiEntropyInterval, maxChangeLogBytes, config);
     }
 }
