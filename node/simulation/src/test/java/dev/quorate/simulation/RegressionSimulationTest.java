@@ -44,19 +44,19 @@ class RegressionSimulationTest {
     /** A node learnt of a split while it read its held slots, and stored old and new slot numbers mixed. A later start ran out of memory. */
     @Test
     void slotsMayBeSplitWhileANodeStarts() {
-        assertHolds(PlanGenerator.plan(9_202_576, 4));
+        assertHolds(withFourLoops(9_202_576));
     }
 
     /** Two shards of a receiver passed its only permit back and forth, and each got it just after it had refused the move (I13). */
     @Test
     void aPermitThatComesTooLateHoldsUpNoOtherShard() {
-        assertHolds(PlanGenerator.plan(9_200_988, 4));
+        assertHolds(withFourLoops(9_200_988));
     }
 
     /** A forwarded write is sent once (rules.md A11), so the first one that meets a silently cut connection has an unknown outcome. */
     @Test
     void aPlainWriteMayBeForwardedToALostOwnerOnce() {
-        assertHolds(PlanGenerator.plan(9_300_682, 4));
+        assertHolds(withFourLoops(9_300_682));
     }
 
     /** A read showed a value that its only replica had not synced yet, and a power loss removed it. */
@@ -341,5 +341,9 @@ class RegressionSimulationTest {
                 Bucket.Repair.ASYNC,
                 1 << 20,
                 3);
+    }
+
+    private static Plan withFourLoops(long seed) {
+        return PlanGenerator.withLoops(new DeploymentGenerator(PlanGenerator.basePlan(seed)).generate(), 4);
     }
 }

@@ -47,7 +47,7 @@ public final class DeploymentGenerator {
         this.changes = new ArrayList<>(base.first().changes());
     }
 
-    Plan generate() {
+    public Plan generate() {
         // With its own random numbers, so that a seed has the same faults and operations at either level.
         boolean previous = SimRandom.fork(base.seed(), "former level", 0).chance(FROM_PREVIOUS_LEVEL);
         return generate(previous ? Feature.SCALING.level() : Feature.FIRST_LEVEL);

@@ -108,6 +108,16 @@ public record Fault(
         /** A disk is copied. When the fault ends, the operator starts its machine on the copy as recovering (rules.md A21 to A23). */
         RECOVERED_COPY,
         /** A span of hashes cannot be read until the node has erased it. A merge meets it when the fault ends, unless a read does so first (rules.md R7). */
-        DAMAGED_BLOCK
+        DAMAGED_BLOCK,
+        /** Each sync takes up to half a second longer. {@link Limp} gives the strength and rhythm of this kind and the following ones. */
+        SLOW_SYNCS,
+        /** No sync ends, while reads go on. */
+        STALLED_DISK,
+        /** The process is suspended again and again, each time for up to half a second. */
+        SHORT_PAUSES,
+        /** Messages from a machine, to it, or both take up to half a second longer. */
+        SLOW_LINKS,
+        /** Messages from a machine, to it, or both are lost, while clients still reach it. */
+        CUT_FROM_PEERS
     }
 }

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Begins and ends the faults of the plan. {@link NetworkFaults} does it for those of the network. */
+/** Begins and ends the faults of the plan. {@link NetworkFaults} and {@link LimpingFaults} do it for their kinds. */
 final class Faults {
     /** The duration from which an outage counts as long. */
     static final long LONG_NANOS = 60_000_000_000L;
@@ -58,6 +58,7 @@ final class Faults {
     private final MachineRoom room;
     private final FaultyPaths network;
     private final NetworkFaults networkFaults;
+    private final LimpingFaults limpingFaults;
     private final NewDisks newDisks;
     private final AgreedRing ring;
     private final RedundantDisks redundantDisks;
@@ -85,6 +86,7 @@ final class Faults {
         this.room = room;
         this.network = network;
         this.networkFaults = new NetworkFaults(setup.nodes(), calendar, network, situations);
+        this.limpingFaults = new LimpingFaults(setup.nodes(), calendar, network);
         this.newDisks = new NewDisks(calendar, room, ring, situations);
         this.ring = ring;
         this.redundantDisks = redundantDisks;
@@ -174,6 +176,11 @@ final class Faults {
                 redundantDisks.emptyFor(machine, ring.latest()).ifPresent(disk -> startOn(machine, disk, fault));
             case OLD_COPY -> restoreOldCopy(machine, fault);
             case RECOVERED_COPY -> recoverCopy(machine, fault);
+            case SLOW_SYNCS -> limpingFaults.slowSyncs(machine, new Limp(fault));
+            case STALLED_DISK -> limpingFaults.stallDisk(machine, new Limp(fault));
+            case SHORT_PAUSES -> limpingFaults.pauseOften(machine, new Limp(fault));
+            case SLOW_LINKS -> limpingFaults.slowLinks(new Limp(fault));
+            case CUT_FROM_PEERS -> limpingFaults.cutFromPeers(new Limp(fault));
         }
     }
 
@@ -506,6 +513,8 @@ final class Faults {
                 room.start(machine);
             } else {
                 process.storage().slowness(1);
+                process.storage().syncDelay(0);
+                process.storage().stall(false);
                 process.storage().pressure(null);
                 process.storage().limit(false);
                 process.storage().undamage();

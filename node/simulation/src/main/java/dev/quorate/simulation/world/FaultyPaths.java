@@ -37,6 +37,7 @@ public final class FaultyPaths implements SimNetwork.Paths {
         private double loss;
         private double duplicates;
         private double slowness = 1;
+        private long delayNanos;
         private long lastArrival;
 
         Direction(SimRandom random, long usualNanos) {
@@ -132,7 +133,7 @@ public final class FaultyPaths implements SimNetwork.Paths {
         // Mostly close to the usual time, sometimes several times as long.
         double spread = 0.6 + jitter * 0.8 + (jitter > 0.97 ? 8 * (jitter - 0.97) / 0.03 : 0);
         long delay = Math.max(1, (long) (direction.usualNanos * spread * direction.slowness));
-        long at = world.now() + delay;
+        long at = world.now() + delay + direction.delayNanos;
         if (1 - lossDraw < lateReplication && message.request() instanceof PeerRequest.Replicate) {
             at += (long) (again * LATEST_REPLICATION_NANOS);
         } else if (inOrder) {
@@ -336,6 +337,11 @@ public final class FaultyPaths implements SimNetwork.Paths {
         directions[from][to].slowness = factor;
     }
 
+    /** Each message takes so much longer. */
+    void delay(int from, int to, long nanos) {
+        directions[from][to].delayNanos = nanos;
+    }
+
     /** This share of the replicated writes, and of their answers, takes seconds. */
     void lateReplication(double share) {
         lateReplication = share;
@@ -350,6 +356,7 @@ public final class FaultyPaths implements SimNetwork.Paths {
                 loss(from, to, 0);
                 duplicates(from, to, 0);
                 slowness(from, to, 1);
+                delay(from, to, 0);
             }
         }
     }

@@ -82,6 +82,10 @@ public final class SimStorage implements Storage {
     private boolean gone;
     private boolean failed;
     private double slowness = 1;
+    private long syncDelayNanos;
+    private boolean stalled;
+    // The size of the group whose sync ends with the stall; 0 if there is none.
+    private int stalledGroup;
     private @Nullable Pressure pressure;
     // Bytes of the stored records, and their limit.
     private long held;
@@ -211,7 +215,17 @@ public final class SimStorage implements Storage {
         syncing = true;
         int group = unsynced.size();
         long time = (long) (character.syncNanos * (0.3 + 1.4 * random.nextDouble()) * slowness);
-        world.after(time, lane, SimWorld.EventKind.DISK, () -> synced(group));
+        endSyncAfter(time + syncDelayNanos, group);
+    }
+
+    private void endSyncAfter(long nanos, int group) {
+        world.after(nanos, lane, SimWorld.EventKind.DISK, () -> {
+            if (stalled) {
+                stalledGroup = group;
+            } else {
+                synced(group);
+            }
+        });
     }
 
     /** Syncs the oldest batches of a {@link Character#MANUAL} disk. */
@@ -373,6 +387,20 @@ public final class SimStorage implements Storage {
     /** The factor by which the disk is slower than usual. */
     void slowness(double factor) {
         slowness = factor;
+    }
+
+    /** Each further sync takes so much longer. */
+    void syncDelay(long nanos) {
+        syncDelayNanos = nanos;
+    }
+
+    /** No sync ends while the disk is stalled. */
+    void stall(boolean now) {
+        stalled = now;
+        if (!now && stalledGroup > 0) {
+            endSyncAfter(0, stalledGroup);
+            stalledGroup = 0;
+        }
     }
 
     /** With {@code true}, no further data fits on the disk from now on; with {@code false}, there is no limit. */
