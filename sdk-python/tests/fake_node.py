@@ -31,6 +31,9 @@ class FakeNode:
         self.unknown_tokens: set[str] = set()
         self.refusals: list[str] = []  # The next writes fail for these reasons, and are not applied.
         self.streams = 0
+        self.offers_pings = False
+        self.pings = 0
+        self.routing: str | None = None  # This is what the last stream has announced.
         self.level = 3
         self.types: dict[str, int] = {}  # The node has these buckets beside "default" and "other".
         self.before_answer: Callable[[Any], object] = lambda outcome: None
@@ -88,8 +91,12 @@ class FakeNode:
             context.set_trailing_metadata([("grpc-status-details-bin", refusal("TOKEN_UNKNOWN").SerializeToString())])
             context.abort(grpc.StatusCode.UNAUTHENTICATED, "unknown token")
         caller = token or b"".join(context.peer_identities() or []).decode()
-        yield pb.PipelineResponse(greeting={"boot": 1, "cluster_id": "fake", "epoch": 1})
+        self.routing = dict(context.invocation_metadata()).get("quorate-routing")
+        yield pb.PipelineResponse(greeting={"boot": 1, "cluster_id": "fake", "epoch": 1, "pings": self.offers_pings})
         for batch in batches:
+            if not batch.operations:
+                self.pings += 1
+                yield pb.PipelineResponse(pong=True)
             for operation in batch.operations:
                 self.callers.append(caller)
                 response = pb.PipelineResponse()

@@ -55,6 +55,13 @@ class ClientTest(NodeTestCase):
         await self.bucket.put("key", 2)
         self.assertEqual([put.value for put in self.node.writes], [b"2"])
 
+    async def test_a_stream_announces_its_routing_and_pings_only_a_node_that_offers_it(self) -> None:
+        await self.bucket.get("key")
+        self.assertEqual((self.node.routing, self.node.pings), ("share", 0))
+        self.node.offers_pings = True
+        await (await self.connect()).bucket("default").get("key")
+        self.assertGreater(self.node.pings, 0)
+
     async def test_a_cancelled_creation_still_withdraws_its_value(self) -> None:
         loop = asyncio.get_running_loop()
 

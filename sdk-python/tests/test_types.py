@@ -9,7 +9,7 @@ from fake_node import HASH_SEED, PATIENCE_SECONDS, NodeTestCase, refusal
 import quorate
 from quorate import _messages as pb
 from quorate._ring import Ring
-from quorate._router import Router
+from quorate._router import Route, Router
 from quorate._state import ClientState, ProcessState
 from quorate._tasks import Tasks
 
@@ -129,5 +129,5 @@ class TypesTest(NodeTestCase):
             topology.buckets.add(name="names", n=1, type=pb.BUCKET_TYPE_LINEARIZABLE)
             state.ring = Ring(topology, [], "c")
             self.assertEqual(state.ring.owners("default", b"key"), expected)
-            chosen = [router.choose(bucket, b"key", [], [], local_only=False).address for bucket in ("default", "names")]
+            chosen = [router.choose(Route(bucket, b"key")).address for bucket in ("default", "names")]
             self.assertEqual(chosen, ["c", "b"])

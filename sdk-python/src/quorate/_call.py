@@ -1,6 +1,7 @@
 """Sends one request until it succeeds, or until the retry rules end it."""
 
 import asyncio
+import math
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -14,11 +15,13 @@ from ._errors import QuorateError
 from ._keys import BucketKey, key_text
 from ._node import Node
 from ._options import Options
-from ._retry import Decision, Failure, Next, Situation, decide
+from ._retry import REDIRECTS, Decision, Failure, Next, Situation, decide
 from ._ring import BucketType
-from ._router import Router
+from ._router import Route, Router
+from ._ticker import TICK_SECONDS
 
 PATIENCE_SECONDS = 0.5
+MIN_REDIRECTS = 2  #: A call may be redirected once for each further owner, or this often if the client knows fewer owners.
 _WRITES = (pb.PutRequest, pb.DeleteRequest, pb.IncrementRequest, pb.UpdateSetRequest)
 
 Response = TypeVar("Response", bound=Message)
@@ -33,6 +36,7 @@ class Target:
     deadline: float
     options: Options
     majority: bool = False  #: The calls need at least a majority of the owners, whatever consistency the options name.
+    shared_attempts: int | None = None  #: This is set if several callers share the request, and counts its attempts for their listener.
 
     @property
     def bucket_key(self) -> BucketKey:
@@ -48,6 +52,7 @@ class Retries:
 
     persistent: bool = False  #: Only the deadline and the budget limit the attempts.
     idempotent: bool = False  #: Applying the write twice does no harm, so it may always go to any node.
+    creates: bool = False  #: The write's context is that of an absent key, and so names no version.
     can_start_over: Callable[[], bool] = lambda: False  #: This tells whether the write's update may begin again instead.
 
 
@@ -57,36 +62,48 @@ IDEMPOTENT = Retries(persistent=True, idempotent=True)
 
 
 class Call(Generic[Response]):
-    """One request with its attempts. `decide` chooses each next step, and this class carries it out."""
+    """One request with its attempts. `decide` chooses each next step, and this class carries it out.
+
+    A hedge leaves the attempt under way open, and takes its place as the one that is retried. The first success of either wins.
+    """
 
     def __init__(self, operation: Operation, request: Message, target: Target, retries: Retries = DEFAULT_RETRIES) -> None:
         self.operation = operation
         self.target = target
         self.encoded = request.SerializeToString()
         self.tried: list[Node] = []
+        self.answered_by: Node | None = None
         self.start_over = False  #: The call has failed so that its update begins again.
         self._request = request
         self._retries = retries
         self._unreachable: tuple[Node, ...] = ()
         self._failures = 0
-        self._redirected = False
+        self._redirects = 0
+        self._hedged: tuple[Node, Attempt] | None = None  # This is the attempt that the call's one hedge has left open.
         self._unsettled: QuorateError | None = None  # This is the first failure after which the write may have been applied.
         self._only_boot: int | None = None
 
     async def run(self, router: Router, first: Node | None = None) -> Response:
         """Returns the response, or raises QuorateError. If `first` is given, that node is asked before all others."""
         router.state.budget.earn()
-        node = first or self._choose(router)
+        node = first or router.fit_first_owner(self.target.bucket, self.target.key) or router.choose(self._route())
         error = None
         while node and not router.state.client.closed:
-            attempt = Attempt(self.operation, self.encoded, self.target.deadline, self._only_boot)
-            result = await self._try(router, node, attempt)
-            if not isinstance(result, QuorateError):
-                return result  # type: ignore[return-value]  # A cast would be a call.
-            error = result
-            failure = self._record(router, node, attempt, error)
-            node = await self._carry_out(router, node, decide(self._situation(router, node), failure))
+            attempt = Attempt(self.operation, self.encoded, self.target.deadline, time.monotonic(), node.pulse, self._only_boot)
+            self.tried.append(node)
+            node.send(attempt)
+            better = await self._wait(router, node, attempt)
+            if isinstance(attempt.result, Message):
+                self.answered_by = node
+                return attempt.result  # type: ignore[return-value]  # A cast would be a call.
+            if better is None and attempt.result and not self._earlier_has_won():
+                error = attempt.result
+                failure = self._record(router, node, attempt, error)
+                better = await self._carry_out(router, node, decide(self._situation(router, node), failure))
+            node = None if self._earlier_has_won() else better
 
+        if self._hedged and (response := await self._finish_earlier(router, *self._hedged)) is not None:
+            return response  # type: ignore[return-value]
         if router.state.client.closed:
             error = QuorateError("CLIENT_CLOSED", "the client is closed")
         else:
@@ -94,53 +111,95 @@ class Call(Generic[Response]):
         error.outcome_unknown = self._unsettled is not None
         raise error
 
-    def _choose(self, router: Router) -> Node | None:
+    def _route(self) -> Route:
         local_only = self.target.options.get("consistency") == "local_quorum"
-        return router.choose(
-            self.target.bucket, self.target.key, self.tried, self._unreachable, local_only=local_only, read=self.operation == "get"
-        )
+        return Route(self.target.bucket, self.target.key, self.tried, self._unreachable, local_only)
 
-    async def _try(self, router: Router, node: Node, attempt: Attempt) -> Message | QuorateError:
-        """Waits for the node's answer until the deadline, or until another node is the better choice."""
-        self.tried.append(node)
-        node.send(attempt)
-        now = time.monotonic()
-        timed_since = now if self.operation == "get" and node.pace.start_timing(now) else None
-        half = (attempt.deadline - now) / 2
-        patience = half if half < PATIENCE_SECONDS else PATIENCE_SECONDS  # min() takes five times as long.
-        wake_at = now + patience
+    async def _wait(self, router: Router, node: Node, attempt: Attempt) -> Node | None:
+        """Waits until the attempt ends, or returns the node to which the call turns before that."""
         while attempt.result is None:
-            answers_before = node.answers
+            waiter = router.ticker.wait(attempt)
+            if self._hedged:
+                self._hedged[1].waiter = waiter
             try:
-                await router.alarms.set(attempt, wake_at)
+                await waiter
             except asyncio.CancelledError:
                 attempt.end(QuorateError("INTERRUPTED", "the call was cancelled"))
                 raise
             finally:
-                router.alarms.clear(attempt)
-            if attempt.result is None:
-                now = time.monotonic()
-                wake_at = min(now + patience, attempt.deadline)
-                if now < attempt.deadline and node.answers == answers_before:
-                    node.avoid()
-                if now >= attempt.deadline or self._should_leave(router, node, attempt):
-                    attempt.end(QuorateError("DEADLINE", f"{node.address} has not answered in time"))
-        if timed_since is not None:
-            # A failure counts as slow. Otherwise a node that refuses at once would attract all reads.
-            least = PATIENCE_SECONDS if isinstance(attempt.result, QuorateError) else 0.0
-            node.pace.measured(max(least, time.monotonic() - timed_since))
-        return attempt.result
+                router.ticker.clear(attempt)
+            if attempt.result is not None:
+                break
+            now = time.monotonic()
+            if self._earlier_has_won():
+                attempt.end(QuorateError("INTERRUPTED", "an earlier attempt has succeeded"))
+            elif now >= attempt.deadline:
+                attempt.end(_no_answer(node))
+            elif better := self._review(router, node, attempt, now):
+                return better
+        return None
 
-    def _should_leave(self, router: Router, slow: Node, attempt: Attempt) -> bool:
-        other = self._choose(router)
-        promising = other is not None and not other.troubled and (slow.troubled or other not in self.tried)
-        if not promising or self._only_boot is not None or not router.state.budget.available:
-            return False
-        may_have_written = attempt.boot is not None and isinstance(self._request, _WRITES)
-        # Another owner may be unable to tell the outcome of a linearizable write, so that waits for a node that is only busy.
-        if may_have_written and not slow.troubled and router.state.ring.types.get(self.target.bucket) is BucketType.LINEARIZABLE:
-            return False
-        return not may_have_written or self._may_repeat_anywhere(router) or self._retries.can_start_over()
+    def _review(self, router: Router, node: Node, attempt: Attempt, now: float) -> Node | None:
+        """Looks for a better node than the troubled one at which the attempt waits, and returns it if the call goes on there."""
+        # Reviews become rarer, so that thousands of calls at a frozen node do not keep the event loop busy.
+        attempt.review_at = now + max(TICK_SECONDS, (now - attempt.since) / 3)
+        sent = attempt.boot is not None
+        better = router.better(self._route(), attempt.pulse, untried=sent)
+        if not sent and self._only_boot is None:
+            if better:
+                attempt.end(QuorateError("INTERRUPTED", "the call has moved to another node"))
+            return better
+
+        due_at = attempt.since + self._patience_seconds(router, attempt)
+        if now < due_at:
+            attempt.review_at = min(attempt.review_at, due_at)
+            return None
+        if better is None or not router.state.budget.available:
+            return None
+        if isinstance(self._request, _WRITES):
+            if not self._may_repeat_anywhere(router):
+                attempt.end(_no_answer(node))  # The update starts over.
+                return None
+            self._count_attempt(self._request)
+        self._spend_budget(router)
+        self._hedged = node, attempt
+        return better
+
+    def _patience_seconds(self, router: Router, attempt: Attempt) -> float:
+        """How long an attempt that was sent has the call to itself, although its node is troubled."""
+        request = self._request
+        if self._hedged or self._only_boot is not None:
+            return math.inf
+        if not isinstance(request, _WRITES):
+            return 0
+        if router.state.ring.types.get(self.target.bucket) is BucketType.LINEARIZABLE:
+            # A version never returns, so at most one attempt of a compare-and-set applies. Another owner could only confirm other writes.
+            compares = isinstance(request, pb.PutRequest | pb.DeleteRequest) and request.context and not request.options.carried
+            return 0 if compares and not request.options.if_absent and not self._retries.creates else math.inf
+        if self._may_repeat_anywhere(router) or self._retries.can_start_over():
+            # A first attempt that is only slow could undo the caller's next write, so the node gets much more time.
+            return min(PATIENCE_SECONDS, (attempt.deadline - attempt.since) / 2)
+        return math.inf
+
+    def _earlier_has_won(self) -> bool:
+        return self._hedged is not None and isinstance(self._hedged[1].result, Message)
+
+    async def _wait_for_earlier(self, earlier: Attempt, until: float) -> None:
+        if earlier.result is None:
+            earlier.waiter = asyncio.get_running_loop().create_future()
+            await asyncio.wait([earlier.waiter], timeout=until - time.monotonic())
+
+    async def _finish_earlier(self, router: Router, node: Node, earlier: Attempt) -> Message | None:
+        """Returns the response to the attempt that was hedged. No failure is final while that attempt may still succeed."""
+        if not router.state.client.closed:
+            await self._wait_for_earlier(earlier, earlier.deadline)
+        result = _no_answer(node) if earlier.result is None else earlier.result
+        if isinstance(result, Message):
+            self.answered_by = node
+            return result
+        if Failure(result.reason).may_have_written and isinstance(self._request, _WRITES):
+            self._unsettled = self._unsettled or result
+        return None
 
     def _may_repeat_anywhere(self, router: Router) -> bool:
         """A second write does no harm to a latest value or a set, and the owners of a linearizable key never apply one twice."""
@@ -148,31 +207,41 @@ class Call(Generic[Response]):
         return self._retries.idempotent or bucket_type in (BucketType.LATEST, BucketType.SET, BucketType.LINEARIZABLE)
 
     def _record(self, router: Router, node: Node, attempt: Attempt, error: QuorateError) -> Failure:
-        redirect = False
-        if error.reason in ("NODE_STARTING", "NODE_DRAINING"):
-            node.avoid()
-            redirect = not self._redirected and self._unsettled is None
-            self._redirected = True
-        if error.reason == "NODE_DRAINING":
-            node.pace.begin_ramp(time.monotonic())  # The last answers of the node must not bring the calls back.
+        redirect = error.reason in REDIRECTS and self._can_redirect(router)
         failure = Failure(error.reason, sent=attempt.boot is not None, retry_after_seconds=error.retry_after, redirect=redirect)
         if failure.unreachable:
             self._unreachable += (node,)
-        elif not redirect:
+        elif redirect:
+            self._redirects += 1
+        else:
             self._failures += 1
         if failure.may_have_written and isinstance(self._request, _WRITES):
-            self._request.options.attempt += 1
-            self.encoded = self._request.SerializeToString()
+            self._count_attempt(self._request)
             self._unsettled = self._unsettled or error
             self._only_boot = None if self._may_repeat_anywhere(router) else attempt.boot
         elif error.reason == "PRECONDITION_FAILED" and self._is_first_linearizable_retry(router):
             self._unsettled = None
         return failure
 
+    def _can_redirect(self, router: Router) -> bool:
+        further_owners = len(router.state.ring.owners(self.target.bucket, self.target.key)) - 1
+        if self._only_boot is not None or self._redirects >= max(further_owners, MIN_REDIRECTS):
+            return False
+        return router.choose(self._route()) not in (None, *self.tried)
+
+    def _count_attempt(self, request: pb.PutRequest | pb.DeleteRequest | pb.IncrementRequest | pb.UpdateSetRequest) -> None:
+        """Tells the next node that an earlier attempt may have been applied."""
+        request.options.attempt += 1
+        self.encoded = request.SerializeToString()
+
+    def _spend_budget(self, router: Router) -> None:
+        router.state.budget.spend()
+        router.state.client.counters["retries"] += 1
+
     def _is_first_linearizable_retry(self, router: Router) -> bool:
         """A node refuses such a retry only if the first attempt was refused. With more attempts, another one may have been applied."""
         linearizable = router.state.ring.types.get(self.target.bucket) is BucketType.LINEARIZABLE
-        return linearizable and isinstance(self._request, _WRITES) and self._request.options.attempt == 2
+        return linearizable and not self._hedged and isinstance(self._request, _WRITES) and self._request.options.attempt == 2
 
     def _situation(self, router: Router, node: Node) -> Situation:
         pinned = self._only_boot is not None
@@ -188,20 +257,26 @@ class Call(Generic[Response]):
 
     async def _carry_out(self, router: Router, failed: Node, decision: Decision) -> Node | None:
         """Returns the node for the next attempt when that is due, or None if the call ends."""
-        counters = router.state.client.counters
         if decision.costs_budget:
-            router.state.budget.spend()
-            counters["retries"] += 1
+            self._spend_budget(router)
         if decision.delay_seconds:
-            await asyncio.sleep(decision.delay_seconds)
+            until = time.monotonic() + decision.delay_seconds
+            if self._hedged:
+                await self._wait_for_earlier(self._hedged[1], until)
+            if not self._earlier_has_won():
+                await asyncio.sleep(until - time.monotonic())
         match decision.next:
             case Next.ANY_NODE:
-                return self._choose(router)
+                return router.choose(self._route())
             case Next.SAME_BOOT:
                 # The ring may have changed during the delay.
                 return failed if self._situation(router, failed).at_owner else None
             case Next.START_OVER:
                 self.start_over = True
             case Next.OUT_OF_BUDGET:
-                counters["retries_refused"] += 1
+                router.state.client.counters["retries_refused"] += 1
         return None
+
+
+def _no_answer(node: Node) -> QuorateError:
+    return QuorateError("DEADLINE", f"{node.address} has not answered in time")

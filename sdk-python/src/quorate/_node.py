@@ -6,16 +6,18 @@ import time
 from collections import deque
 from collections.abc import Callable
 
-from . import _messages as pb
 from ._attempt import Attempt
 from ._errors import QuorateError, from_transport
-from ._pace import Pace
+from ._order import FULL_SHARE
 from ._pipeline import Pipeline
+from ._pulse import Pulse
 from ._state import ProcessState
 from ._tasks import Tasks
+from ._ticker import Ticker
 
 MAX_QUEUED = 4096
-PROBE_INTERVAL_SECONDS = 1.0
+CONNECT_TIMEOUT_SECONDS = 20.0
+RECONNECT_INTERVAL_SECONDS = 1.0
 RENEW_INTERVAL_SECONDS = 1.0
 RENEW_PATIENCE_SECONDS = 1.0
 GATHER_SECONDS = 0.001
@@ -32,21 +34,23 @@ class Node:
     `refresh_ring` is called with this node if it announces a newer ring, and with None if its connection has failed.
     """
 
-    def __init__(self, address: str, state: ProcessState, tasks: Tasks, refresh_ring: Callable[["Node | None"], None]) -> None:
+    def __init__(
+        self, address: str, state: ProcessState, tasks: Tasks, ticker: Ticker, refresh_ring: Callable[["Node | None"], None]
+    ) -> None:
         self.address = address
-        self.troubled = False  #: This is set from a failure or a silence until the node's next answer.
-        self.answers = 0
-        self.pace = Pace()
+        self.down = False  #: This is set from the failure of the last connection until the next greeting.
+        self.pulse = Pulse()  #: This belongs to the pipeline that the next attempt would take.
         self._state = state
         self._credentials = state.client.credentials
         self._tasks = tasks
+        self._ticker = ticker
         self._refresh_ring = refresh_ring
         self._loop = asyncio.get_running_loop()
         self._queue: deque[Attempt] = deque()
         self._current: Pipeline | None = None
         self._opening: Pipeline | None = None
         self._flush_scheduled = False
-        self._probe_at = 0.0
+        self._reconnect_at = 0.0
         self._refused_token: str | None = None
         self._renew_at = 0.0
 
@@ -66,23 +70,30 @@ class Node:
         elif not self._flush_scheduled:
             self._schedule_flush()
 
-    def avoid(self) -> None:
-        """Makes calls prefer other nodes until this one answers again."""
-        self.troubled = True
-        self._probe_at = time.monotonic() + PROBE_INTERVAL_SECONDS
+    def check(self) -> None:
+        """Gives a node that calls pass over a way to show that it has recovered."""
+        if self._current is None:
+            if self.down or self.pulse.lagging or self.pulse.share < FULL_SHARE:
+                self.reconnect()
+        elif self.pulse.silent and not self._current.in_flight:
+            self.reconnect()  # No answer is due that would end the silence.
+        elif self.pulse.lagging:
+            self._current.close_if_stalled()
+            self.pulse.ping(time.monotonic())
 
-    def probe(self) -> None:
-        """Asks a troubled node for a sign of life, unless it was asked recently."""
-        if time.monotonic() >= self._probe_at:
-            self.avoid()
-            request = pb.GetTopologyRequest(known_epoch=self._state.ring.epoch)
-            self.send(Attempt("topology", request.SerializeToString(), self._probe_at))
+    def reconnect(self) -> None:
+        """Opens a new connection, at most once a second. The calls under way finish on the present one."""
+        if time.monotonic() >= self._reconnect_at:
+            # A load balancer may choose the frozen node again, so a replacement gets only the time until the next one is due.
+            self._open(RECONNECT_INTERVAL_SECONDS if self._current else CONNECT_TIMEOUT_SECONDS)
 
-    def on_greeting(self, pipeline: Pipeline, boot: int) -> None:
-        self.pace.greeted(boot, time.monotonic())
+    def on_greeting(self, pipeline: Pipeline) -> None:
         if self._current:
             self._current.retire()
-            self._refresh_ring(self)  # A ring lists only the buckets that the token may use.
+            if self._current.token != pipeline.token:
+                self._refresh_ring(self)  # A ring lists only the buckets that the token may use.
+        self.down = False
+        self._follow(pipeline.pulse)
         self._current = pipeline
         self._opening = None
         self._refused_token = None
@@ -93,14 +104,20 @@ class Node:
         pipeline.send(self._queue, self._state.ring.cluster_id)
 
     def on_answer(self, epoch: int) -> None:
-        self.answers += 1
-        self.troubled = False
+        if self._opening:
+            self._schedule_flush()  # The lag for which attempts were held back may be over.
         if epoch > self._state.ring.epoch:
             self._refresh_ring(self)
 
     def on_change(self) -> None:
         self._retire_if_unusable()
         self._schedule_flush()
+
+    def _follow(self, pulse: Pulse) -> None:
+        if pulse is not self.pulse:
+            self.pulse = pulse
+            for attempt in self._queue:
+                attempt.pulse = pulse
 
     def _retire_if_unusable(self) -> None:
         if self._current and not self._current.usable:
@@ -138,20 +155,26 @@ class Node:
             # The node may not have heard of the new token yet, so the earlier one serves while the client keeps trying.
             if time.monotonic() >= self._renew_at:
                 self._open()
+        elif self._opening and self.pulse.lagging:
+            return None  # A write that is sent to a frozen node has an unknown outcome, so it waits for the replacement.
         return self._current
 
-    def _open(self) -> None:
+    def _open(self, connect_seconds: float = CONNECT_TIMEOUT_SECONDS) -> None:
         if self._state.client.closed:
             self._fail_queued(ConnectionError("the client is closed"))
-        elif self._opening is None:
-            self._opening = Pipeline(self.address, self._credentials, self._tasks, self)
-            self._tasks.spawn(self._run(self._opening))
-            if self._current:
+            return
+        if self._opening is None:
+            self._opening = Pipeline(self.address, self._credentials, self._tasks, self._ticker, self)
+            self._reconnect_at = time.monotonic() + RECONNECT_INTERVAL_SECONDS
+            self._tasks.spawn(self._run(self._opening, connect_seconds))
+            if self._current and self._current.token != self._opening.token:
                 self._loop.call_later(RENEW_PATIENCE_SECONDS, self._stop_waiting_for, self._opening)
+        if self._current is None:
+            self._follow(self._opening.pulse)
 
-    async def _run(self, pipeline: Pipeline) -> None:
+    async def _run(self, pipeline: Pipeline, connect_seconds: float) -> None:
         try:
-            cause = await pipeline.run()
+            cause = await pipeline.run(connect_seconds)
         except asyncio.CancelledError:
             self._current = self._opening = None
             self._fail_queued(ConnectionError("the client has stopped"))
@@ -163,7 +186,7 @@ class Node:
         elif pipeline is self._current:
             self._current = None
         if self._current is None:
-            self.avoid()
+            self.down = True
             self._refresh_ring(None)
         self._schedule_flush()
 
@@ -172,8 +195,10 @@ class Node:
             return  # The queued attempts get another connection, with the token that has been set meanwhile.
         if self._current is None:
             self._fail_queued(cause)
-        else:
+        elif self._current.token != pipeline.token:
             self._keep_earlier_token(pipeline, cause)
+        elif self._queue and self.pulse.silent and isinstance(cause, TimeoutError):
+            self._open(RECONNECT_INTERVAL_SECONDS)
 
     def _stop_waiting_for(self, pipeline: Pipeline) -> None:
         if pipeline is self._opening and self._current:

@@ -15,15 +15,20 @@ from ._attempt import Attempt, Operation
 from ._batch import encode_operation
 from ._credentials import Credentials
 from ._errors import QuorateError, from_status, from_transport
+from ._order import FULL_SHARE
+from ._pulse import Pulse
 from ._tasks import Tasks
+from ._ticker import Ticker
 
-CONNECT_TIMEOUT_SECONDS = 20
 NEXT_ADDRESS_SECONDS = 1
+RETIRED_GRACE_SECONDS = 1
 STALL_SECONDS = grpc.PING_AFTER_SECONDS + grpc.PING_TIMEOUT_SECONDS
 MAX_BATCH_OPERATIONS = 1024
 MAX_BATCH_BYTES = 1 << 20
 
 _PIPELINE_METHOD = "/quorate.kv.v1.KvService/Pipeline"
+# Without this, a node that limps would send the client away with refusals, as it does with clients that do not know shares.
+_ROUTES_BY_SHARE = ("quorate-routing", "share")
 _UNARY_METHODS: dict[Operation, tuple[str, type[Message]]] = {
     "scan": ("/quorate.kv.v1.KvService/Scan", pb.ScanResponse),
     "changes": ("/quorate.kv.v1.KvService/Changes", pb.ChangesResponse),
@@ -34,7 +39,7 @@ _UNARY_METHODS: dict[Operation, tuple[str, type[Message]]] = {
 class PipelineEvents(Protocol):
     """What a pipeline tells its node."""
 
-    def on_greeting(self, pipeline: "Pipeline", boot: int) -> None: ...
+    def on_greeting(self, pipeline: "Pipeline") -> None: ...
 
     def on_answer(self, epoch: int) -> None: ...
 
@@ -48,12 +53,14 @@ class Pipeline:
     _stream: grpc.Stream
     _connect_timeout: asyncio.Timeout
 
-    def __init__(self, address: str, credentials: Credentials, tasks: Tasks, events: PipelineEvents) -> None:
+    def __init__(self, address: str, credentials: Credentials, tasks: Tasks, ticker: Ticker, events: PipelineEvents) -> None:
+        self.pulse = Pulse()
         self.token = credentials.token
         self._metadata = [] if self.token is None else [("authorization", f"Bearer {self.token}")]
         self._address = address
         self._credentials = credentials
         self._tasks = tasks
+        self._ticker = ticker
         self._events = events
         self._boot = 0
         self._cluster_id = ""
@@ -63,7 +70,9 @@ class Pipeline:
         self._connected = False
         self._greeted = False
         self._retired = False
+        self._opened_at = 0.0
         self._silent_since = 0.0
+        self._closing: asyncio.TimerHandle | None = None
 
     @property
     def usable(self) -> bool:
@@ -73,11 +82,11 @@ class Pipeline:
     def in_flight(self) -> int:
         return len(self._unanswered) + self._unary_calls
 
-    async def run(self) -> Exception:
+    async def run(self, connect_seconds: float) -> Exception:
         """Connects, lasts as long as the stream does, and returns why that has ended."""
         # A finally block would also run when a forked process discards this coroutine, and would close the parent's connection.
         try:
-            cause = await self._connect_and_serve()
+            cause = await self._connect_and_serve(connect_seconds)
         except Exception as error:
             cause = error
         except asyncio.CancelledError:
@@ -96,21 +105,24 @@ class Pipeline:
                 self._connection.send(self._stream, batch)
 
     def retire(self) -> None:
-        """Closes the connection as soon as the attempts under way have their answers."""
+        """Closes the connection as soon as the attempts under way have their answers, or are out of time."""
         self._retired = True
+        if self._unanswered:
+            seconds_left = max(attempt.deadline for attempt in self._unanswered.values()) - time.monotonic()
+            self._closing = asyncio.get_running_loop().call_later(seconds_left + RETIRED_GRACE_SECONDS, self._forget_unanswered)
         self._close_if_retired()
 
     def close_if_stalled(self) -> None:
-        """A proxy answers pings even if the node behind it is frozen, so only the stream's own silence shows that."""
+        """A proxy answers the pings of HTTP/2 even if the node behind it is frozen, so only the stream's own silence shows that."""
         now = time.monotonic()
         if now - self._silent_since >= STALL_SECONDS and any(attempt.deadline < now for attempt in self._unanswered.values()):
             self._connection.close(f"the node has answered no operation for {now - self._silent_since:.0f} s")
 
-    async def _connect_and_serve(self) -> Exception:
+    async def _connect_and_serve(self, connect_seconds: float) -> Exception:
         """A name may stand for several nodes. Each gets a short time to greet, and then the slow ones get the full time."""
         tls = self._credentials.tls_for(self._address)
         ips = await grpc.resolve(self._address)
-        candidates = deque((ip, NEXT_ADDRESS_SECONDS if len(ips) > 1 else CONNECT_TIMEOUT_SECONDS) for ip in ips)
+        candidates = deque((ip, NEXT_ADDRESS_SECONDS if len(ips) > 1 else connect_seconds) for ip in ips)
         failures = []
         while candidates:
             ip, seconds = candidates.popleft()
@@ -119,8 +131,8 @@ class Pipeline:
                 return cause
             if self._connected:
                 self._connection.close()
-            if isinstance(cause, TimeoutError) and seconds < CONNECT_TIMEOUT_SECONDS:
-                candidates.append((ip, CONNECT_TIMEOUT_SECONDS))
+            if isinstance(cause, TimeoutError) and seconds < connect_seconds:
+                candidates.append((ip, connect_seconds))
             else:
                 failures.append(cause)
         refusals = (failure for failure in failures if isinstance(failure, grpc.RpcError) and failure.status)
@@ -131,7 +143,8 @@ class Pipeline:
             async with asyncio.timeout(greeting_seconds) as self._connect_timeout:
                 self._connection = await grpc.connect(self._address, ip, tls, self._events.on_change)
                 self._connected = True
-                self._stream = self._connection.open(_PIPELINE_METHOD, self._metadata, self._receive)
+                self._opened_at = time.monotonic()
+                self._stream = self._connection.open(_PIPELINE_METHOD, [*self._metadata, _ROUTES_BY_SHARE], self._receive)
                 return await self._stream.ended or ConnectionError("the node has ended the stream")
         except TimeoutError:
             return TimeoutError(f"no node has answered within {greeting_seconds} s")
@@ -152,6 +165,7 @@ class Pipeline:
                 continue
 
             attempt.boot = self._boot
+            attempt.since = now
             if attempt.operation in _UNARY_METHODS:
                 self._unary_calls += 1
                 self._tasks.spawn(self._call_unary(attempt))
@@ -164,18 +178,22 @@ class Pipeline:
 
     def _receive(self, message: bytes) -> None:
         response = pb.PipelineResponse.FromString(message)
-        self._silent_since = time.monotonic()
+        now = time.monotonic()
+        self.pulse.heard(now)
+        self.pulse.share = response.share if response.HasField("share") else FULL_SHARE
+        if response.pong:
+            self.pulse.ponged(self._ticker.looked_at, now)
+        if response.outcomes:
+            self._silent_since = now
         if response.HasField("greeting"):
-            self._connect_timeout.reschedule(None)
-            self._greeted = True
-            self._boot = response.greeting.boot
-            self._cluster_id = response.greeting.cluster_id
-            self._events.on_greeting(self, self._boot)
+            self._accept_greeting(response.greeting, now)
         self._events.on_answer(max(response.epoch, response.greeting.epoch))
 
         for outcome in response.outcomes:
             operation_id = outcome.id
-            attempt = self._unanswered[operation_id]
+            attempt = self._unanswered.get(operation_id)
+            if attempt is None:
+                continue
             if outcome.HasField(attempt.operation):
                 attempt.end(getattr(outcome, attempt.operation))
             else:
@@ -183,12 +201,26 @@ class Pipeline:
             del self._unanswered[operation_id]
         self._close_if_retired()
 
+    def _accept_greeting(self, greeting: "pb.PipelineResponse.Greeting", now: float) -> None:
+        self._connect_timeout.reschedule(None)
+        self._greeted = True
+        self._boot = greeting.boot
+        self._cluster_id = greeting.cluster_id
+        if greeting.pings:
+            self.pulse.start_pings(self._send_ping, now - self._opened_at, now)
+        self._events.on_greeting(self)
+
+    def _send_ping(self) -> None:
+        if not self._stream.ended.done():
+            self._connection.send(self._stream, b"")
+            self._ticker.time_ping(self.pulse)
+
     async def _call_unary(self, attempt: Attempt) -> None:
         method, response_type = _UNARY_METHODS[attempt.operation]
         try:
             response = await self._connection.unary(method, self._metadata, attempt.request, attempt.deadline - time.monotonic())
             attempt.end(response_type.FromString(response))
-            self._events.on_answer(epoch=0)
+            self.pulse.heard(time.monotonic())
         except TimeoutError:
             attempt.end(QuorateError("DEADLINE", f"{self._address} has not answered in time"))
         except (grpc.RpcError, DecodeError) as error:
@@ -199,11 +231,19 @@ class Pipeline:
         self._unary_calls -= 1
         self._close_if_retired()
 
+    def _forget_unanswered(self) -> None:
+        """No call waits for these answers, and a frozen node behind a proxy would keep the connection open for good."""
+        self._unanswered.clear()
+        self._close_if_retired()
+
     def _close_if_retired(self) -> None:
         if self._retired and not self.in_flight:
             self._connection.close()
 
     def _close(self, cause: Exception) -> None:
+        self.pulse.stop_pings()
+        if self._closing:
+            self._closing.cancel()
         if self._connected:
             self._connection.close()
         end = from_transport(self._address, cause, "CONNECTION_LOST")

@@ -55,6 +55,8 @@ NOTHING_WRITTEN = frozenset(
         "WRONG_BUCKET_TYPE",
     }
 )
+#: These refusals say something about one node, and are no sign of overload. Another owner may well serve the call.
+REDIRECTS = frozenset({"NODE_DRAINING", "NODE_STARTING", "NOT_ENOUGH_REPLICAS_ALIVE"})
 
 
 @dataclass(frozen=True)
@@ -64,7 +66,7 @@ class Failure:
     reason: str
     sent: bool = True
     retry_after_seconds: float = 0.0
-    redirect: bool = False  #: This is the call's first refusal by a node that stops or starts, which is no sign of overload.
+    redirect: bool = False  #: The reason is one of REDIRECTS, and the call can go to an owner that it has not tried.
 
     @property
     def unreachable(self) -> bool:
@@ -81,7 +83,7 @@ class Failure:
 class Situation:
     """What is known about a call, including its latest failure."""
 
-    failures: int  #: This count leaves out the attempts at unreachable nodes, and a redirect.
+    failures: int  #: This count leaves out the attempts at unreachable nodes, and the redirects.
     seconds_left: float
     has_budget: bool
     persistent: bool  #: Only the deadline and the budget limit the attempts.

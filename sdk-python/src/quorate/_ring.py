@@ -42,6 +42,7 @@ class Ring:
         self.linearizable = {name for name, kind in self.types.items() if kind is BucketType.LINEARIZABLE}
 
         members = [node.client_address for node in topology.nodes]
+        self.members = set(members)
         #: The seeds stay in this list, because behind a forwarded port they are the only addresses that answer.
         self.addresses = list(dict.fromkeys([*members, *seeds]))
         #: These members are in the client's datacenter. If the client names none, all members count as local.

@@ -34,7 +34,7 @@ async def read_for(demand: Demand, session: Session, get: Call[pb.GetResponse]) 
     seen = await session.run(get)
     if session.state.ring.types.get(target.bucket) not in demand.types:
         # The bucket may be newer than the client's ring. The node that has answered knows it.
-        await session.fetch_ring(target.deadline, get.tried[-1])
+        await session.fetch_ring(target.deadline, get.answered_by)
     actual = session.state.ring.types.get(target.bucket, BucketType.SIBLINGS)
     if actual not in demand.types:
         raise demand.refusal(target, actual)

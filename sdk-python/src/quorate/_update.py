@@ -110,7 +110,7 @@ class Update(Generic[T]):
         if isinstance(value, Deletion):
             if not siblings:
                 return Updated(None, seen)
-            return Updated(None, await self._write(delete_request(target, seen.context), IDEMPOTENT))
+            return Updated(None, await self._write(delete_request(target, seen.context), PERSISTENT if self._atomic else IDEMPOTENT))
 
         writer = self._session.state.writer
         if self._codec is COUNTER:
@@ -119,6 +119,8 @@ class Update(Generic[T]):
         request = put_request(target, stored, seen.context, seen.siblings)
         if self._codec is COUNTER and writer.watched:
             return Updated(value, await self._write_watching_the_writer(request, siblings))
+        if self._atomic:
+            return Updated(value, await self._write(request, Retries(persistent=True, creates=not siblings)))
         return Updated(value, await self._write(request, self._retries(change, stored)))
 
     def _retries(self, change: Change[T], stored: bytes) -> Retries:
@@ -128,7 +130,7 @@ class Update(Generic[T]):
         return Retries(persistent=True, can_start_over=functools.cache(lambda: _is_harmless_twice(codec, change, stored)))
 
     async def _write(self, request: WriteRequest, retries: Retries) -> WriteResponse:
-        self._last_write = write_call(self._target, request, PERSISTENT if self._atomic else retries)
+        self._last_write = write_call(self._target, request, retries)
         return await write(self._session, self._last_write)
 
     async def _write_watching_the_writer(self, request: pb.PutRequest, read: list[bytes]) -> WriteResponse:

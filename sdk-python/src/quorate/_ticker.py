@@ -1,0 +1,65 @@
+"""The one timer of a client in an event loop. A timer for each attempt would cost a fifth of a get."""
+
+import asyncio
+import math
+import time
+
+from ._attempt import Attempt
+from ._pulse import PING_AFTER_SECONDS, Pulse
+
+TICK_SECONDS = PING_AFTER_SECONDS
+MAX_STEP_SECONDS = 0.05  #: A tick that a blocked event loop has delayed adds at most this to the silence of a node.
+
+
+class Ticker:
+    """Keeps the pulses current, and wakes the calls that are out of time or wait at a troubled node.
+
+    It runs only while a call waits, or a ping is open at a node that is not yet silent.
+    """
+
+    def __init__(self) -> None:
+        #: When the last tick was due. The loop has read its sockets about then or later, however late that tick has run.
+        self.looked_at = -math.inf
+        self._loop = asyncio.get_running_loop()
+        self._waiting: dict[Attempt, None] = {}
+        self._pinging: set[Pulse] = set()
+        self._ticking = False
+
+    def wait(self, attempt: Attempt) -> asyncio.Future[None]:
+        """Returns a future that completes when the attempt ends or needs attention. The caller then calls `clear`."""
+        attempt.waiter = self._loop.create_future()
+        self._waiting[attempt] = None
+        if not self._ticking:
+            self._schedule(TICK_SECONDS)
+        return attempt.waiter
+
+    def clear(self, attempt: Attempt) -> None:
+        del self._waiting[attempt]
+
+    def time_ping(self, pulse: Pulse) -> None:
+        self._pinging.add(pulse)
+        if not self._ticking:
+            self._schedule(TICK_SECONDS)
+
+    def _schedule(self, step_seconds: float) -> None:
+        self._ticking = True
+        self._loop.call_later(TICK_SECONDS, self._tick, time.monotonic() + TICK_SECONDS, step_seconds)
+
+    def _tick(self, due_at: float, step_seconds: float) -> None:
+        now = time.monotonic()
+        self.looked_at = due_at
+        for pulse in self._pinging:
+            pulse.age_ping(due_at)
+        awaited = {attempt.pulse for attempt in self._waiting if attempt.since + PING_AFTER_SECONDS <= due_at}
+        for pulse in awaited:
+            pulse.awaited(step_seconds, due_at, now)
+
+        troubled = {pulse for pulse in awaited if pulse.troubled}
+        for attempt in self._waiting:
+            if attempt.deadline <= now or (troubled and attempt.pulse in troubled and attempt.review_at <= now):
+                attempt.wake()
+
+        self._pinging = {pulse for pulse in self._pinging if pulse.ping_open and not pulse.silent}
+        self._ticking = False
+        if self._waiting or self._pinging:
+            self._schedule(min(TICK_SECONDS + now - due_at, MAX_STEP_SECONDS))

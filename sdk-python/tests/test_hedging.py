@@ -1,0 +1,147 @@
+"""Which calls get a second attempt while their first is open. All times here are virtual."""
+
+import asyncio
+from unittest import mock
+
+from virtual_cluster import VirtualTestCase
+
+import quorate
+
+
+class HedgeTest(VirtualTestCase):
+    async def freeze_the_first_owner(self) -> None:
+        self.a.thaw()
+        for _ in range(3):
+            await self.connected()
+        self.a.freeze()
+
+    def attempts(self) -> list[int]:
+        return [request.options.attempt for node in self.nodes for request in node.requests]
+
+    async def test_a_read_leaves_a_frozen_node_soon_at_the_cost_of_a_retry(self) -> None:
+        await self.freeze_the_first_owner()
+        self.assertLess(await self.seconds_of(self.default.get("key")), 0.05)
+        self.assertEqual((self.counts(), self.client.counters["retries"], self.heard[0].attempts), ([1, 1, 0], 1, 2))
+
+    async def test_a_read_leaves_a_node_that_begins_to_limp(self) -> None:
+        await self.connected()
+        self.a.work_seconds = 4
+        self.later(0.1, self.a.announce, 0)
+        self.assertAlmostEqual(await self.seconds_of(self.default.get("key")), 0.11, delta=0.01)
+
+    async def test_there_is_no_hedge_without_budget(self) -> None:
+        await self.freeze_the_first_owner()
+        with mock.patch("quorate._retry.RESERVE_RETRIES", 0):
+            await self.assert_fails(self.default.get("key"), "DEADLINE")
+        self.assertEqual(self.counts(), [1, 0, 0])
+
+    async def test_a_call_is_hedged_once_and_its_first_attempt_can_still_win(self) -> None:
+        await self.freeze_the_first_owner()
+        self.b.freeze()
+        self.a.values = [b"first"]
+        self.later(1, self.a.thaw)
+        self.assertEqual((await self.default.get("key"), self.counts()), ("first", [1, 1, 0]))
+
+    async def test_a_refused_hedge_goes_on_to_the_next_owner(self) -> None:
+        for reason in ("NOT_ENOUGH_REPLICAS_ALIVE", "OVERLOADED"):
+            await self.freeze_the_first_owner()
+            self.b.refuse = lambda _, reason=reason: reason
+            await self.default.get("key")
+            self.assertEqual(self.counts(), [1, 1, 1])
+
+    async def test_the_first_attempt_can_win_while_the_hedge_pauses(self) -> None:
+        await self.freeze_the_first_owner()
+        self.b.refuse = lambda _: "OVERLOADED"
+        self.later(0.1, self.a.thaw)
+        self.assertLess(await self.seconds_of(self.default.get("key")), 0.11)
+        self.assertEqual(self.counts(), [1, 1, 0])
+
+    async def test_a_compare_and_set_is_hedged_as_the_second_attempt_of_its_request(self) -> None:
+        for write in (lambda: self.names.put("key", "v", context=b"read"), lambda: self.names.delete("key", context=b"read")):
+            await self.freeze_the_first_owner()
+            self.assertLess(await self.seconds_of(write()), 0.05)
+            self.assertEqual(self.attempts(), [1, 2])
+            self.assertEqual(self.a.requests[0].options.request_id, self.b.requests[0].options.request_id)
+
+    async def test_the_refusal_of_a_hedge_counts_only_if_the_first_attempt_is_refused_too(self) -> None:
+        self.b.refuse = lambda request: "PRECONDITION_FAILED" if request.bucket == "names" else None
+        await self.freeze_the_first_owner()
+        self.later(1, self.a.thaw)
+        await self.names.put("key", "v", context=b"read")
+
+        await self.freeze_the_first_owner()
+        await self.assert_fails(self.names.put("key", "v", context=b"read"), "DEADLINE", unknown=True)
+
+        for reason, unknown in (("QUORUM_NOT_MET", True), ("PRECONDITION_FAILED", False)):
+            await self.freeze_the_first_owner()
+            self.a.refuse = lambda request, reason=reason: reason if request.bucket == "names" else None
+            self.later(1, self.a.thaw)
+            await self.assert_fails(self.names.put("key", "v", context=b"read"), reason, unknown=unknown)
+
+    async def test_the_refusal_of_the_first_attempt_does_not_settle_the_hedge(self) -> None:
+        await self.freeze_the_first_owner()
+        self.a.refuse = lambda _: "PRECONDITION_FAILED"
+        self.b.work_seconds = 60
+        self.later(1, self.a.thaw)
+        await self.assert_fails(self.names.put("key", "v", context=b"read"), "DEADLINE", unknown=True)
+
+    async def test_other_writes_wait_for_their_node(self) -> None:
+        await self.names.put("carried", "v")
+        writes = [
+            lambda: self.names.put("key", "v"),
+            lambda: self.names.put("carried", "v"),
+            lambda: self.names.put("key", "v", if_absent=True),
+            lambda: self.names.put("key", "v", context=b""),
+            lambda: self.names.increment("key"),
+            lambda: self.default.put("key", "v"),
+            lambda: self.default.put("key", "v", context=b"read"),
+            lambda: self.views.increment("key"),
+            lambda: self.views.put("key", "1"),
+        ]
+        for write in writes:
+            await self.freeze_the_first_owner()
+            await self.assert_fails(write(), "DEADLINE", unknown=True)
+            self.assertEqual(self.counts(), [1, 0, 0])
+
+    async def test_an_atomic_update_is_hedged_only_if_it_has_read_a_value(self) -> None:
+        def freeze_and_change(_: str | None) -> str:
+            self.a.freeze()
+            self.later(1, self.a.thaw)
+            return "new"
+
+        for values, expected in (([], [2, 0, 0]), ([b"old"], [2, 1, 0])):
+            for _ in range(3):
+                await self.connected()
+            self.a.values = values
+            await self.names.update("key", freeze_and_change)
+            self.assertEqual(self.counts(), expected)
+
+    async def test_latest_values_and_sets_go_on_after_half_a_second(self) -> None:
+        for write in (lambda: self.profiles.put("key", "v"), lambda: self.carts.add("key", "book")):
+            await self.freeze_the_first_owner()
+            self.assertAlmostEqual(await self.seconds_of(write()), 0.51, delta=0.01)
+            self.assertEqual(self.attempts(), [1, 2])
+
+    async def test_a_harmless_update_starts_over_after_half_a_second(self) -> None:
+        await self.connected()
+        self.later(0.0008, self.a.freeze)
+        bucket = self.client.bucket("default", quorate.text_codec(quorate.latest))
+        self.assertAlmostEqual(await self.seconds_of(bucket.update("key", lambda _: "v")), 0.52, delta=0.02)
+        self.assertEqual([type(request).__name__ for request in self.b.requests], ["GetRequest", "PutRequest"])
+
+    async def test_a_lease_of_two_seconds_survives_a_frozen_or_cut_first_owner(self) -> None:
+        def cut() -> None:
+            self.a.refuse = lambda _: "NOT_ENOUGH_REPLICAS_ALIVE"
+
+        for fault, offers_pings in ((self.a.freeze, True), (self.a.freeze, False), (cut, True)):
+            self.a.thaw()
+            self.a.offers_pings = offers_pings
+            for connection in self.a.connections:
+                connection.close()
+            for _ in range(3):
+                await self.connected()
+            async with await self.names.lease("key", 2) as lease:
+                self.assertEqual(self.counts(), [1, 0, 0])
+                fault()
+                await asyncio.sleep(10)
+                self.assertTrue(lease.held)

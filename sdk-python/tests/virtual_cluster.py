@@ -1,0 +1,201 @@
+"""Three nodes in memory on virtual time, for the rules that depend on milliseconds. They take the place of the SDK's gRPC connections."""
+
+import asyncio
+import functools
+import inspect
+import selectors
+import time
+import unittest
+from collections.abc import Awaitable, Callable
+from typing import Any
+from unittest import mock
+
+from fake_node import HASH_SEED, refusal
+
+import quorate
+from quorate import _messages as pb
+from quorate._grpc import Metadata, RpcError, Stream
+
+HOP_SECONDS = 0.0005
+TYPES = {
+    "default": pb.BUCKET_TYPE_SIBLINGS,
+    "profiles": pb.BUCKET_TYPE_LATEST,
+    "names": pb.BUCKET_TYPE_LINEARIZABLE,
+    "views": pb.BUCKET_TYPE_COUNTER,
+    "carts": pb.BUCKET_TYPE_SET,
+}
+
+
+class VirtualTime(selectors.DefaultSelector):
+    """Lets the time pass for which the event loop would wait."""
+
+    now = 1000.0
+    waits = 0
+
+    def select(self, timeout: float | None = None) -> list[Any]:
+        assert timeout is not None, "the test waits for something that never happens"
+        self.now += timeout
+        self.waits += timeout > 0
+        return []
+
+
+class VirtualNode:
+    """Answers every request with success, unless `refuse` names a reason."""
+
+    def __init__(self, name: str) -> None:
+        self.name = name
+        self.offers_pings = True
+        self.reachable = True
+        self.share: int | None = None
+        self.hop_seconds = HOP_SECONDS
+        self.work_seconds = 0.0  # Operations take this long, and pings do not.
+        self.refuse: Callable[[Any], str | None] = lambda request: None
+        self.values: list[bytes] = []  # Every get finds these.
+        self.requests: list[Any] = []  # These have arrived, even if the node is frozen.
+        self.pings: list[float] = []
+        self.connections: list[VirtualConnection] = []
+        self._frozen: list[Callable[[], None]] | None = None
+
+    def freeze(self) -> None:
+        self._frozen = []
+
+    def thaw(self) -> None:
+        held, self._frozen = self._frozen or [], None
+        for work in held:
+            work()
+
+    def announce(self, share: int | None) -> None:
+        self.share = share
+        for connection in self.connections:
+            connection.respond()
+
+    def do(self, work: Callable[[], None]) -> None:
+        if self._frozen is None:
+            work()
+        else:
+            self._frozen.append(work)
+
+    def outcome(self, kind: str, request: Any) -> dict[str, object]:
+        if reason := self.refuse(request):
+            status = refusal(reason)
+            delay = pb.RetryInfo(retry_delay={"nanos": 200_000_000})
+            status.details.add(type_url="type.googleapis.com/google.rpc.RetryInfo", value=delay.SerializeToString())
+            return {"error": status}
+        if kind == "get":
+            return {"get": {"context": b"read", "siblings": [{"value": value} for value in self.values]}}
+        if kind == "put":
+            return {"put": {"context": b"after " + request.value, "version": int(request.bucket == "names"), "report": {"alone": True}}}
+        if kind == "delete":
+            return {"delete": {"context": b"deleted"}}
+        return {kind: {"report": {"required": 2}}}
+
+
+class VirtualConnection:
+    def __init__(self, node: VirtualNode, topology: pb.Topology) -> None:
+        self.accepts_calls = True
+        self._node = node
+        self._topology = topology
+        self._loop = asyncio.get_running_loop()
+        node.connections.append(self)
+
+    def open(self, _: str, __: Metadata, on_message: Callable[[bytes], None]) -> Stream:
+        self._stream = Stream(1, on_message, self._loop.create_future())
+        self._at_node(0, lambda: self.respond(greeting={"boot": 1, "cluster_id": "virtual", "pings": self._node.offers_pings}))
+        return self._stream
+
+    def send(self, _: Stream, message: bytes) -> None:
+        if not message:
+            self._node.pings.append(time.monotonic())
+            self._at_node(0, lambda: self.respond(pong=True))
+        for operation in pb.PipelineRequest.FromString(message).operations:
+            kind = operation.WhichOneof("op")
+            self._node.requests.append(getattr(operation, kind))
+            self._at_node(self._node.work_seconds, functools.partial(self._answer, operation.id, kind, getattr(operation, kind)))
+
+    async def unary(self, method: str, _: Metadata, __: bytes, timeout_seconds: float) -> bytes:
+        answered = asyncio.Event()
+        self._at_node(self._node.hop_seconds, answered.set)
+        await asyncio.wait_for(answered.wait(), timeout_seconds)
+        return pb.GetTopologyResponse(topology=self._topology).SerializeToString() if "Topology" in method else b""
+
+    def close(self, reason: str = "closed") -> None:
+        self.accepts_calls = False
+        if not self._stream.ended.done():
+            self._stream.ended.set_result(RpcError(reason))
+
+    def respond(self, **fields: Any) -> None:
+        message = pb.PipelineResponse(epoch=1, share=self._node.share, **fields).SerializeToString()
+        self._loop.call_later(self._node.hop_seconds, lambda: self._stream.ended.done() or self._stream.on_message(message))
+
+    def _answer(self, operation_id: int, kind: str, request: Any) -> None:
+        self.respond(outcomes=[{"id": operation_id, **self._node.outcome(kind, request)}])
+
+    def _at_node(self, seconds: float, work: Callable[[], None]) -> None:
+        self._loop.call_later(self._node.hop_seconds + seconds, self._node.do, work)
+
+
+class VirtualTestCase(unittest.TestCase):
+    """The owners of every key are a, b and c, in this order. The address "balancer" leads to the nodes in `balanced`, in turn."""
+
+    def __init_subclass__(cls) -> None:
+        for name, test in list(vars(cls).items()):
+            if name.startswith("test_") and inspect.iscoroutinefunction(test):
+                setattr(cls, name, lambda self, test=test: self.runner.run(self.run_with_client(test)))
+
+    def setUp(self) -> None:
+        self.time = VirtualTime()
+        self.enterContext(mock.patch("time.monotonic", lambda: self.time.now))
+        self.enterContext(mock.patch("quorate._grpc.resolve", return_value=["unused"]))
+        self.enterContext(mock.patch("quorate._grpc.connect", self.accept))
+        self.enterContext(self.assertNoLogs("asyncio", "ERROR"))
+        self.runner = self.enterContext(asyncio.Runner(debug=False, loop_factory=lambda: asyncio.SelectorEventLoop(self.time)))
+        self.nodes = self.a, self.b, self.c = [VirtualNode(name) for name in "abc"]
+        self.balanced: list[VirtualNode] = []
+        self.heard: list[quorate.CallEvent] = []
+
+    async def run_with_client(self, test: Callable[[Any], Awaitable[None]]) -> None:
+        async with quorate.AsyncClient("b", "balancer", listener=self.heard.append) as self.client:
+            self.default, self.profiles, self.names, self.views, self.carts = map(self.client.bucket, TYPES)
+            await test(self)
+
+    async def accept(self, address: str, *_: object) -> VirtualConnection:
+        node = next((node for node in self.nodes if node.name == address and node.reachable), None)
+        if address == "balancer" and self.balanced:
+            node = self.balanced.pop(0)
+        if node is None:
+            raise ConnectionRefusedError
+        topology = pb.Topology(cluster_id="virtual", epoch=1, level=7, hash_seed=HASH_SEED, log2_slots=4, row_width=3)
+        topology.owners.extend([0, 1, 2] * 16)
+        for member in self.nodes:
+            topology.nodes.add(client_address=member.name)
+        for name, bucket_type in TYPES.items():
+            topology.buckets.add(name=name, id=len(topology.buckets) + 1, n=3, type=bucket_type)
+        return VirtualConnection(node, topology)
+
+    async def connected(self) -> None:
+        """Makes the first call, lets its pings end, and forgets what it has sent."""
+        await self.default.get("first")
+        await asyncio.sleep(2)
+        self.forget()
+
+    def forget(self) -> None:
+        self.heard.clear()
+        for node in self.nodes:
+            node.requests.clear()
+            node.pings.clear()
+
+    def counts(self) -> list[int]:
+        return [len(node.requests) for node in self.nodes]
+
+    async def seconds_of(self, call: Awaitable[object]) -> float:
+        began = self.time.now
+        await call
+        return self.time.now - began
+
+    async def assert_fails(self, call: Awaitable[object], reason: str, *, unknown: bool = False) -> None:
+        with self.assertRaises(quorate.QuorateError) as caught:
+            await call
+        self.assertEqual((caught.exception.reason, caught.exception.outcome_unknown), (reason, unknown))
+
+    def later(self, seconds: float, action: Callable[..., object], *arguments: object) -> None:
+        asyncio.get_running_loop().call_later(seconds, action, *arguments)
