@@ -4,6 +4,7 @@ import time
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Generic, Self, Unpack, overload
 
+from . import _combining as combining
 from . import _messages as pb
 from . import _writes as writes
 from ._call import Target
@@ -24,7 +25,7 @@ from ._options import (
     warn_of_write_options,
 )
 from ._position import Position, parse_position
-from ._requests import get_call, increment_call, read_options, update_set_call
+from ._requests import check_mutation, get_call, increment_call, read_options, update_set_call
 from ._results import Versioned, WriteResult, oldest_first, to_report
 from ._scan import AsyncScan, Cursor
 from ._sessions import Sessions
@@ -105,12 +106,12 @@ class AsyncBucket(Generic[T]):
             raise target.error("REQUEST_INVALID", "a put would drop concurrent changes of a set, map or counter; use update")
         stored = encode(self._codec, target.key, value)
         session = self._sessions.current()
-        async with session.lane("put", target):
-            await resolve_empty_context(session, target)
-            if target.options.get("if_absent"):
-                response = await create(session, target, stored)
-            else:
-                response = await writes.put(session, target, stored)
+        if combining.may_combine(target, stored):
+            response = await combining.put(session, target, stored)
+        else:
+            async with session.lane("put", target):
+                await resolve_empty_context(session, target)
+                response = await (create if target.options.get("if_absent") else writes.put)(session, target, stored)
         return WriteResult(response.context, to_report(response.report), writes.version_of(response))
 
     async def delete(self, key: Key, **options: Unpack[Options]) -> WriteResult:
@@ -231,11 +232,13 @@ class AsyncBucket(Generic[T]):
             raise target.error("REQUEST_INVALID", "add and remove need the codec of one item, such as TEXT; nothing was written")
         added = [encode(self._codec, target.key, item) for item in add]
         removed = [encode(self._codec, target.key, item) for item in remove]
-        call = update_set_call(target, add=added, remove=removed)
-        if add or remove:
+        check_mutation(target)
+        if add:
+            await combining.add(self._sessions.current(), target, added)
+        elif remove:
             session = self._sessions.current()
             async with session.lane("update_set", target):
-                await session.run(call)
+                await session.run(update_set_call(target, remove=removed))
 
     def _target(self, key: Key, options: Options) -> Target:
         """Checks the arguments of a call, and starts its timeout."""

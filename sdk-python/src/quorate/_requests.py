@@ -46,9 +46,16 @@ def update_set_call(target: Target, *, add: Sequence[bytes] = (), remove: Sequen
     return Call("update_set", request, target)
 
 
-def _mutation_options(target: Target) -> pb.WriteOptions:
+def check_mutation(target: Target) -> None:
+    """Raises REQUEST_INVALID if the options do not fit an increment or a change of a set."""
     if "context" in target.options or target.options.get("keep_ttl"):
         raise target.error("REQUEST_INVALID", "increment, add and remove take neither context nor keep_ttl; nothing was written; omit them")
+    if "ttl" in target.options:
+        _lifetime(target, "ttl", target.options["ttl"])
+
+
+def _mutation_options(target: Target) -> pb.WriteOptions:
+    check_mutation(target)
     options = _write_options(target)
     if "ttl" in target.options:
         options.expire_after.CopyFrom(_lifetime(target, "ttl", target.options["ttl"]))

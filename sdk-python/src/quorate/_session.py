@@ -54,22 +54,22 @@ class Session:
             response = await call.run(self._router)
         except QuorateError as error:
             error.key = key_text(target.key)
-            self._report(call.operation, target, began, len(call.tried), error)
+            self.report(call.operation, target, began, len(call.tried), error)
             raise
         if self.state.client.listener is not None:
-            self._report(call.operation, target, began, len(call.tried), None)
+            self.report(call.operation, target, began, len(call.tried), None)
         return response
 
     def lane(self, operation: Operation, target: Target) -> AbstractAsyncContextManager[None]:
         """Waits for this client's earlier writes of the key, and holds back its later ones."""
         began = time.monotonic()
+        return self.state.lanes.hold(target.bucket_key, target.deadline, lambda: self.too_late(operation, target, began))
 
-        def too_late() -> QuorateError:
-            error = target.error("DEADLINE", f"this client's earlier writes of the key took all the time; the {operation} was not sent")
-            self._report(operation, target, began, 0, error)
-            return error
-
-        return self.state.lanes.hold(target.bucket_key, target.deadline, too_late)
+    def too_late(self, operation: Operation, target: Target, began: float) -> QuorateError:
+        """Reports and returns the failure of a write whose time has run out in its lane."""
+        error = target.error("DEADLINE", f"this client's other writes of the key took all the time; the {operation} was not sent")
+        self.report(operation, target, began, 0, error)
+        return error
 
     async def fetch_ring(self, deadline: float, first: Node | None = None, known_epoch: int = 0) -> None:
         """Replaces the ring, unless another task does so meanwhile. A node whose ring has `known_epoch` sends none."""
@@ -103,7 +103,11 @@ class Session:
         finally:
             self._refreshing = False
 
-    def _report(self, operation: Operation, target: Target, began: float, attempts: int, error: QuorateError | None) -> None:
+    def report(self, operation: Operation, target: Target, began: float, attempts: int, error: QuorateError | None) -> None:
+        """Tells the listener that a call has ended. The callers of a shared request do that themselves, each in its own context."""
+        if target.shared_attempts is not None:
+            target.shared_attempts += attempts
+            return
         listener = self.state.client.listener
         if listener is None or operation in ("scan", "changes"):
             return

@@ -5,6 +5,7 @@ from collections.abc import Callable
 from . import _messages as pb
 from ._call import DEFAULT_RETRIES, Call, Retries, Target
 from ._errors import QuorateError
+from ._options import Options
 from ._requests import delete_request, get_call, put_request
 from ._session import Session
 
@@ -19,6 +20,11 @@ def write_call(target: Target, request: WriteRequest, retries: Retries = DEFAULT
 def version_of(response: WriteResponse) -> int:
     """Returns 0 unless this answers a put in a linearizable bucket."""
     return response.version if isinstance(response, pb.PutResponse) else 0
+
+
+def is_plain(options: Options) -> bool:
+    """Whether a write has neither a context of the caller nor a condition."""
+    return not ("context" in options or options.get("if_absent") or options.get("if_current"))
 
 
 async def write(session: Session, call: Call[WriteResponse]) -> WriteResponse:
@@ -38,10 +44,9 @@ async def delete(session: Session, target: Target) -> WriteResponse:
 
 
 async def _write_with_context(session: Session, target: Target, request_with: Callable[[bytes], WriteRequest]) -> WriteResponse:
-    """Uses the caller's context. A plain write, which has neither a context nor a condition, carries that of the client's last write."""
+    """Uses the caller's context. A plain write carries that of the client's last write."""
     options = target.options
-    plain = not ("context" in options or options.get("if_absent") or options.get("if_current"))
-    if plain and (carried := session.state.contexts.get(target.bucket_key)):
+    if is_plain(options) and (carried := session.state.contexts.get(target.bucket_key)):
         request = request_with(carried)
         request.options.carried = True
         try:
