@@ -1,8 +1,8 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { RetryBudget } from './budget.js';
 import type { Counters } from './counters.js';
 import { interrupted, QuorateError } from './errors.js';
 import {
+  isCompareAndSet,
   isMutation,
   isWrite,
   numbered,
@@ -11,15 +11,22 @@ import {
   type Response,
   type ResponseTo,
 } from './protocol.js';
-import { decide, type Failure, isUnreachable, mayHaveApplied, shouldLeave } from './retry.js';
+import {
+  decide,
+  type Failure,
+  isUnreachable,
+  isLocalRefusal,
+  mayHaveApplied,
+  remedy,
+  type Repetition,
+  stopsOrStarts,
+} from './retry.js';
 import type { Ring } from './ring.js';
 import { Route } from './route.js';
 import type { Scope } from './scope.js';
 import type { Attempt } from './transport/attempt.js';
 import type { Node } from './transport/node.js';
 
-/** After this time without an answer, a call considers another node. */
-const PATIENCE_MILLIS = 500;
 /** An oversized message would end the stream, and with it all other calls to that node. */
 const MAX_REQUEST_BYTES = 2 << 20;
 const TYPES_LEVEL = 6;
@@ -31,6 +38,8 @@ export interface CallHost {
   readonly closed: boolean;
   readonly budget: RetryBudget;
   readonly counters: Counters;
+  /** Each call that waits for its next attempt has a function here, which the client calls when it closes. */
+  readonly pausedCalls: Set<() => void>;
   /** Waits for a topology that is fetched from now on, or is being fetched. */
   discover(scope: Scope): Promise<void>;
 }
@@ -41,25 +50,36 @@ export interface RetryRules {
   readonly persistent?: boolean;
   /** Applying the write twice does no harm, so it is never pinned to one node. */
   readonly idempotent?: boolean;
+  /** The write's context comes from a read of an absent key, so it names no version. */
+  readonly createsKey?: boolean;
   /** Returns whether the update that makes this write can safely begin again. */
   readonly restartable?: () => boolean;
   /** Is called before the call fails in order that its update begins again. */
   readonly onRestart?: () => void;
 }
 
-interface Outcome {
-  readonly result: Response | QuorateError;
-  /** The boot of the node, if the request was sent. */
-  readonly boot: bigint | undefined;
+interface NodeAttempt extends Attempt {
+  readonly node: Node;
 }
 
-/** Sends one request until it succeeds or fails for good. It carries out the decisions of retry.ts. */
+/**
+ * Sends one request until it succeeds or fails for good. It carries out the decisions of retry.ts. A hedged call has two
+ * open attempts: the first success wins, and a failure is reported only when both have ended.
+ */
 export class Call<R extends Request> {
   attempts = 0;
   answeredBy: Node | undefined;
   private readonly route: Route;
+  /** The attempts whose results the call has not handled yet, oldest first. */
+  private readonly open: NodeAttempt[] = [];
   private failures = 0;
+  private lastFailure: QuorateError | undefined;
   private redirected = false;
+  private hedged = false;
+  /** Whether the call has its answer or its time is up, so that it makes no further attempt. */
+  private over = false;
+  private cancelPause: (() => void) | undefined;
+  private settle: ((response: Response | undefined) => void) | undefined;
   /** The number of attempts that may have been applied, and the failure of the first one. */
   private uncertainAttempts = 0;
   private uncertainFailure: QuorateError | undefined;
@@ -71,7 +91,7 @@ export class Call<R extends Request> {
     private readonly request: R,
     private readonly rules: RetryRules = {},
   ) {
-    this.route = new Route(scope, request.kind === 'get');
+    this.route = new Route(scope);
   }
 
   async run(first?: Node): Promise<ResponseTo<R>> {
@@ -84,18 +104,20 @@ export class Call<R extends Request> {
     this.checkLevel();
     host.budget.earn();
 
-    let error: QuorateError | undefined;
-    let node = first ?? this.route.choose(host.ring);
-    while (node && !host.closed && !scope.options.signal?.aborted) {
-      const { result, boot } = await this.attempt(node);
-      if (!(result instanceof QuorateError)) {
-        this.answeredBy = node;
-        return result as ResponseTo<R>;
-      }
-      error = result;
-      node = await this.nextNode(node, this.recordFailure(node, error, boot));
-    }
-    this.fail(error ?? new QuorateError('CONNECT_FAILED', 'the client has no seeds, or no node in its datacenter'));
+    const { signal } = scope.options;
+    const abort = () => this.stop(() => interrupted(signal));
+    const timer = setTimeout(() => this.stop(unanswered), Math.max(1, Math.ceil(scope.deadline - performance.now())));
+    signal?.addEventListener('abort', abort);
+    const response = await new Promise<Response | undefined>((resolve) => {
+      this.settle = resolve;
+      this.proceed(first ?? this.route.choose(host.ring));
+    });
+    clearTimeout(timer);
+    signal?.removeEventListener('abort', abort);
+
+    if (response) return response as ResponseTo<R>;
+    const noNode = 'the client has no seeds, or no node in its datacenter';
+    this.fail(this.lastFailure ?? new QuorateError('CONNECT_FAILED', noNode));
   }
 
   private checkSize(): void {
@@ -130,70 +152,104 @@ export class Call<R extends Request> {
     }
   }
 
-  /** Waits until the node answers, the deadline passes, the signal aborts, or another node looks more promising. */
-  private attempt(node: Node): Promise<Outcome> {
-    const { deadline } = this.scope;
-    const { signal } = this.scope.options;
-    const began = performance.now();
-    const timed = this.request.kind === 'get' && node.pace.startTiming(began);
-    const patienceMillis = Math.min(PATIENCE_MILLIS, (deadline - began) / 2);
-    this.route.markTried(node);
-    this.attempts++;
-
-    return new Promise((resolve) => {
-      let timer: NodeJS.Timeout;
-      const abort = () => attempt.end(interrupted(signal));
-      const attempt: Attempt = {
-        request: numbered(this.request, this.uncertainAttempts + 1),
-        deadline,
-        pinnedBoot: this.pinnedBoot,
-        boot: undefined,
-        ended: false,
-        end(result) {
-          clearTimeout(timer);
-          signal?.removeEventListener('abort', abort);
-          if (timed && !attempt.ended) {
-            // A failure counts as slow. Otherwise a node that refuses at once would attract all reads.
-            const leastMillis = result instanceof QuorateError ? PATIENCE_MILLIS : 0;
-            node.pace.measured(Math.max(leastMillis, performance.now() - began));
-          }
-          attempt.ended = true;
-          resolve({ result, boot: attempt.boot });
-        },
-      };
-      const watch = () => {
-        const messagesBefore = node.messagesReceived;
-        const waitMillis = Math.max(1, Math.ceil(Math.min(patienceMillis, deadline - performance.now())));
-        timer = setTimeout(() => {
-          if (performance.now() >= deadline || this.leaves(node, attempt, messagesBefore)) {
-            attempt.end(new QuorateError('DEADLINE', `${node.address} has not answered in time`));
-          } else {
-            watch();
-          }
-        }, waitMillis);
-      };
-      signal?.addEventListener('abort', abort);
-      watch();
-      node.send(attempt);
-    });
+  /** Makes the next attempt. If there is none to make, the call fails as soon as no attempt is open. */
+  private proceed(node: Node | undefined): void {
+    const ends = this.over || this.host.closed || this.scope.options.signal?.aborted;
+    if (node && !ends && !this.waitsFor(node)) this.send(node);
+    else if (this.open.length === 0) this.settle?.(undefined);
   }
 
-  private leaves(node: Node, attempt: Attempt, messagesBefore: number): boolean {
-    if (node.messagesReceived === messagesBefore) node.avoid();
-    const other = this.route.choose(this.host.ring);
-    const mayBeApplied = attempt.boot !== undefined && isWrite(this.request);
-    // Another owner may be unable to tell the outcome of a linearizable write, so that
-    // waits for a node that is only busy.
-    if (mayBeApplied && !node.troubled && this.host.ring.typeOf(this.scope.bucket) === 'linearizable') return false;
-    const wait = {
-      pinned: this.pinnedBoot !== undefined,
-      hasBudget: this.host.budget.available,
-      repeatable: !mayBeApplied || this.mayRepeatAnywhere(),
-      troubled: node.troubled,
-      alternative: other && { troubled: other.troubled, tried: this.route.hasTried(other) },
+  private waitsFor(node: Node): boolean {
+    return this.open.some((attempt) => attempt.node === node && !attempt.stranded);
+  }
+
+  private send(node: Node): void {
+    const attempt: NodeAttempt = {
+      node,
+      request: numbered(this.request, this.uncertainAttempts + this.open.length + 1),
+      deadline: this.scope.deadline,
+      pinnedBoot: this.pinnedBoot,
+      boot: undefined,
+      ended: false,
+      waitingSince: 0,
+      nextReviewAt: 0,
+      stranded: false,
+      end: (result) => {
+        if (attempt.ended) return;
+        release(attempt);
+        // A node that reports a failure may be closing its connection, and must finish that before it gets a retry.
+        if (result instanceof QuorateError) queueMicrotask(() => this.failed(attempt, result));
+        else this.succeeded(node, result);
+      },
+      review: (waitedMillis) => this.review(attempt, waitedMillis),
     };
-    // The test for a restart runs the program's function, so it is made only if the decision depends on it.
-    return shouldLeave(wait) || (shouldLeave({ ...wait, repeatable: true }) && this.isRestartable());
+    this.route.markTried(node);
+    this.attempts++;
+    this.open.push(attempt);
+    node.send(attempt);
+  }
+
+  private succeeded(node: Node, response: Response): void {
+    this.over = true;
+    this.answeredBy = node;
+    this.cancelPause?.();
+    for (const attempt of this.open) release(attempt);
+    this.settle?.(response);
+  }
+
+  /** Ends the call because of its deadline or its signal. */
+  private stop(errorAt: (node: Node) => QuorateError): void {
+    this.over = true;
+    this.cancelPause?.();
+    for (const attempt of this.open) attempt.end(errorAt(attempt.node));
+    this.proceed(undefined);
+  }
+
+  private failed(attempt: NodeAttempt, error: QuorateError): void {
+    const isNewest = attempt === this.open.at(-1) && !this.cancelPause;
+    this.open.splice(this.open.indexOf(attempt), 1);
+    const failure = this.recordFailure(attempt, error);
+    // A hedge that fails is retried like any attempt, because the first one may never get an answer.
+    if (this.over) this.proceed(undefined);
+    else if (isNewest) this.retry(attempt.node, failure);
+  }
+
+  /** Turns to a better node if the attempt's own is late or limps, and the rules allow it. */
+  private review(attempt: NodeAttempt, waitedMillis: number): void {
+    const { host, route } = this;
+    const action = remedy({
+      sent: attempt.boot !== undefined,
+      waitedMillis,
+      repetition: this.repetition(),
+      pinned: this.pinnedBoot !== undefined,
+      hedged: this.hedged,
+      hasBudget: host.budget.available,
+    });
+    if (action === 'wait' || (action === 'restart-update' && !this.rules.restartable)) return;
+
+    // The same address has a new connection, which a load balancer may have led to a healthy node.
+    const reconnected = attempt.stranded && !attempt.node.ailing;
+    const better = reconnected ? attempt.node : route.betterThan(attempt.node, host.ring);
+    if (!better || attempt.ended || this.waitsFor(better)) return;
+    if (action === 'move') {
+      release(attempt);
+      this.open.splice(this.open.indexOf(attempt), 1);
+      this.send(better);
+    } else if (action === 'restart-update') {
+      if (this.isRestartable()) attempt.end(unanswered(attempt.node));
+    } else if (reconnected || !route.hasTried(better)) {
+      this.hedged = true;
+      this.spendBudget();
+      this.send(better);
+    }
+  }
+
+  private repetition(): Repetition {
+    if (!isWrite(this.request)) return 'harmless';
+    if (this.host.ring.typeOf(this.scope.bucket) === 'linearizable') {
+      return isCompareAndSet(this.request) && !this.rules.createsKey ? 'harmless' : 'only-confirms';
+    }
+    return this.mayRepeatAnywhere() ? 'may-undo' : 'applies-twice';
   }
 
   /** A second write does no harm to a latest value or a set, and a linearizable write is never applied twice. */
@@ -206,70 +262,88 @@ export class Call<R extends Request> {
     return this.rules.restartable?.() ?? false;
   }
 
-  private recordFailure(node: Node, error: QuorateError, boot: bigint | undefined): Failure {
-    const failure = {
-      reason: error.reason,
-      sent: boot !== undefined,
-      retryAfterMillis: error.retryAfter,
-      redirect: false,
-    };
+  private recordFailure({ node, boot }: NodeAttempt, error: QuorateError): Failure {
+    const failure = { reason: error.reason, sent: boot !== undefined, retryAfterMillis: error.retryAfter };
+    this.lastFailure = error;
     if (isWrite(this.request) && mayHaveApplied(failure)) {
       this.uncertainAttempts++;
       this.uncertainFailure ??= error;
       if (!this.mayRepeatAnywhere()) this.pinnedBoot = boot;
     }
     // A linearizable retry is refused only if the first attempt was. With more attempts, another may have been applied.
+    // After a hedge, either attempt may have been refused because the other one was applied.
     const linearizable = this.host.ring.typeOf(this.scope.bucket) === 'linearizable';
-    if (linearizable && error.reason === 'PRECONDITION_FAILED' && this.uncertainAttempts === 1) {
+    if (linearizable && error.reason === 'PRECONDITION_FAILED' && this.uncertainAttempts === 1 && !this.hedged) {
       this.uncertainFailure = undefined;
     }
-    if (error.reason === 'NODE_STARTING' || error.reason === 'NODE_DRAINING') {
-      node.avoid();
-      failure.redirect = !this.redirected && this.uncertainAttempts === 0;
-      this.redirected = true;
-    }
-    // The last answers of the node must not bring the calls back.
-    if (error.reason === 'NODE_DRAINING') node.pace.beginRamp(performance.now());
+    if (stopsOrStarts(error.reason)) this.route.markNotServing(node);
     if (isUnreachable(failure)) this.route.exclude(node);
     return failure;
   }
 
-  /** Waits until the next attempt is due and returns its node, or returns undefined if the call ends. */
-  private async nextNode(failed: Node, failure: Failure): Promise<Node | undefined> {
-    const { host, scope } = this;
+  /** Returns whether the call has a node to go to without a pause: each owner once, and else one other node. */
+  private mayRedirect(): boolean {
+    const { ring } = this.host;
+    const next = this.route.choose(ring);
+    if (!next || this.route.hasTried(next)) return false;
+    return !this.redirected || this.route.owners(ring).includes(next);
+  }
+
+  private retry(failed: Node, failure: Failure): void {
+    const { host, route } = this;
     const pinned = this.pinnedBoot !== undefined;
+    const redirect = !pinned && isLocalRefusal(failure.reason) && this.mayRedirect();
+    this.redirected ||= redirect;
     const situation = {
       pinned,
       restartable: pinned && this.isRestartable(),
       persistent: this.rules.persistent ?? false,
       earlierFailures: this.failures,
-      millisLeft: scope.deadline - performance.now(),
+      millisLeft: this.scope.deadline - performance.now(),
       hasBudget: host.budget.available,
     };
-    const decision = decide(situation, failure);
+    const decision = decide(situation, { ...failure, redirect });
     if (decision.next === 'fail') {
       if (decision.budgetExhausted) host.counters.retriesRefused++;
-      return undefined;
+      return this.proceed(undefined);
     }
     if (decision.costsBudget) {
       this.failures++;
-      host.counters.retries++;
-      host.budget.spend();
+      this.spendBudget();
     }
-    if (decision.delayMillis > 0) {
-      const aborted = await sleep(decision.delayMillis, false, { signal: scope.options.signal }).catch(() => true);
-      if (aborted) return undefined;
-    }
-    switch (decision.next) {
-      case 'any-node':
-        return this.route.choose(host.ring);
-      case 'same-boot':
-        // A node that does not own the key forwards the write, and may choose another coordinator this time.
-        return host.ring.owners(scope.bucket, scope.keyBytes).includes(failed) ? failed : undefined;
-      case 'restart-update':
-        this.rules.onRestart?.();
-        return undefined;
-    }
+    this.pause(decision.delayMillis, () => {
+      switch (decision.next) {
+        case 'any-node':
+          return this.proceed(route.choose(host.ring));
+        case 'same-boot':
+          // A node that does not own the key forwards the write, and may choose another coordinator this time.
+          return this.proceed(route.owners(host.ring).includes(failed) ? failed : undefined);
+        case 'restart-update':
+          this.rules.onRestart?.();
+          return this.proceed(undefined);
+      }
+    });
+  }
+
+  private spendBudget(): void {
+    this.host.counters.retries++;
+    this.host.budget.spend();
+  }
+
+  private pause(millis: number, then: () => void): void {
+    const { closed, pausedCalls } = this.host;
+    if (millis === 0 || closed) return then();
+    const resume = () => {
+      this.cancelPause?.();
+      then();
+    };
+    const timer = setTimeout(resume, millis);
+    pausedCalls.add(resume);
+    this.cancelPause = () => {
+      clearTimeout(timer);
+      pausedCalls.delete(resume);
+      this.cancelPause = undefined;
+    };
   }
 
   private fail(last: QuorateError): never {
@@ -283,4 +357,13 @@ export class Call<R extends Request> {
     if (error.outcomeUnknown) error.message += '; the write may have been applied';
     throw error;
   }
+}
+
+function release(attempt: NodeAttempt): void {
+  attempt.ended = true;
+  attempt.node.release(attempt);
+}
+
+function unanswered({ address }: Node): QuorateError {
+  return new QuorateError('DEADLINE', `${address} has not answered in time`);
 }

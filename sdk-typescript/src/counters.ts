@@ -1,5 +1,6 @@
 /** Counts how often a client has retried, and how often it has reached each of its bounds. */
 export interface Counters {
+  /** The retries and hedges that were paid from the retry budget. */
   retries: number;
   /** The retries that were not made because the retry budget was used up. */
   retriesRefused: number;

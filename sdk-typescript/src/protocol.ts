@@ -45,6 +45,13 @@ export function isMutation(request: Request): request is MutationRequest {
   return request.kind === 'increment' || request.kind === 'update_set';
 }
 
+/** Returns whether a linearizable bucket applies the write only to the state that its context has seen. */
+export function isCompareAndSet(request: Request): boolean {
+  if (request.kind !== 'put' && request.kind !== 'delete') return false;
+  const { context, options } = request.message;
+  return context.length > 0 && !options.carried && !options.ifAbsent;
+}
+
 /** Returns a copy of a write that has this attempt number. Other requests have no such number. */
 export function numbered<R extends Request>(request: R, attempt: number): R {
   if (!isWrite(request) || request.message.options.attempt === attempt) return request;

@@ -8,13 +8,15 @@ import { NOTHING_WRITTEN, RETRYABLE } from './reasons.js';
 const MAX_FAILURES = 5;
 const FIRST_DELAY_MILLIS = 10;
 const MAX_DELAY_MILLIS = 500;
+/** A write that could undo its caller's next one is repeated only after it has had no answer for this long. */
+const PATIENCE_MILLIS = 500;
 
 export interface Failure {
   readonly reason: string;
   /** Whether the request left the client. */
   readonly sent: boolean;
   readonly retryAfterMillis: number;
-  /** Whether this is the call's first refusal by a node that stops or starts. */
+  /** Whether the node has refused for a reason of its own, and the call has an untried node to go to. */
   readonly redirect?: boolean;
 }
 
@@ -25,7 +27,7 @@ export interface Situation {
   readonly restartable: boolean;
   /** Whether the call goes on until its deadline, however often it fails. */
   readonly persistent: boolean;
-  /** The failures before this one. Unreachable nodes and a redirect do not count. */
+  /** The failures before this one. Unreachable nodes and redirects do not count. */
   readonly earlierFailures: number;
   readonly millisLeft: number;
   readonly hasBudget: boolean;
@@ -49,6 +51,15 @@ export function isUnreachable({ sent, reason }: Failure): boolean {
   return !sent && (reason === 'CONNECT_FAILED' || reason === 'CLUSTER_MISMATCH');
 }
 
+export function stopsOrStarts(reason: string): boolean {
+  return reason === 'NODE_DRAINING' || reason === 'NODE_STARTING';
+}
+
+/** Returns whether another node may well serve a call that was refused for this reason. Overload is not among them. */
+export function isLocalRefusal(reason: string): boolean {
+  return stopsOrStarts(reason) || reason === 'NOT_ENOUGH_REPLICAS_ALIVE';
+}
+
 export function decide(situation: Situation, failure: Failure): Decision {
   const whenPinned = situation.restartable ? 'restart-update' : 'same-boot';
   const next = situation.pinned ? whenPinned : 'any-node';
@@ -66,20 +77,45 @@ export function decide(situation: Situation, failure: Failure): Decision {
   return { next, delayMillis, costsBudget: true };
 }
 
-/** The state of a call whose attempt has had no answer for a while. */
+/** What a second attempt at another node does while the first may still be applied. */
+export type Repetition =
+  /** Nothing bad. This holds for a read, and for a linearizable write that names a version, which never returns. */
+  | 'harmless'
+  /** The first attempt may be applied after the second, and undo the caller's next write. */
+  | 'may-undo'
+  /** The other node would apply it again. At most, its update can begin anew. */
+  | 'applies-twice'
+  /** The other node can only confirm the first attempt. This holds for all other linearizable writes. */
+  | 'only-confirms';
+
+/** The state of a call whose attempt waits for a node that is late or limps. */
 export interface Wait {
+  readonly sent: boolean;
+  readonly waitedMillis: number;
+  readonly repetition: Repetition;
   readonly pinned: boolean;
+  /** Whether the call has been hedged before. */
+  readonly hedged: boolean;
   readonly hasBudget: boolean;
-  /** Whether a second attempt is harmless even if the slow one is applied too. */
-  readonly repeatable: boolean;
-  /** Whether the node has stopped answering other calls as well. */
-  readonly troubled: boolean;
-  /** The node that the next attempt would go to. */
-  readonly alternative: { readonly troubled: boolean; readonly tried: boolean } | undefined;
 }
 
-/** Returns whether to give up a slow attempt in favour of another node. */
-export function shouldLeave({ pinned, hasBudget, repeatable, troubled, alternative }: Wait): boolean {
-  if (pinned || !hasBudget || !repeatable || !alternative || alternative.troubled) return false;
-  return troubled || !alternative.tried;
+/**
+ * Returns what the call does if it finds a better node. A move withdraws the attempt, a hedge leaves it open, and a
+ * restart gives it up if the call belongs to an update that can safely begin again.
+ */
+export function remedy(wait: Wait): 'wait' | 'move' | 'hedge' | 'restart-update' {
+  if (wait.pinned) return 'wait';
+  if (!wait.sent) return 'move';
+  if (wait.hedged || !wait.hasBudget) return 'wait';
+  const overdue = wait.waitedMillis > PATIENCE_MILLIS;
+  switch (wait.repetition) {
+    case 'harmless':
+      return 'hedge';
+    case 'may-undo':
+      return overdue ? 'hedge' : 'wait';
+    case 'applies-twice':
+      return overdue ? 'restart-update' : 'wait';
+    case 'only-confirms':
+      return 'wait';
+  }
 }

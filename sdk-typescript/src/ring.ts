@@ -21,8 +21,11 @@ export class Ring {
   /** The members, followed by the other seeds. A seed may be a forwarded port, and the only address that answers. */
   readonly nodes: readonly Node[];
   private readonly local = new Set<Node>();
+  private readonly members: ReadonlySet<Node>;
   /** The owners of all slots, row after row. */
   private readonly table: readonly Node[];
+  /** The preference lists that calls have needed, by their end in the table. */
+  private readonly lists = new Map<number, readonly Node[]>();
   private readonly buckets: ReadonlyMap<string, Topology_Bucket>;
 
   constructor(
@@ -38,6 +41,7 @@ export class Ring {
     this.buckets = new Map(topology.buckets.map((bucket) => [bucket.name, bucket]));
 
     const members = topology.nodes.map((member) => nodeAt(member.clientAddress));
+    this.members = new Set(members);
     this.nodes = [...new Set([...members, ...seeds.map(nodeAt)])];
     this.table = topology.owners.map((position) => members[position]!);
     for (const member of topology.nodes) {
@@ -50,6 +54,11 @@ export class Ring {
     return this.local.has(node);
   }
 
+  /** Returns whether the address is known only as a seed. It may then be a load balancer. */
+  isOnlySeed(node: Node): boolean {
+    return this.epoch > 0n && !this.members.has(node);
+  }
+
   bucketId(name: string): number | undefined {
     return this.buckets.get(name)?.id;
   }
@@ -60,11 +69,15 @@ export class Ring {
   }
 
   /** Returns the key's preference list, which is empty if this ring does not know the bucket. */
-  owners(bucketName: string, key: Uint8Array): Node[] {
+  owners(bucketName: string, key: Uint8Array): readonly Node[] {
     const bucket = this.buckets.get(bucketName);
     if (!bucket) return [];
     const { log2Slots, rowWidth } = this.topology;
     const rowStart = slot(this.hashSeed, bucket.id, key, log2Slots) * rowWidth;
-    return this.table.slice(rowStart, rowStart + bucket.n);
+    // No list is longer than a row, so its end identifies it.
+    const end = rowStart + bucket.n;
+    let list = this.lists.get(end);
+    if (!list) this.lists.set(end, (list = this.table.slice(rowStart, end)));
+    return list;
   }
 }

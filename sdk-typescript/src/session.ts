@@ -11,6 +11,7 @@ import type { Scope } from './scope.js';
 import type { Settings } from './settings.js';
 import { Credentials } from './transport/credentials.js';
 import { Node, type NodeHost } from './transport/node.js';
+import { Ticker } from './transport/ticker.js';
 
 const DEFAULT_TIMEOUT_MILLIS = 5000;
 const REFRESH_INTERVAL_MILLIS = 250;
@@ -22,6 +23,8 @@ export class Session implements CallHost, NodeHost {
   readonly lanes = new Lanes();
   readonly contexts = new ContextCache(this.counters);
   readonly connected = new Set<Node>();
+  readonly ticker = new Ticker();
+  readonly pausedCalls = new Set<() => void>();
   readonly credentials: Credentials;
   readonly writer: string;
   ring: Ring;
@@ -52,6 +55,7 @@ export class Session implements CallHost, NodeHost {
   close(): void {
     this.closed = true;
     for (const node of this.connected) node.disconnect(new Error('the client is closed'));
+    for (const resume of this.pausedCalls) resume();
   }
 
   /** Fetches the topology. Calls take turns, so that one fetches it and each keeps its own deadline. */

@@ -5,7 +5,9 @@ import type { TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import * as grpc from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
+import { ErrorInfo, RetryInfo } from '../src/generated/google/rpc/error_details.js';
 import { Client, json, latest, type Settings } from '../src/index.js';
+import { serialize, toDuration } from '../src/protocol.js';
 
 const stubs = loadSync(['quorate/kv/v1/kv_service.proto', 'quorate/kv/v1/topology_service.proto'], {
   includeDirs: ['../proto/src/main/proto'],
@@ -27,7 +29,7 @@ interface Write {
   key: Buffer;
   value?: Buffer;
   context?: Buffer;
-  options: { expireAfter?: Time; keptExpiry?: { expireTime?: Time } };
+  options: { attempt: number; requestId: Buffer; expireAfter?: Time; keptExpiry?: { expireTime?: Time } };
 }
 
 export interface Operation {
@@ -36,11 +38,12 @@ export interface Operation {
   put?: Write;
   delete?: Write;
   increment?: { amount: number };
+  updateSet?: { add?: Buffer[]; remove?: Buffer[] };
 }
 
-type Stream = grpc.ServerDuplexStream<{ operations: Operation[] }, object>;
+type Stream = grpc.ServerDuplexStream<{ operations?: Operation[] }, object>;
 
-/** Emits "batch" with the stream when operations arrive, and "closed" when a stream ends. */
+/** Emits "batch" with the stream when operations arrive, "ping" before it answers one, and "closed" when a stream ends. */
 export class FakeNode extends EventEmitter {
   /** Every read returns these values. */
   siblings: Sibling[] = [];
@@ -54,7 +57,16 @@ export class FakeNode extends EventEmitter {
   streams = 0;
   /** The answers to a batch wait for the promise that is here when it arrives. */
   gate: Promise<unknown> = Promise.resolve();
-  readonly topology = {
+  /** Whether the greeting offers pings. Earlier releases do not. */
+  offersPings = false;
+  pings = 0;
+  /** The header "quorate-routing" of the last stream. */
+  routing = '';
+  private share: number | undefined;
+  private readonly open = new Set<Stream>();
+  /** The messages that a frozen node has not sent yet. */
+  private withheld: (() => void)[] | undefined;
+  topology = {
     clusterId: 'fake',
     epoch: 1,
     level: 3,
@@ -62,7 +74,7 @@ export class FakeNode extends EventEmitter {
     buckets: [
       { name: 'default', id: 0 },
       { name: 'other', id: 1 },
-    ] as { name: string; id: number; type?: string }[],
+    ] as { name: string; id: number; type?: string; n?: number }[],
   };
   readonly writes: (Write & { timeout: Time; authorization: string })[] = [];
 
@@ -82,19 +94,55 @@ export class FakeNode extends EventEmitter {
     return `127.0.0.1:${port}`;
   }
 
+  get frozen(): boolean {
+    return this.withheld !== undefined;
+  }
+
+  /** Makes the node send nothing on its streams until it thaws. */
+  freeze(): void {
+    this.withheld ??= [];
+  }
+
+  thaw(): void {
+    const withheld = this.withheld ?? [];
+    this.withheld = undefined;
+    for (const send of withheld) send();
+  }
+
+  announce(share: number | undefined): void {
+    this.share = share;
+    for (const stream of this.open) this.send(stream, {});
+  }
+
+  private send(stream: Stream, message: object): void {
+    if (this.withheld) this.withheld.push(() => this.send(stream, message));
+    else if (stream.writable) stream.write({ ...message, share: this.share });
+  }
+
   private serve(stream: Stream): void {
     const authorization = stream.metadata.get('authorization').join();
+    this.routing = stream.metadata.get('quorate-routing').join();
     this.streams++;
     if (authorization === this.ignored) return;
     if (authorization === this.refused) {
       stream.emit('error', { code: grpc.status.UNAUTHENTICATED, details: 'unknown token' });
       return;
     }
-    stream.write({ greeting: { clusterId: 'fake', epoch: 1, boot: '18446744073709551615' } });
-    stream.on('cancelled', () => this.emit('closed'));
-    stream.on('data', ({ operations }: { operations: Operation[] }) => {
+    this.open.add(stream);
+    const greeting = { clusterId: 'fake', epoch: 1, boot: '18446744073709551615', pings: this.offersPings };
+    this.send(stream, { greeting });
+    stream.on('cancelled', () => {
+      this.open.delete(stream);
+      this.emit('closed');
+    });
+    stream.on('data', ({ operations }: { operations?: Operation[] }) => {
+      if (!operations) {
+        this.pings++;
+        this.emit('ping');
+        return this.send(stream, { pong: true });
+      }
       const outcomes = operations.map((operation) => this.perform(operation, authorization));
-      void this.gate.then(() => stream.writable && stream.write({ outcomes }));
+      void this.gate.then(() => this.send(stream, { outcomes }));
       this.emit('batch', stream);
     });
   }
@@ -106,6 +154,16 @@ export class FakeNode extends EventEmitter {
     this.writes.push({ ...write, timeout, authorization });
     return { id, [operation.put ? 'put' : 'delete']: { context: Buffer.from('written'), report: { alone: true } } };
   }
+}
+
+/** Returns the outcome of an operation that fails. */
+export function refusal(id: number, reason: string, retryAfterMillis = 0): object {
+  const detail = (type: string, value: Buffer) => ({ type_url: `type.googleapis.com/google.rpc.${type}`, value });
+  const details = [
+    detail('ErrorInfo', serialize(ErrorInfo, { reason, domain: '', metadata: {} })),
+    detail('RetryInfo', serialize(RetryInfo, { retryDelay: toDuration(retryAfterMillis) })),
+  ];
+  return { id, error: { details } };
 }
 
 /** Starts a fake node, and returns it with a client and a bucket of JSON values. */

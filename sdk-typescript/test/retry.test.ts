@@ -6,7 +6,7 @@ import {
   type Decision,
   type Failure,
   mayHaveApplied,
-  shouldLeave,
+  remedy,
   type Situation,
   type Wait,
 } from '../src/retry.js';
@@ -45,6 +45,7 @@ const DECISIONS: [string, Partial<Situation>, Failure, Decision][] = [
   ['a retry needs budget', { hasBudget: false }, sent('OVERLOADED'), { next: 'fail', budgetExhausted: true }],
   ['a lasting failure is not blamed on the budget', { hasBudget: false }, sent('KEY_EMPTY'), FAIL],
   ['skipping an unreachable node is free', { hasBudget: false, earlierFailures: 4 }, unsent('CONNECT_FAILED'), free()],
+  ['a redirect is free', { hasBudget: false }, { ...sent('NOT_ENOUGH_REPLICAS_ALIVE', 500), redirect: true }, free()],
   ['skipping a node of another cluster is free', {}, unsent('CLUSTER_MISMATCH'), free()],
   ['a pinned write returns to its coordinator', PINNED, sent('CONNECTION_LOST'), after(10, 'same-boot')],
   ['a pinned write stays pinned after a clear refusal', PINNED, sent('NODE_DRAINING'), after(10, 'same-boot')],
@@ -66,26 +67,29 @@ void test('a write may have been applied unless it was not sent or the node deni
   assert.equal(mayHaveApplied(sent('OVERLOADED')), false);
 });
 
-const TRIED = { troubled: false, tried: true };
 const SLOW: Wait = {
+  sent: true,
+  waitedMillis: 40,
+  repetition: 'harmless',
   pinned: false,
+  hedged: false,
   hasBudget: true,
-  repeatable: true,
-  troubled: false,
-  alternative: { troubled: false, tried: false },
 };
-const WAITS: [string, Partial<Wait>, boolean][] = [
-  ['a slow node is left for an untried one', {}, true],
-  ['a slow node is not left for a tried one', { alternative: TRIED }, false],
-  ['a silent node is left even for a tried one', { troubled: true, alternative: TRIED }, true],
-  ['no node is left for a troubled one', { troubled: true, alternative: { troubled: true, tried: false } }, false],
-  ['the only node is not left', { alternative: undefined }, false],
-  ['a pinned write waits', PINNED, false],
-  ['a write that must not be repeated waits', { repeatable: false }, false],
-  ['a call without budget waits', { hasBudget: false }, false],
+const OVERDUE = { waitedMillis: 505 };
+const WAITS: [string, Partial<Wait>, ReturnType<typeof remedy>][] = [
+  ['a harmless call is hedged', {}, 'hedge'],
+  ['a call is hedged only once', { hedged: true }, 'wait'],
+  ['a hedge needs budget', { hasBudget: false }, 'wait'],
+  ['a write that may undo the next one waits', { repetition: 'may-undo', waitedMillis: 500 }, 'wait'],
+  ['it is repeated after 500 ms', { repetition: 'may-undo', ...OVERDUE }, 'hedge'],
+  ['a write that would be applied twice waits', { repetition: 'applies-twice' }, 'wait'],
+  ['its update may begin again after 500 ms', { repetition: 'applies-twice', ...OVERDUE }, 'restart-update'],
+  ['a write that others can only confirm waits', { repetition: 'only-confirms', ...OVERDUE }, 'wait'],
+  ['any unsent call moves', { sent: false, repetition: 'applies-twice', hedged: true, hasBudget: false }, 'move'],
+  ['a pinned write never moves', { ...PINNED, sent: false }, 'wait'],
 ];
 for (const [name, wait, expected] of WAITS) {
-  void test(name, () => assert.equal(shouldLeave({ ...SLOW, ...wait }), expected));
+  void test(name, () => assert.equal(remedy({ ...SLOW, ...wait }), expected));
 }
 
 void test('the budget holds at most 100 retries, and ten calls earn one', () => {

@@ -1,16 +1,15 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { test, type TestContext } from 'node:test';
-import { ErrorInfo } from '../src/generated/google/rpc/error_details.js';
 import { Topology, Topology_Bucket, Topology_Node } from '../src/generated/quorate/kv/v1/topology_service.js';
 import { BucketType } from '../src/generated/quorate/kv/v1/types.js';
 import { Client } from '../src/index.js';
-import { EMPTY, serialize } from '../src/protocol.js';
+import { EMPTY } from '../src/protocol.js';
 import { Ring } from '../src/ring.js';
 import { Route } from '../src/route.js';
-import type { Node } from '../src/transport/node.js';
-import { Pace } from '../src/transport/pace.js';
-import { FakeNode, type Operation } from './fake-node.js';
+import { Session } from '../src/session.js';
+import { Node } from '../src/transport/node.js';
+import { FakeNode, type Operation, refusal } from './fake-node.js';
 
 const HOUR = 3_600_000;
 const ANSWER_LOST = 'applied, but answered with OUTCOME_UNKNOWN';
@@ -32,11 +31,6 @@ class TypedNode extends FakeNode {
     if (reason) return refusal(id, 'OUTCOME_UNKNOWN');
     return put ? { id, put: { version } } : outcome;
   }
-}
-
-function refusal(id: number, reason: string): object {
-  const value = serialize(ErrorInfo, { reason, domain: '', metadata: {} });
-  return { id, error: { details: [{ type_url: 'type.googleapis.com/google.rpc.ErrorInfo', value }] } };
 }
 
 /** The client's ring is older than the cluster's upgrade and its typed buckets. */
@@ -152,7 +146,7 @@ void test('a lease is renewed in the background', async (context) => {
 });
 
 void test('a wider ring adds owners, but a linearizable key stays at its first', () => {
-  const nodes = ['a', 'b', 'c'].map((address) => ({ address, pace: new Pace() }) as Node);
+  const nodes = ['a', 'b', 'c'].map((address) => new Node(new Session([], {}), address));
   const scope = { key: 'key', keyBytes: Buffer.from('key'), deadline: 0, options: {} };
   for (const [rowWidth, n] of [
     [1, 1],

@@ -114,6 +114,7 @@ export class Update<T> {
     const rules = {
       persistent: true,
       idempotent: merges,
+      createsKey: stored.length === 0,
       restartable: () => (stable ??= this.isStable(change, encoded)),
       onRestart: () => (this.restarting = true),
     };

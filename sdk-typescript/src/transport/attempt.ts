@@ -12,6 +12,13 @@ export interface Attempt {
   boot: bigint | undefined;
   /** An attempt that ends while it waits in the queue is never sent. */
   ended: boolean;
+  /** When the attempt was queued or, later, sent. This and the next time are counted in its node's ticks. */
+  waitingSince: number;
+  nextReviewAt: number;
+  /** Whether it was sent on a connection that the client has since left, because of the node behind it. */
+  stranded: boolean;
   /** Delivers the result. Only the first one counts. */
   end(result: Response | QuorateError): void;
+  /** Is called now and then while the attempt waits for a node that lags or limps, so that its call can try another. */
+  review(waitedMillis: number): void;
 }

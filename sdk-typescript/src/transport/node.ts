@@ -1,28 +1,34 @@
 import type { Counters } from '../counters.js';
 import { QuorateError } from '../errors.js';
 import type { PipelineResponse_Greeting } from '../generated/quorate/kv/v1/kv_service.js';
+import { FULL_SHARE, TOLERATED_LAG_MILLIS } from '../order.js';
 import { payloadBytes } from '../protocol.js';
 import { warnOnce } from '../warnings.js';
 import type { Attempt } from './attempt.js';
 import type { Credentials } from './credentials.js';
-import { Pace } from './pace.js';
+import { USUAL_WAIT_MILLIS } from './lag.js';
 import { Pipeline, type PipelineOwner } from './pipeline.js';
 import { grpcError } from './status.js';
+import { TICK_MILLIS, type Ticker, type Ticking } from './ticker.js';
 
 const MAX_QUEUED = 4096;
 const MAX_BATCH_OPERATIONS = 1024;
 const FULL_BATCH_BYTES = 1 << 20;
-const PROBE_INTERVAL_MILLIS = 1000;
+/** A connection that no call has asked for is opened at most once in this time. */
+const RECONNECT_INTERVAL_MILLIS = 1000;
+/** A load balancer may choose the node that hangs again, so such a connection has little time for its greeting. */
+const REPLACEMENT_TIMEOUT_SECONDS = 1;
 const RENEWAL_INTERVAL_MILLIS = 1000;
 /** Calls wait for the greeting on a stream with a new token, so this is shorter than their default timeout. */
 const RENEWAL_TIMEOUT_SECONDS = 3;
 
 /** What a node needs from its client. */
 export interface NodeHost {
-  readonly ring: { readonly clusterId: string; readonly epoch: bigint };
+  readonly ring: { readonly clusterId: string; readonly epoch: bigint; isOnlySeed(node: Node): boolean };
   readonly closed: boolean;
   readonly credentials: Credentials;
   readonly counters: Counters;
+  readonly ticker: Ticker;
   /** Each node keeps itself in this set while it has a connection. */
   readonly connected: Set<Node>;
   /** Fetches the topology in the background, preferably from the given node. */
@@ -33,17 +39,19 @@ export interface NodeHost {
  * The queue, the connection and the health of one node. Attempts stay in the queue until the node has greeted, so a
  * connection that fails before then has certainly written nothing.
  */
-export class Node implements PipelineOwner {
-  /** Calls avoid a troubled node. It is troubled from a failure or a silence until its next message. */
-  troubled = false;
-  messagesReceived = 0;
-  readonly pace = new Pace();
+export class Node implements PipelineOwner, Ticking {
+  /** A node is down from the failure of its connection until it greets on another. */
+  down = false;
   private readonly queue: Attempt[] = [];
-  private nextProbeAt = 0;
+  /** The attempts, queued or sent, for which calls still wait. */
+  private readonly waiting = new Set<Attempt>();
+  /** The sum of this node's ticks. */
+  private tickedMillis = 0;
+  private nextReconnectAt = 0;
   private active: Pipeline | undefined;
-  /** A stream with a new token. It becomes the active one when the node greets on it. */
+  /** A stream with a new token, or on a new connection. It becomes the active one when the node greets on it. */
   private successor: Pipeline | undefined;
-  /** Streams with earlier tokens. Each is closed once its attempts have their answers. */
+  /** Earlier streams. Each is closed once its attempts have their answers. */
   private readonly retired = new Set<Pipeline>();
   /** If the node has refused the new token, it is offered again from this time on. */
   private nextRenewalAt: number | undefined;
@@ -53,23 +61,37 @@ export class Node implements PipelineOwner {
     readonly address: string,
   ) {}
 
-  avoid(): void {
-    this.troubled = true;
-    this.nextProbeAt = performance.now() + PROBE_INTERVAL_MILLIS;
+  get share(): number {
+    return this.active?.share ?? FULL_SHARE;
   }
 
-  /** Asks a troubled node for a sign of life, at most once a second. */
-  probe(): void {
-    if (performance.now() < this.nextProbeAt || this.host.closed) return;
-    this.avoid();
-    this.send({
-      request: { kind: 'topology', message: { knownEpoch: this.host.ring.epoch } },
-      deadline: this.nextProbeAt,
-      pinnedBoot: undefined,
-      boot: undefined,
-      ended: false,
-      end() {},
-    });
+  get lagMillis(): number {
+    return this.active?.lag.millis ?? 0;
+  }
+
+  /** Whether the node is neither down nor silent. A node that the client has not needed yet counts as responsive. */
+  get responsive(): boolean {
+    return !this.down && !this.active?.lag.silent;
+  }
+
+  /** Whether calls would do better at a healthy node. */
+  get ailing(): boolean {
+    return !this.responsive || this.share === 0 || this.lagMillis > TOLERATED_LAG_MILLIS;
+  }
+
+  /** Lets a node that is down or late show that it has recovered. */
+  check(): void {
+    const { active, host } = this;
+    if (host.closed) return;
+    if (!active) {
+      if (this.down && performance.now() >= this.nextReconnectAt) this.connect();
+    } else if (active.lag.pingIsDue) {
+      active.ping();
+      host.ticker.add(this);
+    } else if (active.lag.silent && !active.lag.answersPings && active.idle) {
+      // This node owes no answer and takes no pings, so it would never send anything on this connection.
+      this.replaceConnection();
+    }
   }
 
   /** Queues an attempt, and connects if necessary. */
@@ -81,42 +103,63 @@ export class Node implements PipelineOwner {
       return;
     }
     if (this.nextRenewalAt !== undefined && !this.successor && performance.now() >= this.nextRenewalAt) {
-      this.successor = this.open(RENEWAL_TIMEOUT_SECONDS);
+      this.successor = this.open(this.active?.channel, RENEWAL_TIMEOUT_SECONDS);
     }
+    this.beginWait(attempt);
+    this.waiting.add(attempt);
     this.queue.push(attempt);
-    this.active ??= this.open();
+    this.host.ticker.add(this);
+    if (this.active) this.leaveIfAiling();
+    else this.connect();
     this.flushSoon();
+  }
+
+  /** Notes that no call waits for the attempt any more. */
+  release(attempt: Attempt): void {
+    this.waiting.delete(attempt);
+  }
+
+  tick(): boolean {
+    const callsWait = this.waiting.size > 0;
+    this.tickedMillis += TICK_MILLIS;
+    this.active?.lag.tick(callsWait);
+    if (callsWait) {
+      this.check();
+      this.leaveIfAiling();
+      if (this.ailing || this.retired.size > 0) this.reviewWaiting();
+    }
+    return this.waiting.size > 0 || (this.active?.lag.timing ?? false);
   }
 
   /** Replaces the stream of a connected node, because a stream keeps the token that it was opened with. */
   renew(): void {
-    this.successor?.close(new Error('the token has changed again'));
+    if (this.successor) this.discard(this.successor, new Error('the token has changed again'));
     this.nextRenewalAt = undefined;
-    this.successor = this.open(RENEWAL_TIMEOUT_SECONDS);
+    this.successor = this.open(this.active?.channel, RENEWAL_TIMEOUT_SECONDS);
   }
 
   /** Closes the connection, and fails all attempts that were sent or queued. */
   disconnect(cause: Error): void {
-    for (const pipeline of [this.successor, ...this.retired]) pipeline?.close(new Error(cause.message));
-    this.retired.clear();
-    this.successor = undefined;
+    if (!this.active?.greeting) this.nextReconnectAt = performance.now() + RECONNECT_INTERVAL_MILLIS;
+    for (const pipeline of [this.successor, ...this.retired]) {
+      if (pipeline) this.discard(pipeline, new Error(cause.message));
+    }
+    if (this.active) this.discard(this.active, cause);
     this.nextRenewalAt = undefined;
-    this.active?.close(cause);
-    this.active?.channel.close();
-    this.active = undefined;
-    this.avoid();
+    this.down = true;
     this.host.connected.delete(this);
     for (const attempt of this.queue.splice(0)) attempt.end(grpcError(this.address, cause, 'CONNECT_FAILED'));
     this.host.refresh();
   }
 
   onMessage(pipeline: Pipeline, epoch: bigint): void {
-    this.messagesReceived++;
-    this.troubled = false;
     if (pipeline === this.successor) this.promoteSuccessor();
-    if (this.active?.greeting) this.pace.greeted(this.active.greeting.boot, performance.now());
+    if (pipeline === this.active) {
+      this.down = false;
+      if (pipeline.lag.timing) this.host.ticker.add(this);
+    }
     for (const old of this.retired) {
-      if (old.idle) this.discard(old, new Error('the token has changed'));
+      if (old.idle) this.discard(old, new Error('the stream has been replaced'));
     }
     if (epoch > this.host.ring.epoch) this.host.refresh(this);
     this.flushSoon();
@@ -129,8 +172,7 @@ export class Node implements PipelineOwner {
     }
     if (pipeline === this.active) {
       this.promoteSuccessor();
-    } else if (pipeline === this.successor) {
-      this.successor = undefined;
+    } else if (pipeline === this.successor && !this.replacingConnection) {
       this.nextRenewalAt = performance.now() + RENEWAL_INTERVAL_MILLIS;
       warnOnce(`${this.address} has not accepted the new token yet, so its calls still use the earlier one`);
     }
@@ -138,23 +180,68 @@ export class Node implements PipelineOwner {
     this.flushSoon();
   }
 
+  private beginWait(attempt: Attempt): void {
+    attempt.waitingSince = this.tickedMillis;
+    attempt.nextReviewAt = this.tickedMillis + USUAL_WAIT_MILLIS;
+  }
+
+  /** The pauses between the reviews of an attempt grow, so that thousands of waiting calls cost little. */
+  private reviewWaiting(): void {
+    const { ailing } = this;
+    for (const attempt of this.waiting) {
+      if (this.tickedMillis <= attempt.nextReviewAt || !(ailing || attempt.stranded)) continue;
+      const waitedMillis = this.tickedMillis - attempt.waitingSince;
+      attempt.nextReviewAt = this.tickedMillis + waitedMillis / 4;
+      attempt.review(waitedMillis);
+    }
+  }
+
+  private connect(): void {
+    this.nextReconnectAt = performance.now() + RECONNECT_INTERVAL_MILLIS;
+    this.active = this.open();
+  }
+
+  /** Behind a load balancer, only a new connection leads to another node. */
+  private leaveIfAiling(): void {
+    if (this.ailing && this.host.ring.isOnlySeed(this)) this.replaceConnection();
+  }
+
+  /** Opens a second connection, which takes over when a node greets on it. Calls under way finish on the first. */
+  private replaceConnection(): void {
+    if (!this.active?.greeting || this.successor || performance.now() < this.nextReconnectAt) return;
+    this.nextReconnectAt = performance.now() + RECONNECT_INTERVAL_MILLIS;
+    this.successor = this.open(undefined, REPLACEMENT_TIMEOUT_SECONDS);
+  }
+
+  private get replacingConnection(): boolean {
+    return this.successor !== undefined && this.successor.channel !== this.active?.channel;
+  }
+
   private promoteSuccessor(): void {
+    if (this.replacingConnection) {
+      for (const attempt of this.waiting) attempt.stranded = attempt.boot !== undefined;
+    }
     if (this.active) this.retired.add(this.active);
     this.active = this.successor;
     this.successor = undefined;
     this.nextRenewalAt = undefined;
   }
 
+  /** Closes a stream, and its connection unless another stream shares that. */
   private discard(pipeline: Pipeline, cause: Error): void {
-    pipeline.close(cause);
+    if (pipeline === this.active) this.active = undefined;
+    if (pipeline === this.successor) this.successor = undefined;
     this.retired.delete(pipeline);
+    pipeline.close(cause);
+    const others = [this.active, this.successor, ...this.retired];
+    if (!others.some((other) => other?.channel === pipeline.channel)) pipeline.channel.close();
   }
 
   /** Opens a stream. Each connection gets a new channel, so that gRPC's backoff never delays a reconnection. */
-  private open(greetingTimeoutSeconds?: number): Pipeline | undefined {
+  private open(sharedChannel?: Pipeline['channel'], greetingTimeoutSeconds?: number): Pipeline | undefined {
     try {
       const metadata = this.host.credentials.metadataFor(this.address);
-      const channel = this.active?.channel ?? this.host.credentials.openChannel(this.address);
+      const channel = sharedChannel ?? this.host.credentials.openChannel(this.address);
       this.host.connected.add(this);
       return new Pipeline(this, channel, metadata, greetingTimeoutSeconds);
     } catch (cause) {
@@ -165,6 +252,8 @@ export class Node implements PipelineOwner {
 
   /** The stream that takes new attempts, if there is one. */
   private get writable(): Pipeline | undefined {
+    // A write to a node that hangs would have an unknown outcome, so it waits for the new connection.
+    if (this.replacingConnection) return this.active?.lag.stalled ? undefined : this.active;
     // Attempts wait for the node's first verdict on a new token, so that calls made after a rotation use that token.
     if (this.successor && this.nextRenewalAt === undefined) return undefined;
     return this.active;
@@ -196,6 +285,7 @@ export class Node implements PipelineOwner {
         attempt.end(refusal);
       } else if (!attempt.ended) {
         attempt.boot = greeting.boot;
+        this.beginWait(attempt);
         bytes += payloadBytes(attempt.request);
         batch.push(attempt);
       }

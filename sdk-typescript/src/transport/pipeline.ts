@@ -12,8 +12,10 @@ import {
   ScanResponse,
 } from '../generated/quorate/kv/v1/kv_service.js';
 import { GetTopologyRequest, GetTopologyResponse } from '../generated/quorate/kv/v1/topology_service.js';
+import { FULL_SHARE } from '../order.js';
 import { type KeyRequest, type Response, serialize, toDuration } from '../protocol.js';
 import type { Attempt } from './attempt.js';
+import { Lag } from './lag.js';
 import { grpcError, statusError } from './status.js';
 
 const PIPELINE = '/quorate.kv.v1.KvService/Pipeline';
@@ -39,11 +41,15 @@ export class Pipeline {
   greeting: PipelineResponse_Greeting | undefined;
   /** The owner sets this while it prepares a batch or gRPC writes one. */
   writing = false;
+  /** The percentage of its keys that the node asks for. */
+  share = FULL_SHARE;
+  readonly lag = new Lag();
   private readonly stream: grpc.ClientDuplexStream<PipelineRequest, PipelineResponse>;
   /** The attempts by their operation ids. The node's flow control bounds their number. */
   private readonly inFlight = new Map<number, Attempt>();
   private readonly unaryCalls = new Set<grpc.ClientUnaryCall>();
-  private readonly watchdog: NodeJS.Timeout;
+  /** This timer runs only while the node owes a message. */
+  private watchdog: NodeJS.Timeout | undefined;
   private silentSeconds = 0;
   private lastId = 0;
   private closed = false;
@@ -54,11 +60,14 @@ export class Pipeline {
     private readonly metadata: grpc.Metadata,
     private readonly greetingTimeoutSeconds = MAX_SILENT_SECONDS,
   ) {
+    // Without this header, a limping node would refuse calls in order to send the client away.
+    const headers = metadata.clone();
+    headers.set('quorate-routing', 'share');
     this.stream = channel.makeBidiStreamRequest(
       PIPELINE,
       (batch: PipelineRequest) => serialize(PipelineRequest, batch),
       (bytes) => PipelineResponse.decode(bytes),
-      metadata,
+      headers,
     );
     const ended = (cause: Error) => {
       if (!this.closed) owner.onEnd(this, cause);
@@ -67,7 +76,7 @@ export class Pipeline {
     this.stream.on('error', ended);
     // A failed stream emits "end" too. The delay lets its error, which has the reason, arrive first.
     this.stream.on('end', () => setImmediate(ended, new Error('the node has ended the stream')));
-    this.watchdog = setInterval(() => this.checkSilence(), 1000).unref();
+    this.expectMessage();
   }
 
   get idle(): boolean {
@@ -91,8 +100,16 @@ export class Pipeline {
         operations.push(operation(this.lastId, request, attempt.deadline - now));
       }
     }
-    if (operations.length > 0) this.stream.write({ operations }, written);
-    else written();
+    if (operations.length === 0) return written();
+    this.expectMessage();
+    this.stream.write({ operations }, written);
+  }
+
+  /** Sends a message without operations, which the node answers at once. */
+  ping(): void {
+    this.lag.pinged();
+    this.expectMessage();
+    this.stream.write({ operations: [] });
   }
 
   /** Cancels the stream, and fails the attempts that have no answer yet. */
@@ -112,21 +129,37 @@ export class Pipeline {
     this.inFlight.clear();
   }
 
-  /** Gives up a stream that owes a message. Keepalive cannot detect this behind a proxy, which answers pings itself. */
+  private expectMessage(): void {
+    this.watchdog ??= setInterval(() => this.checkSilence(), 1000).unref();
+  }
+
+  /** Gives up a stream that owes a message. Keepalive cannot detect this behind a proxy, which answers it itself. */
   private checkSilence(): void {
-    if (this.closed || (this.greeting && this.inFlight.size === 0)) return;
+    if (this.closed || (this.greeting && this.inFlight.size === 0 && !this.lag.pinging)) {
+      clearInterval(this.watchdog);
+      this.watchdog = undefined;
+      return;
+    }
     this.silentSeconds++;
     if (this.silentSeconds < (this.greeting ? MAX_SILENT_SECONDS : this.greetingTimeoutSeconds)) return;
     const now = performance.now();
-    if (!this.greeting || [...this.inFlight.values()].some(({ deadline }) => deadline <= now)) {
+    if (this.inFlight.size === 0 || [...this.inFlight.values()].some(({ deadline }) => deadline <= now)) {
       this.owner.onEnd(this, new Error(`the node has sent nothing for ${this.silentSeconds} s`));
     }
   }
 
-  private receive({ greeting, outcomes, epoch }: PipelineResponse): void {
+  private receive({ greeting, outcomes, epoch, share = FULL_SHARE, pong }: PipelineResponse): void {
     if (this.closed) return;
     this.silentSeconds = 0;
-    this.greeting ??= greeting;
+    this.share = share;
+    if (pong) this.lag.ponged();
+    if (greeting && !this.greeting) {
+      this.greeting = greeting;
+      this.lag.greeted(greeting.pings);
+      // The first ping shows how long the way takes, which is no fault of the node.
+      if (greeting.pings) this.ping();
+    }
+    this.lag.heard();
     for (const outcome of outcomes) {
       const id = Number(outcome.id);
       this.inFlight.get(id)?.end(resultOf(outcome, this.owner.address));
@@ -152,7 +185,9 @@ export class Pipeline {
       (error, response) => {
         this.unaryCalls.delete(call);
         attempt.end(response ?? grpcError(this.owner.address, error!, 'CONNECTION_LOST'));
-        if (response && !this.closed) this.owner.onMessage(this, 0n);
+        if (!response || this.closed) return;
+        this.lag.heard();
+        this.owner.onMessage(this, 0n);
       },
     );
     this.unaryCalls.add(call);

@@ -1,0 +1,178 @@
+import assert from 'node:assert/strict';
+import { type EventEmitter } from 'node:events';
+import { test } from 'node:test';
+import type { Bucket } from '../src/bucket.js';
+import { latest, text } from '../src/index.js';
+import { cluster, until, watched } from './fake-cluster.js';
+
+/** A ping goes out after 10 ms, and its node is late 20 ms after that. Each time takes one more tick to pass. */
+const DETECTION_MILLIS = 40;
+const IF_CURRENT = { context: Buffer.from('read') };
+
+void test('a read at a late node is hedged once, from the budget', async (context) => {
+  const { a, b, session, bucket, pass, received } = await cluster(context);
+  await bucket('default').get('key');
+  a.freeze();
+  const answer = b.hold();
+  const get = watched(bucket('default').get('key'));
+  await pass(DETECTION_MILLIS - 5);
+  assert.equal(session.counters.retries, 0);
+  await pass(5);
+  await until(() => b.operations.length === 1);
+  b.freeze();
+  await pass(1000);
+  assert.deepEqual([received(), session.counters.retries, get.ended], [[2, 1, 0], 1, false]);
+
+  a.thaw();
+  await get.call;
+  answer();
+});
+
+void test('a read is hedged when its node announces the share 0', async (context) => {
+  const { a, bucket, pass, first, received } = await cluster(context);
+  a.hold();
+  const get = bucket('default').get('key');
+  await pass(5);
+  a.announce(0);
+  await until(() => first.share === 0);
+  await pass(10);
+  await get;
+  assert.deepEqual(received(), [1, 1, 0]);
+});
+
+void test('nothing is hedged without budget', async (context) => {
+  const { a, session, bucket, pass } = await cluster(context);
+  while (session.budget.available) session.budget.spend();
+  a.freeze();
+  const get = watched(bucket('default').get('key'));
+  await pass(1000);
+  assert.deepEqual([get.ended, session.counters.retries], [false, 0]);
+});
+
+void test('a hedge that is refused goes on to the next owner', async (context) => {
+  const { a, b, bucket, pass, received } = await cluster(context);
+  a.freeze();
+  b.plan = ['NODE_STARTING'];
+  const get = bucket('default').get('key');
+  await pass(DETECTION_MILLIS);
+  await get;
+  assert.deepEqual(received(), [1, 1, 1]);
+});
+
+void test('a compare-and-set is hedged as attempt 2 of the same request', async (context) => {
+  const { a, b, bucket, pass } = await cluster(context);
+  a.freeze();
+  const put = bucket('names').put('key', 'value', IF_CURRENT);
+  await pass(DETECTION_MILLIS);
+  await put;
+  assert.deepEqual(b.writes[0]?.options, { ...a.writes[0]?.options, attempt: 2 });
+});
+
+void test("the hedge's refusal is not believed while the first attempt is open", async (context) => {
+  const { a, b, bucket, pass } = await cluster(context);
+  a.freeze();
+  b.plan = ['PRECONDITION_FAILED'];
+  const put = watched(bucket('names').put('key', 'value', IF_CURRENT));
+  await pass(1000);
+  assert.deepEqual([b.operations.length, put.ended], [1, false]);
+  a.thaw();
+  await put.call;
+});
+
+const FAILURES: [first: string, hedge: string, outcomeUnknown: boolean][] = [
+  ['PRECONDITION_FAILED', 'PRECONDITION_FAILED', false],
+  ['PRECONDITION_FAILED', 'OUTCOME_UNKNOWN', true],
+  ['OUTCOME_UNKNOWN', 'PRECONDITION_FAILED', true],
+];
+for (const [first, hedge, outcomeUnknown] of FAILURES) {
+  void test(`${first} after the hedge's ${hedge} leaves the outcome ${outcomeUnknown ? 'open' : 'known'}`, async (context) => {
+    const { a, b, bucket, pass } = await cluster(context);
+    a.freeze();
+    a.plan = [first];
+    b.plan = [hedge];
+    const put = bucket('names').put('key', 'value', IF_CURRENT);
+    await pass(DETECTION_MILLIS);
+    a.thaw();
+    await assert.rejects(put, { outcomeUnknown });
+    assert.equal(b.operations.length, 1);
+  });
+}
+
+void test('a first attempt that fails waits for its hedge', async (context) => {
+  const { a, b, bucket, pass, first, received } = await cluster(context);
+  let stream!: EventEmitter;
+  a.once('batch', (given: EventEmitter) => (stream = given));
+  a.freeze();
+  const answer = b.hold();
+  const put = bucket('names').put('key', 'value', IF_CURRENT);
+  await pass(DETECTION_MILLIS);
+  stream.emit('error', new Error('broken'));
+  await until(() => first['waiting'].size === 0);
+  answer();
+  await put;
+  assert.deepEqual(received(), [1, 1, 0]);
+});
+
+void test('a signal ends both attempts, with an unknown outcome', async (context) => {
+  const { a, b, bucket, pass } = await cluster(context);
+  const controller = new AbortController();
+  a.freeze();
+  b.hold();
+  const put = bucket('names').put('key', 'value', { ...IF_CURRENT, signal: controller.signal });
+  await pass(DETECTION_MILLIS);
+  controller.abort();
+  await assert.rejects(put, { reason: 'INTERRUPTED', outcomeUnknown: true });
+});
+
+type Write = (bucket: Bucket<string>) => Promise<unknown>;
+const NEVER_REPEATED: [string, string, Write][] = [
+  ['a put of siblings', 'default', (notes) => notes.put('key', 'value', IF_CURRENT)],
+  ['an increment of a counter', 'views', (views) => views.increment('key')],
+  ['a plain linearizable put', 'names', (names) => names.put('key', 'value')],
+  ['a linearizable put with a carried context', 'names', (names) => names.put('written', 'value')],
+  ['a linearizable put with ifAbsent', 'names', (names) => names.put('key', 'v', { ...IF_CURRENT, ifAbsent: true })],
+  ['a linearizable increment', 'names', (names) => names.increment('key')],
+  ['a linearizable update of an absent key', 'names', (names) => names.update('key', () => 'value')],
+];
+for (const [name, bucketName, write] of NEVER_REPEATED) {
+  void test(`${name} waits for its frozen node`, async (context) => {
+    const { a, session, bucket, pass, first } = await cluster(context);
+    await bucket('names').put('written', 'before');
+    a.on('batch', () => 'get' in a.operations.at(-1)! || a.freeze());
+    const call = write(bucket(bucketName));
+    await until(() => a.frozen);
+    await pass(1000);
+    assert.deepEqual([first.responsive, session.counters.retries], [false, 0]);
+    a.thaw();
+    await call;
+  });
+}
+
+const REPEATED_LATE: [string, string, Write][] = [
+  ['a latest value', 'profiles', (profiles) => profiles.put('key', 'value')],
+  ['an add to a set', 'carts', (carts) => carts.add('key', ['book'])],
+  ['a harmless update', 'default', (notes) => notes.update('key', () => 'value')],
+];
+for (const [name, bucketName, write] of REPEATED_LATE) {
+  void test(`${name} goes to another node only after 500 ms`, async (context) => {
+    const { a, b, session, bucket, pass } = await cluster(context);
+    a.on('batch', () => 'get' in a.operations.at(-1)! || a.freeze());
+    const call = write(bucket(bucketName, { ...text, resolve: latest }));
+    await until(() => a.frozen);
+    await pass(500);
+    assert.equal(session.counters.retries, 0);
+    await pass(150);
+    await call;
+    assert.equal(b.operations.filter((operation) => !('get' in operation)).length, 1);
+  });
+}
+
+void test('a lease is renewed although its first owner freezes', async (context) => {
+  const { a, b, bucket, pass } = await cluster(context);
+  const lease = await bucket('names').lease('key', 600_000);
+  a.freeze();
+  const renewal = lease.renew();
+  await pass(DETECTION_MILLIS);
+  await renewal;
+  assert.deepEqual([lease.held, b.writes[0]?.options.attempt], [true, 2]);
+});
