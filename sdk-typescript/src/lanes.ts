@@ -1,39 +1,47 @@
-import { interrupted, QuorateError } from './errors.js';
-import { keyId, type Scope } from './scope.js';
+import { type Combination, Group, type Member } from './group.js';
+import { keyId, type Scope, waitWithin } from './scope.js';
+
+/** The end of a busy key's lane. */
+interface Tail {
+  /** Resolves when all the key's work so far has ended. */
+  readonly ended: Promise<void>;
+  /** This is set if the last work is a group, which further writes may join. */
+  readonly group: unknown;
+}
 
 /** Runs a client's writes of one key in turn. Each then knows the context of the last, so they never conflict. */
 export class Lanes {
-  /** Each busy key has a promise that resolves when all its work so far has ended. */
-  private readonly tails = new Map<string, Promise<void>>();
+  private readonly tails = new Map<string, Tail>();
 
   /** Starts the work after the earlier work on its key, unless the scope's deadline or signal comes first. */
   run<T>(scope: Scope, work: () => Promise<T>): Promise<T> {
     const id = keyId(scope);
-    const earlier = this.tails.get(id);
-    const result = earlier ? waitFor(earlier, scope).then(work) : work();
+    const earlier = this.tails.get(id)?.ended;
+    const result = earlier ? waitWithin(scope, earlier).then(work) : work();
     // The result alone is not enough, since it rejects early if the scope ends during the wait.
-    const tail = Promise.allSettled([earlier, result]).then(() => {
-      if (this.tails.get(id) === tail) this.tails.delete(id);
-    });
-    this.tails.set(id, tail);
+    this.append(id, Promise.allSettled([earlier, result]), undefined);
     return result;
   }
-}
 
-function waitFor(earlier: Promise<void>, { key, deadline, options: { signal } }: Scope): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const end = (error?: QuorateError) => {
-      clearTimeout(timer);
-      signal?.removeEventListener('abort', abort);
-      if (error) reject(error);
-      else resolve();
-    };
-    const abort = () => end(interrupted(signal, key));
-    const expire = () => end(new QuorateError('DEADLINE', 'earlier calls took all the time', key));
-    const timer = setTimeout(expire, Math.max(1, deadline - performance.now()));
+  /** Does what {@link run} does, but lets a write that has to wait share a request with its neighbours in the lane. */
+  runCombined<P, R>(combination: Combination<P, R>, member: Member<P, R>): Promise<R> {
+    const id = keyId(member.scope);
+    const tail = this.tails.get(id);
+    if (!tail) return this.run(member.scope, member.runAlone);
+    if (tail.group instanceof Group && tail.group.admits(combination, member)) {
+      return (tail.group as Group<P, R>).join(member);
+    }
+    const group = new Group(combination);
+    const ended = tail.ended.then(() => group.run());
+    this.append(id, ended, group);
+    return group.join(member);
+  }
 
-    if (signal?.aborted) abort();
-    else signal?.addEventListener('abort', abort);
-    void earlier.then(() => end());
-  });
+  private append(id: string, work: Promise<unknown>, group: unknown): void {
+    const ended = work.then(() => {
+      if (this.tails.get(id) === tail) this.tails.delete(id);
+    });
+    const tail = { ended, group };
+    this.tails.set(id, tail);
+  }
 }

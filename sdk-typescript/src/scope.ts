@@ -1,3 +1,4 @@
+import { interrupted, QuorateError } from './errors.js';
 import type { Options } from './options.js';
 
 /** What the requests of one method call share. The read and the write of an update have the same scope, for example. */
@@ -14,4 +15,28 @@ export interface Scope {
 /** Returns a string that identifies the key among those of all buckets. Latin-1 keeps any two byte sequences apart. */
 export function keyId({ bucket, keyBytes }: Scope): string {
   return `${bucket}\0${keyBytes.toString('latin1')}`;
+}
+
+/** Waits for a promise that never rejects, unless the scope's deadline or signal comes first. */
+export function waitWithin<T>({ key, deadline, options: { signal } }: Scope, promise: Promise<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const stopWaiting = () => {
+      clearTimeout(timer);
+      signal?.removeEventListener('abort', abort);
+    };
+    const fail = (error: QuorateError) => {
+      stopWaiting();
+      reject(error);
+    };
+    const abort = () => fail(interrupted(signal, key));
+    const expire = () => fail(new QuorateError('DEADLINE', 'other calls for this key took all the time', key));
+    const timer = setTimeout(expire, Math.max(1, deadline - performance.now()));
+
+    if (signal?.aborted) abort();
+    else signal?.addEventListener('abort', abort);
+    void promise.then((value) => {
+      stopWaiting();
+      resolve(value);
+    });
+  });
 }

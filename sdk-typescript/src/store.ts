@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { Call, type RetryRules } from './call.js';
+import { ADDS, type SharedWriter, type Unreported } from './combinations.js';
 import { type Demand, wrongType } from './demands.js';
 import { invalidRequest, type QuorateError } from './errors.js';
 import { expiryOfPut, lifetime, refuseTouch } from './expiry.js';
@@ -11,6 +12,7 @@ import type {
   WriteOptions,
 } from './generated/quorate/kv/v1/kv_service.js';
 import { Consistency, Mode, Report, type Sibling } from './generated/quorate/kv/v1/types.js';
+import type { Combination } from './group.js';
 import { notify } from './listener.js';
 import type { ScanOptions } from './options.js';
 import { EMPTY, type KeyRequest, type ResponseTo, type WriteRequest } from './protocol.js';
@@ -38,7 +40,7 @@ export interface Write {
 }
 
 /** Reads and writes bytes. It turns options into requests, and knows nothing of codecs. */
-export class Store {
+export class Store implements SharedWriter {
   /** @param quorums With "strict-majority", every request needs at least a majority of the key's owners. */
   constructor(
     readonly session: Session,
@@ -77,13 +79,35 @@ export class Store {
   ): Promise<void> {
     const message = { bucket: scope.bucket, key: scope.keyBytes, add, remove, options: this.mutationOptions(scope) };
     if (add.length + remove.length === 0) return;
-    await this.inLane(scope, 'update_set', () => this.send(scope, { kind: 'update_set', message }));
+    const runAlone = () => this.send(scope, { kind: 'update_set', message });
+    if (remove.length > 0 || scope.options.ifAbsent || scope.options.ifCurrent) {
+      await this.inLane(scope, 'update_set', runAlone);
+    } else {
+      await this.inLaneCombined(scope, 'update_set', ADDS, { store: this, items: add }, runAlone);
+    }
+  }
+
+  sharedAdd(scope: Scope, add: Uint8Array[]): Unreported<unknown> {
+    const { bucket, keyBytes: key } = scope;
+    const message = { bucket, key, add, remove: [], options: this.mutationOptions(scope) };
+    const call = new Call(this.session, scope, { kind: 'update_set', message });
+    return { call, result: call.run() };
   }
 
   async write(scope: Scope, write: Write, rules?: RetryRules): Promise<WriteResult> {
-    const response = await this.send(scope, this.writeRequest(scope, write), rules);
-    this.session.contexts.set(scope, response.context);
-    return resultOf(response);
+    return this.remember(scope, await this.send(scope, this.writeRequest(scope, write), rules));
+  }
+
+  /** Linearizable puts are never skipped, because each answer has a version of its own. */
+  contextBeforePuts(scope: Scope): Uint8Array | undefined {
+    const type = this.session.ring.typeOf(scope.bucket);
+    const context = this.session.contexts.get(scope);
+    return type && type !== 'linearizable' && context?.length ? context : undefined;
+  }
+
+  sharedPut(scope: Scope, value: Uint8Array, context: Uint8Array): Unreported<WriteResult> {
+    const call = new Call(this.session, scope, this.writeRequest(scope, { value, context, carried: true }));
+    return { call, result: call.run().then((response) => this.remember(scope, response)) };
   }
 
   /** With `fetchRing`, the session's ring is afterwards at least as new as that of the node which sent the page. */
@@ -120,6 +144,25 @@ export class Store {
       if (!started) this.report(scope, operation, { began, attempts: 0, error: error as QuorateError });
       throw error;
     }
+  }
+
+  /** Does what {@link inLane} does, for a write that may share a request. The listener hears of it once in any case. */
+  inLaneCombined<P, R>(
+    scope: Scope,
+    operation: KeyRequest['kind'],
+    combination: Combination<P, R>,
+    part: P,
+    runAlone: () => Promise<R>,
+  ): Promise<R> {
+    const began = performance.now();
+    const report = (attempts: number, error?: QuorateError) =>
+      this.report(scope, operation, { began, attempts, error });
+    return this.session.lanes.runCombined(combination, { scope, part, runAlone, report });
+  }
+
+  private remember(scope: Scope, response: ResponseTo<WriteRequest>): WriteResult {
+    this.session.contexts.set(scope, response.context);
+    return resultOf(response);
   }
 
   private getRequest(scope: Scope): { kind: 'get'; message: GetRequest } {

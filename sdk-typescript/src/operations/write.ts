@@ -1,3 +1,4 @@
+import { PUTS } from '../combinations.js';
 import { invalidRequest, refused } from '../errors.js';
 import { refuseTouch } from '../expiry.js';
 import { EMPTY } from '../protocol.js';
@@ -8,8 +9,11 @@ import { create } from './create.js';
 
 /** Puts the value, or deletes the key if there is none. */
 export function write(store: Store, scope: Scope, value?: Uint8Array): Promise<WriteResult> {
-  const { context, ifAbsent } = scope.options;
+  const { context, ifAbsent, ifCurrent, keepTtl } = scope.options;
   refuseTouch(scope);
+  if (value && !context && !ifAbsent && !ifCurrent && !keepTtl) {
+    return store.inLaneCombined(scope, 'put', PUTS, { store, value }, () => replace(store, scope, value));
+  }
   return store.inLane(scope, value ? 'put' : 'delete', () => {
     if (context?.length === 0 && !ifAbsent) return writeWithEmptyContext(store, scope, value);
     return value && ifAbsent ? create(store, scope, value) : replace(store, scope, value);
