@@ -3,7 +3,6 @@ package dev.quorate.server;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
-import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.core.importer.ImportOption.Predefined.DO_NOT_INCLUDE_TESTS;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -14,7 +13,6 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import dev.quorate.core.runtime.LoadShedder;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -173,13 +171,12 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyAdmissionAsksWhetherTheNodeIsTooBusy() {
+    void onlyAdmissionAsksWhetherTheNodeHasRoom() {
         noClasses()
                 .that()
                 .doNotHaveSimpleName("Admission")
                 .should()
-                .callMethodWhere(
-                        target(owner(type(LoadShedder.class))).or(target(nameMatching("isExhausted.*|hasRoomFor"))))
+                .callMethodWhere(target(nameMatching("isExhausted.*|hasRoomFor")))
                 .check(CLASSES);
     }
 }

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Delays the background work of one event loop, so that the requests of clients come first. It turns loop lag, queue fill and the rate of clients into
+ * Delays the background work of one event loop, so that the requests of clients come first. It turns loop lag, queue fill, the wait of operations and the rate of clients into
  * a pressure from 0 to 1, which moves each activity from its maximum rate to its minimum. It never refuses work, and no safety rule may rest on it.
  * docs/internals/throttle.md has the rates and their reasons. Confined to the event loop.
  */
@@ -19,6 +19,8 @@ public final class BackgroundThrottle {
     // Pressure rises from 0 at the easy value to 1 at the busy one.
     static final Duration EASY_LAG = Duration.ofMillis(5);
     static final Duration BUSY_LAG = Duration.ofMillis(10);
+    static final Duration EASY_WAIT = Duration.ofMillis(10);
+    static final Duration BUSY_WAIT = ClientQueue.SHORT_WAIT;
     static final int EASY_OPERATIONS_PER_SECOND = 1_000;
     static final int BUSY_OPERATIONS_PER_SECOND = 4_000;
     static final int BUSY_QUEUE_PERCENT = 50;
@@ -144,10 +146,12 @@ public final class BackgroundThrottle {
         });
     }
 
-    /** 0 to 1, from loop lag and queue fill. */
+    /** 0 to 1, from loop lag, queue fill and the wait of operations. Turns keep the lag short, so only the wait may show an overload. */
     public double pressure() {
         double ofLag = ramp((double) lag.average().toNanos(), EASY_LAG.toNanos(), BUSY_LAG.toNanos());
-        return areQueuesBusy() ? 1 : ofLag;
+        double ofWait = ramp(
+                (double) capacity.queueWaits.averageNanos(clock.nanos()), EASY_WAIT.toNanos(), BUSY_WAIT.toNanos());
+        return areQueuesBusy() ? 1 : Math.max(ofLag, ofWait);
     }
 
     /** Whether the {@link #pressure} is full. */

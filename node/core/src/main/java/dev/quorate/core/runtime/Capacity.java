@@ -5,7 +5,7 @@ import dev.quorate.core.model.Check;
 /**
  * Limits the work that a node accepts at one time: operations of clients under way, and bytes that it holds for clients
  * and peers. Requests count from their arrival to their answer, values from the moment they were read until the
- * receiver's socket has taken them. Only this class decides whether the node is too busy for another request. Confined
+ * receiver's socket has taken them. Only this class decides whether the node has room for another request; {@link ClientTurns} shares out its time. Confined
  * to the event loop.
  */
 public final class Capacity {
@@ -15,6 +15,9 @@ public final class Capacity {
     public static final long DEFAULT_BYTES = 64L << 20;
 
     private final Punctuality punctuality = new Punctuality();
+
+    /** Kept here, since the queues of the server write it and the throttle of core reads it. */
+    final QueueWaits queueWaits = new QueueWaits();
 
     private static final int PEER_SHARE = 2;
     private static final int ARRIVING_SHARE = 2;
@@ -38,7 +41,7 @@ public final class Capacity {
         metrics.gauge("admission_operations", "Current client operations", () -> operations);
         metrics.gauge("admission_bytes", "Bytes of current requests and unread answers", () -> bytes);
         metrics.gauge("peer_answer_bytes", "Bytes of unsent answers", () -> peerBytes);
-        metrics.gauge("admission_arriving_bytes", "Bytes of incomplete requests", () -> arrivingBytes);
+        metrics.gauge("admission_arriving_bytes", "Bytes of incomplete and waiting requests", () -> arrivingBytes);
         metrics.gauge("admission_bytes_limit", "Bytes above which requests are refused", () -> maxBytes);
     }
 
@@ -114,7 +117,7 @@ public final class Capacity {
         return ownBytes > (ARRIVING_SHARE * maxBytes - (arrivingBytes - ownBytes)) / 2;
     }
 
-    /** A part of a request has arrived; negative when the request is complete or was abandoned. */
+    /** Bytes of requests that are incomplete or wait for their start; negative when they start or were abandoned. */
     public void arrived(long size) {
         arrivingBytes = add(arrivingBytes, size);
     }

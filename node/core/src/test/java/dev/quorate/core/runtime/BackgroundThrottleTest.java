@@ -47,6 +47,15 @@ class BackgroundThrottleTest {
     }
 
     @Test
+    void theWaitOfOperationsIsPressureUntilItIsOver() {
+        loop.capacity.queueWaits.left(loop.time.nanos(), Duration.ofMillis(30).toNanos(), false);
+        assertThat(throttle.pressure()).isEqualTo(0.5);
+
+        loop.settle();
+        assertThat(throttle.pressure()).isZero();
+    }
+
+    @Test
     void memoryHeldForClientsIsPressureButNotOfStorage() {
         loop.capacity.hold(50);
 

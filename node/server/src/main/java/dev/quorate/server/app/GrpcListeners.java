@@ -1,6 +1,6 @@
 package dev.quorate.server.app;
 
-import dev.quorate.core.runtime.LoadShedder;
+import dev.quorate.core.runtime.ClientTurns;
 import dev.quorate.server.config.Address;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.grpc.ServerContext;
@@ -78,9 +78,16 @@ final class GrpcListeners {
         this.guard = guard;
         this.settings = settings;
         this.context = context;
-        this.connections = new ClientConnections(context.capacity(), context.loop(), context.metrics());
-        LoadShedder shedder = new LoadShedder(context.clock(), context.loop(), context.metrics());
-        this.admission = new Admission(context.capacity(), connections, shedder, context.metrics());
+        ClientTurns turns = new ClientTurns(
+                context.clock(),
+                context.loop(),
+                context.capacity(),
+                settings.replication().defaultTimeout(),
+                settings.replication().maxTimeout(),
+                defect -> context.defects().note("waiting call", defect),
+                context.metrics());
+        this.connections = new ClientConnections(context.capacity(), turns, context.loop(), context.metrics());
+        this.admission = new Admission(context.capacity(), connections, context.metrics());
     }
 
     /** Those of another loop, on the same ports. */

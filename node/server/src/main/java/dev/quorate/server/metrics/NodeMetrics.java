@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 public final class NodeMetrics {
     /** Gauges of which each loop has its own, and whose sum would mean nothing. */
     private static final Set<String> HIGHEST = Set.of(
+            "client_queue_wait_nanos",
             "hint_oldest_seconds",
             "hint_passes",
             "hint_senders",

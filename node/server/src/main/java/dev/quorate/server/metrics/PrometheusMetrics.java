@@ -45,7 +45,7 @@ final class PrometheusMetrics {
             return List.of(numbers(name, value.help(), byLoop.values(), loop -> Labels.of("loop", "" + loop)));
         }
         long number = value instanceof Value.Counted counted ? counted.value() : ((Value.Gauged) value).value();
-        if (name.endsWith(NANOS + COUNTER_SUFFIX)) {
+        if (name.endsWith(NANOS + COUNTER_SUFFIX) || name.endsWith(NANOS)) {
             return List.of(number(name.replace(NANOS, SECONDS), value.help(), number / NANOS_PER_SECOND));
         }
         Renamed renamed = RENAMED.get(name);

@@ -2,8 +2,9 @@ package dev.quorate.server.grpc.calls;
 
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.runtime.Capacity;
-import dev.quorate.core.runtime.LoadShedder;
+import dev.quorate.core.runtime.ClientQueue;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.core.runtime.WaitingCall;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.server.grpc.StatusMapping;
 import io.grpc.Context;
@@ -14,18 +15,22 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses clients' calls for which the node has no memory or no time. As an interceptor it decides at the headers, before the node reads the body. With a
- * growing queue instead, all operations would be late.
+ * Refuses clients' calls for which the node has no memory, and puts the others into the queue of their connection. As an interceptor it first decides at
+ * the headers, before the node reads the body.
  *
- * <p>{@link Capacity} has the limits of memory and {@link LoadShedder} those of time. Only this class of the server asks them. Confined to the event loop.
+ * <p>{@link Capacity} has the limits of memory, and only this class of the server asks it. {@link ClientQueue} decides for which operations the node has
+ * time. Confined to the event loop.
  */
 public final class Admission implements ServerInterceptor {
-    private static final StatusRuntimeException NO_TIME = StatusMapping.exception(
+    private static final com.google.rpc.Status NO_TIME_STATUS = StatusMapping.of(
             Failure.of(Failure.Kind.OVERLOADED).with("cause", "more requests arrive than the node has time for"));
+
+    private static final StatusRuntimeException NO_TIME = StatusMapping.exception(NO_TIME_STATUS);
 
     /** Created once, because a refusal must be cheap. The metrics have the numbers. */
     private static final StatusRuntimeException NO_ROOM = StatusMapping.exception(Failure.of(Failure.Kind.OVERLOADED)
@@ -50,7 +55,9 @@ public final class Admission implements ServerInterceptor {
         HEADERS,
         /** A part of a message has arrived. */
         PART,
-        /** Its request is complete. Many calls may have started since its headers, and a refusal here costs a tenth of one by the service. */
+        /** Its request is complete, and would wait in the queue. */
+        QUEUE,
+        /** Its turn has come. Many calls may have started since its headers, and a refusal here costs a tenth of one by the service. */
         START,
         /** A message has arrived in a call that is no operation, such as one for the ring. */
         STATUS_REQUEST
@@ -58,22 +65,20 @@ public final class Admission implements ServerInterceptor {
 
     private final Capacity capacity;
     private final ClientConnections connections;
-    private final LoadShedder shedder;
     private final Metrics.Counter refused;
     private final Metrics.Counter refusedCalls;
     private final Metrics.Counter overloaded;
     private int waitingCalls;
 
-    public Admission(Capacity capacity, ClientConnections connections, LoadShedder shedder, Metrics metrics) {
+    public Admission(Capacity capacity, ClientConnections connections, Metrics metrics) {
         this.capacity = capacity;
         this.connections = connections;
-        this.shedder = shedder;
         this.refused = metrics.counter("admission_refused_total", "Operations refused: no time or memory");
         this.refusedCalls =
                 metrics.counter("client_calls_refused_total", "Calls refused before their operations began");
         this.overloaded = overloaded(metrics);
         metrics.gauge("admission_multi_bytes", "Bytes of current MultiGets and MultiWrites", capacity::multiBytes);
-        metrics.gauge("admission_waiting_calls", "Calls waiting for earlier ones of their client", () -> waitingCalls);
+        metrics.gauge("admission_waiting_calls", "Unary calls waiting for their start", () -> waitingCalls);
     }
 
     /** Of this class and of core together. */
@@ -98,40 +103,52 @@ public final class Admission implements ServerInterceptor {
 
     private @Nullable StatusRuntimeException refusal(Stage stage, ServedCall<?, ?> call, ClientConnection client) {
         return switch (stage) {
-            case HEADERS -> atHeaders(client, call.isStream());
+            case HEADERS, START -> lacksRoom(client) ? NO_ROOM : null;
             case PART -> {
                 // A client may always send one request.
-                boolean fits = client.arrivedBytes() == call.arrivedBytes()
-                        || !capacity.isExhaustedForArrivals(client.arrivedBytes());
+                ClientQueue queue = client.queue();
+                boolean fits = client.arrivedBytes() == call.arrivedBytes() && queue.isWithinReadAhead()
+                        || !capacity.isExhaustedForArrivals(client.arrivedBytes() + queue.waitingBytes());
                 yield fits ? null : call.isStream() ? NO_ROOM_IN_STREAM : NO_ROOM_FOR_REST;
             }
-            case START -> atStart(client, call.admittedOf);
+            case QUEUE -> client.queue().isFull() ? NO_ROOM_FOR_REST : null;
             case STATUS_REQUEST -> capacity.isExhaustedForStatus(client.owedBytes()) ? NO_ROOM : null;
         };
     }
 
-    private @Nullable StatusRuntimeException atHeaders(ClientConnection client, boolean stream) {
-        // A stream slows its client down by itself.
-        return lacksRoom(client) ? NO_ROOM : stream || shedder.admits() ? null : NO_TIME;
+    /** {@link Stage#HEADERS} and {@link Stage#START} of a unary call that gRPC does not see. Null if it goes on; else one of a few constants, which the caller sends. */
+    public @Nullable StatusRuntimeException refusalOfCall(ClientConnection client) {
+        return counted(lacksRoom(client) ? NO_ROOM : null, client);
     }
 
-    private @Nullable StatusRuntimeException atStart(ClientConnection client, double admittedOf) {
-        return lacksRoom(client) ? NO_ROOM : shedder.serves(admittedOf) ? null : NO_TIME;
+    /** The same for {@link Stage#QUEUE}. */
+    public @Nullable StatusRuntimeException refusalAtQueue(ClientConnection client) {
+        return counted(client.queue().isFull() ? NO_ROOM_FOR_REST : null, client);
     }
 
-    /** {@link Stage#HEADERS} of a unary call that gRPC does not see. Null if it goes on; else one of a few constants, which the caller sends. */
-    public @Nullable StatusRuntimeException refusalAtHeaders(ClientConnection client) {
-        return counted(atHeaders(client, false), client);
+    /** Counts a unary call that has waited too long, and returns its refusal. */
+    public StatusRuntimeException callWaitedTooLong(ClientConnection client) {
+        counted(NO_TIME, client);
+        return NO_TIME;
     }
 
-    /** The same for {@link Stage#START}. */
-    public @Nullable StatusRuntimeException refusalAtStart(ClientConnection client, double admittedOf) {
-        return counted(atStart(client, admittedOf), client);
+    /** The same for one operation of a call of many. */
+    public com.google.rpc.Status operationWaitedTooLong() {
+        countRefusal();
+        overloaded.increment();
+        return NO_TIME_STATUS;
     }
 
-    /** Of all unary calls, the share that is admitted now. */
-    public double share() {
-        return shedder.share();
+    /** A unary call of that size enters the queue of its client; {@link #leftQueue} follows. */
+    public void enqueue(ClientConnection client, WaitingCall call, long bytes) {
+        waitingCalls++;
+        client.queue().hold(bytes + ClientQueue.OPERATION_BYTES);
+        client.queue().add(call);
+    }
+
+    public void leftQueue(ClientConnection client, long bytes) {
+        waitingCalls--;
+        client.queue().hold(-bytes - ClientQueue.OPERATION_BYTES);
     }
 
     private @Nullable StatusRuntimeException counted(
@@ -189,8 +206,7 @@ public final class Admission implements ServerInterceptor {
         if (!KvServiceGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
             return statusCall(served, client, headers, next);
         }
-        ClientConnection.AdmittedCall admitted = client.passing();
-        if (admitted == null && !admits(Stage.HEADERS, served, client)) {
+        if (!client.isPassing() && !admits(Stage.HEADERS, served, client)) {
             return new ServerCall.Listener<>() {};
         }
         served.countFor(client, this);
@@ -210,8 +226,7 @@ public final class Admission implements ServerInterceptor {
                 context.detach(previous);
             }
         }
-        served.admittedOf = admitted == null ? share() : admitted.admittedOf();
-        return new ArrivingCall<>(served, client, context, next.startCall(served, headers));
+        return new ArrivingCall<>(served, caller, context, next.startCall(served, headers));
     }
 
     private <Q, A> ServerCall.Listener<Q> statusCall(
@@ -230,62 +245,99 @@ public final class Admission implements ServerInterceptor {
         };
     }
 
-    /** Starts a call when all of it has arrived, if there is still time for it: large requests arrive long after their headers. */
-    private final class ArrivingCall<Q> extends ServedCall.Listener<Q> {
+    /** Puts a call into the queue when all of it has arrived: large requests arrive long after their headers. */
+    private final class ArrivingCall<Q> extends ServedCall.Listener<Q> implements WaitingCall {
         private final ServedCall<Q, ?> call;
+        private final CallContext caller;
         private final ClientConnection client;
-        /** Has the caller and the deadline of this call, even if the end of another call starts it. */
+        /** Has the caller and the deadline of this call, whichever task starts it. */
         private final Context context;
 
-        private @Nullable Runnable waiting;
+        private boolean waiting;
+        private long bytes;
+        private long arrivedNanos;
+        private @Nullable Duration timeout;
 
-        ArrivingCall(ServedCall<Q, ?> call, ClientConnection client, Context context, ServerCall.Listener<Q> listener) {
+        ArrivingCall(ServedCall<Q, ?> call, CallContext caller, Context context, ServerCall.Listener<Q> listener) {
             super(call, listener);
             this.call = call;
-            this.client = client;
+            this.caller = caller;
+            this.client = caller.connection();
             this.context = context;
         }
 
         @Override
         public void onHalfClose() {
-            if (!client.hasEnough()) {
-                begin();
+            call.complete();
+            if (call.isClosed() || !admits(Stage.QUEUE, call, client)) {
                 return;
             }
-            Runnable later = () -> {
-                stopWaiting();
-                try {
-                    begin();
-                } catch (RuntimeException defect) {
-                    // As gRPC does for a call that starts on its arrival.
-                    call.close(Status.UNKNOWN, new Metadata());
-                    throw defect;
-                }
-            };
-            waiting = later;
-            waitingCalls++;
-            client.beginLater(later);
+            waiting = true;
+            bytes = call.receivedBytes();
+            arrivedNanos = client.queue().arrivalNanos();
+            timeout = CallContext.untilDeadlineOf(context);
+            enqueue(client, this, bytes);
         }
 
         @Override
         public void onCancel() {
-            if (waiting != null) {
-                client.withdraw(waiting);
+            if (waiting) {
+                client.queue().remove(this);
                 stopWaiting();
             }
             super.onCancel();
         }
 
         private void stopWaiting() {
-            waiting = null;
-            waitingCalls--;
+            waiting = false;
+            leftQueue(client, bytes);
         }
 
-        private void begin() {
+        @Override
+        public String user() {
+            return caller.userName();
+        }
+
+        @Override
+        public boolean hasNext() {
+            return waiting;
+        }
+
+        @Override
+        public boolean isHeldBack() {
+            return client.hasEnough();
+        }
+
+        @Override
+        public long arrivedNanos() {
+            return arrivedNanos;
+        }
+
+        @Override
+        public @Nullable Duration timeout() {
+            return timeout;
+        }
+
+        @Override
+        public void startNext(@Nullable Duration left) {
+            stopWaiting();
             if (call.isClosed() || !admits(Stage.START, call, client)) {
                 return;
             }
-            context.run(super::onHalfClose);
+            try {
+                (Objects.equals(left, timeout) ? context : context.withValue(CallContext.TIME_LEFT, left))
+                        .run(super::onHalfClose);
+            } catch (RuntimeException defect) {
+                // As gRPC does when a service throws.
+                call.close(Status.UNKNOWN, new Metadata());
+                throw defect;
+            }
+        }
+
+        @Override
+        public void refuseNext() {
+            stopWaiting();
+            call.close(callWaitedTooLong(client));
         }
     }
 }

@@ -1,8 +1,12 @@
 package dev.quorate.server.grpc.calls;
 
+import dev.quorate.core.ring.User;
 import dev.quorate.server.access.Credential;
 import io.grpc.Context;
+import io.grpc.Deadline;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +25,29 @@ public record CallContext(
     /** The generated methods of a service have no parameter for the caller, so it reaches them in gRPC's context, as the deadline does. */
     static final Context.Key<CallContext> KEY = Context.key("quorate-call");
 
+    /** Set for a call that has waited. gRPC's deadline knows neither of the wait in the socket, nor of the default timeout. */
+    static final Context.Key<Duration> TIME_LEFT = Context.key("quorate-time-left");
+
     /** Returns the call that {@link Admission} starts. Only the method of the service may ask, before it returns. */
     public static CallContext current() {
         return Objects.requireNonNull(KEY.get(), "no call starts now");
+    }
+
+    /** The timeout of the call that starts now; null for the default. */
+    public static @Nullable Duration timeLeft() {
+        Duration afterWait = TIME_LEFT.get();
+        return afterWait == null ? untilDeadlineOf(Context.current()) : afterWait;
+    }
+
+    /** Null if the client has set no deadline. */
+    public static @Nullable Duration untilDeadlineOf(Context context) {
+        Deadline deadline = context.getDeadline();
+        return deadline == null ? null : Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS));
+    }
+
+    /** Empty if the credential belongs to no user now. */
+    public String userName() {
+        User user = credential.user();
+        return user == null ? "" : user.name();
     }
 }

@@ -2,6 +2,7 @@ package dev.quorate.server.grpc.calls;
 
 import dev.quorate.core.model.Check;
 import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.runtime.ClientQueue;
 import dev.quorate.server.system.SocketBuffers;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
@@ -15,10 +16,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListener;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Settings;
 import java.net.InetSocketAddress;
-import java.util.LinkedHashSet;
-import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,10 +54,8 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
     /** So many bytes of a client's requests may always wait. */
     private static final int HARMLESS_BACKLOG_BYTES = 64 << 10;
 
-    /** A call whose headers were admitted before gRPC got them. */
-    public record AdmittedCall(int stream, double admittedOf) {}
-
     private final Capacity capacity;
+    private final ClientQueue queue;
     private final @Nullable Channel channel;
     private final int mostCalls;
     private int calls;
@@ -71,7 +67,7 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
     private @Nullable ChannelHandlerContext http2Context;
     private @Nullable Http2ConnectionHandler http2;
     private @Nullable LastAnswers lastAnswers;
-    private @Nullable AdmittedCall passing;
+    private int passingStream;
     private long owedBytes;
     /** Of incomplete requests. */
     private long arrivedBytes;
@@ -80,10 +76,6 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
     /** Of these, operations of MultiGet, MultiWrite and pipelines, which limit themselves. */
     private int ofStreams;
 
-    /** Calls that wait for the end of earlier operations, in their order. At most the open streams of the client. */
-    private final Set<Runnable> waiting = new LinkedHashSet<>();
-
-    private boolean beginsWaiting;
     /** Of the operations under way, values that were read already. */
     private long readBytes;
 
@@ -100,8 +92,9 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
      * @param channel null for calls without a socket
      * @param mostCalls concurrent calls of the client while none is refused
      */
-    ClientConnection(Capacity capacity, @Nullable Channel channel, int mostCalls) {
+    ClientConnection(Capacity capacity, ClientQueue queue, @Nullable Channel channel, int mostCalls) {
         this.capacity = capacity;
+        this.queue = queue;
         this.channel = channel;
         this.mostCalls = mostCalls;
         this.calls = mostCalls;
@@ -140,20 +133,24 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
         }
     }
 
-    /** @param call whose headers gRPC gets now, though later ones may have arrived; null afterwards. gRPC runs its interceptors meanwhile, on this thread */
-    public void passing(@Nullable AdmittedCall call) {
-        passing = call;
+    /** Where its operations wait for their start. */
+    public ClientQueue queue() {
+        return queue;
     }
 
-    @Nullable
-    AdmittedCall passing() {
-        return passing;
+    /** @param stream whose admitted headers gRPC gets now, though later ones may have arrived; 0 afterwards. gRPC runs its interceptors meanwhile, on this thread */
+    public void passing(int stream) {
+        passingStream = stream;
+    }
+
+    boolean isPassing() {
+        return passingStream != 0;
     }
 
     /** The number of the stream whose call starts now; 0 for calls without a socket. */
     int startingStream() {
-        if (passing != null) {
-            return passing.stream;
+        if (isPassing()) {
+            return passingStream;
         }
         return http2 == null ? 0 : http2.connection().remote().lastStreamCreated();
     }
@@ -208,38 +205,11 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
      * the node still reads for the first. When the deadlines of a thousand calls pass together, that would be a thousand large answers in memory.
      */
     public boolean hasEnough() {
-        return !waiting.isEmpty() || areEnough(underWay - ofStreams);
-    }
-
-    /** Runs {@code call} when operations have ended, unless it is withdrawn before. */
-    void beginLater(Runnable call) {
-        waiting.add(call);
-    }
-
-    void withdraw(Runnable call) {
-        waiting.remove(call);
-    }
-
-    /** Operations have ended, so waiting calls start. */
-    public void beginWaiting(Consumer<Runnable> runner) {
-        // A call that ends at once calls this method again.
-        if (beginsWaiting || waiting.isEmpty()) {
-            return;
-        }
-        beginsWaiting = true;
-        try {
-            while (!waiting.isEmpty() && !areEnough(underWay - ofStreams)) {
-                Runnable next = waiting.iterator().next();
-                waiting.remove(next);
-                runner.accept(next);
-            }
-        } finally {
-            beginsWaiting = false;
-        }
+        return areEnough(underWay - ofStreams);
     }
 
     /** Bytes of incomplete requests; negative when a request is complete or cancelled. */
-    public void arrived(long bytes) {
+    void arrived(long bytes) {
         arrivedBytes += bytes;
         capacity.arrived(bytes);
     }
@@ -274,6 +244,7 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
         Check.state(underWay > 0, "more operations of a client ended than began");
         underWay--;
         ofStreams -= ofStream ? 1 : 0;
+        queue.wake();
     }
 
     /** The size of the answer to a complete operation. */

@@ -1,6 +1,7 @@
 package dev.quorate.server.grpc.calls;
 
 import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.runtime.ClientTurns;
 import dev.quorate.core.runtime.EventLoop;
 import dev.quorate.core.runtime.Metrics;
 import dev.quorate.server.system.LogRateLimits;
@@ -46,6 +47,7 @@ public final class ClientConnections extends ServerTransportFilter {
             @Nullable SocketAddress local, @Nullable SocketAddress remote) {}
 
     private final Capacity capacity;
+    private final ClientTurns turns;
     private final EventLoop loop;
     private final ClientConnection withoutSocket;
     private final Metrics.Counter disconnected;
@@ -54,10 +56,11 @@ public final class ClientConnections extends ServerTransportFilter {
     private final LogRateLimits troubles = new LogRateLimits(new SystemClock());
     private boolean looking;
 
-    public ClientConnections(Capacity capacity, EventLoop loop, Metrics metrics) {
+    public ClientConnections(Capacity capacity, ClientTurns turns, EventLoop loop, Metrics metrics) {
         this.capacity = capacity;
+        this.turns = turns;
         this.loop = loop;
-        this.withoutSocket = new ClientConnection(capacity, null, Integer.MAX_VALUE);
+        this.withoutSocket = new ClientConnection(capacity, turns.newQueue(), null, Integer.MAX_VALUE);
         this.disconnected = metrics.counter(
                 "clients_disconnected_total",
                 "Clients disconnected: no answers read for " + PATIENCE.toSeconds() + " s, or no memory for requests");
@@ -114,7 +117,7 @@ public final class ClientConnections extends ServerTransportFilter {
 
     private void accepted(Channel channel, int mostCalls) {
         Ends ends = new Ends(channel.localAddress(), channel.remoteAddress());
-        ClientConnection connection = new ClientConnection(capacity, channel, mostCalls);
+        ClientConnection connection = new ClientConnection(capacity, turns.newQueue(), channel, mostCalls);
 
         open.put(ends, connection);
         var unused = channel.closeFuture().addListener(closed -> open.remove(ends, connection));

@@ -33,9 +33,6 @@ final class ServedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     /** Count until the call is over, because they may still wait in gRPC. */
     private int uncertainBytes = READY_BYTES;
 
-    /** The share of all calls that was admitted when this one was. */
-    double admittedOf = 1;
-
     /** Of a call for keys, whose operations are checked one by one. */
     @Nullable
     Credential credential;
@@ -209,13 +206,18 @@ final class ServedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
         }
     }
 
+    /** Of all its requests so far. */
+    long receivedBytes() {
+        return receivedBytes;
+    }
+
     /** Of its incomplete message. */
     long arrivedBytes() {
         return arrivedBytes;
     }
 
     /** The service has the message, and counts it. */
-    private void complete() {
+    void complete() {
         if (client != null && arrivedBytes > 0) {
             client.arrived(-arrivedBytes);
             arrivedBytes = 0;

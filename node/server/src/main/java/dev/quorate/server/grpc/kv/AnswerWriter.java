@@ -73,7 +73,7 @@ final class AnswerWriter {
     }
 
     /** False if the client has cancelled the call. The codec would take an answer for a mistake, and close the connection. */
-    private boolean awaitsAnswer(int streamId) {
+    boolean awaitsAnswer(int streamId) {
         Http2Stream stream = http2.connection().stream(streamId);
         return stream != null && !stream.isHeadersSent() && !stream.isResetSent();
     }

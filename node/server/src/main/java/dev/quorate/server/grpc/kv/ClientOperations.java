@@ -203,10 +203,10 @@ public final class ClientOperations {
         context.capacity().holdForMulti(-requestBytes);
     }
 
-    /** The time left for an operation that has waited before its start. */
-    Duration left(@Nullable Duration timeout, long arrivedNanos) {
-        return (timeout == null ? shard.defaultTimeout() : timeout)
-                .minusNanos(context.clock().nanos() - arrivedNanos);
+    /** Counts an operation of a stream that its queue has refused, and returns its outcome. */
+    Status waitedTooLong() {
+        failures.increment();
+        return admission.operationWaitedTooLong();
     }
 
     /** 0 to 100. */
@@ -255,6 +255,9 @@ public final class ClientOperations {
         }
 
         from.began(call.streamed());
+        if (!kind.isPage()) {
+            from.queue().began();
+        }
         context.capacity().hold(requestBytes);
         long startNanos = context.clock().nanos();
         CompletionStage<Result<A>> stage;
@@ -262,8 +265,7 @@ public final class ClientOperations {
         try {
             stage = operation.get();
         } catch (RuntimeException thrown) {
-            ended(kind, startNanos, requestBytes, null);
-            from.ended(call.streamed());
+            ended(call, kind, startNanos, requestBytes, null);
             failures.increment();
             recipient.failed(context.defects().report(kind.logName, thrown));
             return false;
@@ -272,9 +274,8 @@ public final class ClientOperations {
         long read = Math.max(0, context.capacity().heldBytes() - heldBefore);
         from.read(read);
         var unused = stage.whenComplete((result, thrown) -> {
-            long nanos = ended(kind, startNanos, requestBytes, result);
+            long nanos = ended(call, kind, startNanos, requestBytes, result);
             from.read(-read);
-            from.ended(call.streamed());
             if (result instanceof Result.Answered<A> answered) {
                 from.answered(bytesOf(answered.answer()));
             } else if (result instanceof Result.Failed<A> failed
@@ -291,7 +292,6 @@ public final class ClientOperations {
                 // The stage would hide it, and the client would wait for its deadline.
                 recipient.failed(context.defects().report(kind.logName, defect));
             }
-            from.beginWaiting(next -> context.defects().confine("waiting call", next, () -> {}));
         });
         return true;
     }
@@ -321,7 +321,8 @@ public final class ClientOperations {
     }
 
     /** Returns the duration. */
-    private long ended(OperationKind kind, long startNanos, long requestBytes, @Nullable Result<?> result) {
+    private long ended(
+            CallContext call, OperationKind kind, long startNanos, long requestBytes, @Nullable Result<?> result) {
         long nanos = context.clock().nanos() - startNanos;
         latencyOf(kind).record(nanos);
         if (result instanceof Result.Failed<?> failed && failed.failure().kind() == Failure.Kind.OVERLOADED) {
@@ -330,6 +331,10 @@ public final class ClientOperations {
             context.capacity().punctuality().answeredAfter(nanos);
         }
         context.capacity().hold(-requestBytes);
+        call.connection().ended(call.streamed());
+        if (!kind.isPage()) {
+            call.connection().queue().ended(nanos);
+        }
         return nanos;
     }
 

@@ -34,7 +34,6 @@ import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.calls.CallContext;
 import dev.quorate.server.grpc.peer.ClusterIdentity;
 import io.grpc.Context;
-import io.grpc.Deadline;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -42,8 +41,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The client API. Runs on the event loop from the first byte to the last. */
@@ -133,15 +132,14 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
 
     @Override
     public void multiGet(MultiGetRequest request, StreamObserver<MultiGetResponse> observer) {
-        @Nullable Deadline deadline = Context.current().getDeadline();
         CallContext call = CallContext.current();
         List<MultiStream.Item<MultiGetResponse>> items = new ArrayList<>(request.getKeysCount());
         for (ByteString key : request.getKeysList()) {
             int index = items.size();
-            items.add(done -> {
+            items.add((timeout, done) -> {
                 Result<ClientGet> get = KvCodec.get(request.getBucket(), key, request.getOptions());
                 MultiGetResponse.Builder outcome = MultiGetResponse.newBuilder().setIndex(index);
-                operations.get(call, get, timeLeft(deadline), key.size(), new ClientOperations.Recipient<>() {
+                operations.get(call, get, timeout, key.size(), new ClientOperations.Recipient<>() {
                     @Override
                     public void answered(ClientAnswer answer) {
                         done.accept(
@@ -155,38 +153,40 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
                 });
             });
         }
-        stream(observer, items, request.getSerializedSize(), "keys");
+        IntFunction<MultiGetResponse> refusal = index -> MultiGetResponse.newBuilder()
+                .setIndex(index)
+                .setError(operations.waitedTooLong())
+                .build();
+        stream(observer, items, refusal, request.getSerializedSize(), "keys");
     }
 
     @Override
     public void multiWrite(MultiWriteRequest request, StreamObserver<MultiWriteResponse> observer) {
-        @Nullable Deadline deadline = Context.current().getDeadline();
         CallContext call = CallContext.current();
         List<MultiStream.Item<MultiWriteResponse>> items = new ArrayList<>(request.getWritesCount());
         for (MultiWriteRequest.Write write : request.getWritesList()) {
             int index = items.size();
-            items.add(done -> {
+            items.add((timeout, done) -> {
                 Result<ClientWrite> decoded = decode(write);
                 var outcome = MultiWriteResponse.newBuilder().setIndex(index);
-                operations.write(
-                        call,
-                        decoded,
-                        timeLeft(deadline),
-                        write.getSerializedSize(),
-                        new ClientOperations.Recipient<>() {
-                            @Override
-                            public void answered(ClientAnswer answer) {
-                                done.accept(encode(write, answer, outcome).build());
-                            }
+                operations.write(call, decoded, timeout, write.getSerializedSize(), new ClientOperations.Recipient<>() {
+                    @Override
+                    public void answered(ClientAnswer answer) {
+                        done.accept(encode(write, answer, outcome).build());
+                    }
 
-                            @Override
-                            public void failed(Status status) {
-                                done.accept(outcome.setError(status).build());
-                            }
-                        });
+                    @Override
+                    public void failed(Status status) {
+                        done.accept(outcome.setError(status).build());
+                    }
+                });
             });
         }
-        stream(observer, items, request.getSerializedSize(), "writes");
+        IntFunction<MultiWriteResponse> refusal = index -> MultiWriteResponse.newBuilder()
+                .setIndex(index)
+                .setError(operations.waitedTooLong())
+                .build();
+        stream(observer, items, refusal, request.getSerializedSize(), "writes");
     }
 
     @Override
@@ -244,7 +244,12 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
         };
     }
 
-    private <T> void stream(StreamObserver<T> observer, List<MultiStream.Item<T>> items, long size, String field) {
+    private <T> void stream(
+            StreamObserver<T> observer,
+            List<MultiStream.Item<T>> items,
+            IntFunction<T> refusal,
+            long size,
+            String field) {
         if (items.size() > MAX_MULTI) {
             Answers.invalid(observer, field, "must be at most " + MAX_MULTI + ", not " + items.size());
             return;
@@ -254,17 +259,22 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
             Answers.fail(observer, refused);
             return;
         }
-        new MultiStream<>((ServerCallStreamObserver<T>) observer, items, () -> operations.letGo(size))
-                .start(context.loop(), longest);
+        new MultiStream<>(
+                        (ServerCallStreamObserver<T>) observer,
+                        CallContext.current(),
+                        context,
+                        items,
+                        refusal,
+                        () -> operations.letGo(size))
+                .start(lessMargin(CallContext.untilDeadlineOf(Context.current())), longest);
     }
 
     private static @Nullable Duration timeLeft() {
-        return timeLeft(Context.current().getDeadline());
+        return lessMargin(CallContext.timeLeft());
     }
 
-    /** Until the client's deadline, with a margin; null if it set none. */
-    private static @Nullable Duration timeLeft(@Nullable Deadline deadline) {
-        return deadline == null ? null : Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS) - MARGIN_NANOS);
+    private static @Nullable Duration lessMargin(@Nullable Duration timeout) {
+        return timeout == null ? null : timeout.minusNanos(MARGIN_NANOS);
     }
 
     /** Takes the outcome of a call with one answer. */

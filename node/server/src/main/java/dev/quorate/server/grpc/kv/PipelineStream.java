@@ -1,8 +1,9 @@
 package dev.quorate.server.grpc.kv;
 
-import com.google.protobuf.Duration;
 import com.google.rpc.Status;
 import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.runtime.ClientQueue;
+import dev.quorate.core.runtime.WaitingCall;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.server.grpc.ServerContext;
@@ -10,43 +11,47 @@ import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.calls.CallContext;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's stream of operations. The outcomes of one pass of the event loop leave in one message. The node reads the client's next
- * message only while there is room for its operations, and sends outcomes only while the client reads them. So flow control slows the sender in both
- * directions.
+ * One client's stream of operations. They wait in the queue of its connection, and the outcomes of one pass of the event loop leave in one message. The
+ * node reads the client's next message only while that queue has room, and sends outcomes only while the client reads them. So flow control slows the
+ * sender in both directions.
  */
-final class PipelineStream implements StreamObserver<PipelineRequest> {
+final class PipelineStream implements StreamObserver<PipelineRequest>, WaitingCall {
     static final int MAX_OPERATIONS_PER_MESSAGE = 1024;
 
     /** If the node started a whole message at once, client and node would wait for each other by turns. */
-    private static final int OPERATIONS_PER_TURN = 16;
+    private static final int OPERATIONS_PER_BATCH = 16;
 
-    /** While no operation of a small message has an outcome, ending the turn would only cost more messages to peers and more syncs. */
-    private static final int OPERATIONS_PER_SILENT_TURN = 64;
+    /** While no operation of a small message has an outcome, ending the batch would only cost more messages to peers and more syncs. */
+    private static final int OPERATIONS_PER_SILENT_BATCH = 64;
 
-    /** Of a small message. The outcomes of each turn are a message too, which costs a client in Python as much as five operations. */
-    private static final int MOST_TURNS = 4;
+    /** Of a small message. The outcomes of each batch are a message too, which costs a client in Python as much as five operations. */
+    private static final int MOST_BATCHES = 4;
 
     private static final int SMALL_MESSAGE_BYTES = 64 << 10;
 
-    /**
-     * The loop runs tasks for up to a second before it reads its sockets again, so many busy streams would keep all other clients waiting. An older message
-     * continues with a timer, which runs after the sockets were read.
-     */
-    private static final long YIELD_AFTER_NANOS = 50_000_000;
     /** More outcomes than this are sent in several messages. */
     static final int MESSAGE_BYTES = 1 << 20;
 
     /** With more outcomes than this waiting for the client, the node starts none of its operations. */
     private static final long UNTAKEN_BYTES = 4 << 20;
 
+    /** A message with operations that have not started. */
+    private record Message(PipelineRequest request, long arrivedNanos) {
+        long heldBytes() {
+            return request.getSerializedSize() + (long) request.getOperationsCount() * ClientQueue.OPERATION_BYTES;
+        }
+    }
+
     private final ServerCallStreamObserver<PipelineResponse> observer;
     private final CallContext call;
+    private final ClientQueue queue;
     private final ClientOperations operations;
     private final ServerContext context;
     private final int maxOperations;
@@ -54,19 +59,23 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     private final Consumer<PipelineStream> ended;
 
     private final ArrayDeque<PipelineResponse.Outcome> outcomes = new ArrayDeque<>();
-    /** Started operations whose outcome was not sent. */
+    private final ArrayDeque<Message> messages = new ArrayDeque<>();
+
+    /** The index of the next operation in the first message. */
+    private int next;
+
+    /** Operations that have left the queue, and whose outcome was not sent. */
     private int open;
 
     /** Of them, those under way in the node. */
     private int underWay;
-    /** The rest of a message, which waits until some earlier operations have ended. */
-    private @Nullable Runnable waiting;
 
+    private int startedInBatch;
+    private long batchBeganNanos;
     private long outcomeBytes;
-    /** Of the message whose operations wait for their start. */
-    private long waitingBytes;
 
-    private long arrivedNanos;
+    /** Whether the stream is in the queue, or a task will put it there. */
+    private boolean queued;
 
     private boolean drainScheduled;
     private boolean mayReceive;
@@ -89,6 +98,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
             Consumer<PipelineStream> ended) {
         this.observer = observer;
         this.call = call;
+        this.queue = call.connection().queue();
         this.operations = operations;
         this.context = context;
         this.maxOperations = maxOperations;
@@ -142,43 +152,105 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         if (request.getOperationsCount() == 0) {
             pongDue = true;
             scheduleDrain();
-        }
-        open += request.getOperationsCount();
-        arrivedNanos = context.clock().nanos();
-        begin(request, 0, false);
-    }
-
-    /** Starts a few at a time: while the node works on the next ones, the client already has these outcomes, and the log these writes. */
-    private void begin(PipelineRequest request, int from, boolean later) {
-
-        int next = from;
-        while (next < request.getOperationsCount() && next - from < turnLength(request) && !closed && mayBegin()) {
-            begin(request.getOperations(next++), later);
-        }
-        if (next < request.getOperationsCount() && !closed) {
-            keepWaiting(request.getSerializedSize());
-            int rest = next;
-            waiting = () -> begin(request, rest, true);
-            drain();
         } else {
-            keepWaiting(0);
-            mayReceive = true;
-            receive();
+            Message message = new Message(request, queue.arrivalNanos());
+            messages.add(message);
+            queue.hold(message.heldBytes());
+            if (!queued) {
+                queued = true;
+                enterQueue();
+            }
         }
+        mayReceive = true;
+        receive();
     }
 
-    private int turnLength(PipelineRequest request) {
+    private void enterQueue() {
+        beginBatch();
+        queue.add(this);
+    }
+
+    private void beginBatch() {
+        startedInBatch = 0;
+        batchBeganNanos = context.clock().nanos();
+    }
+
+    @Override
+    public String user() {
+        return call.userName();
+    }
+
+    /** Leaves the queue after each batch: while the node works on the next one, the client already has these outcomes, and the log these writes. */
+    @Override
+    public boolean hasNext() {
+        if (mayBegin() && startedInBatch < batchLength()) {
+            return true;
+        }
+        queued = false;
+        if (!messages.isEmpty()) {
+            confined(this::drain);
+        }
+        return false;
+    }
+
+    private int batchLength() {
+        PipelineRequest request = messages.element().request;
         if (request.getSerializedSize() > SMALL_MESSAGE_BYTES) {
-            return OPERATIONS_PER_TURN;
+            return OPERATIONS_PER_BATCH;
         }
         return Math.max(
-                request.getOperationsCount() / MOST_TURNS,
-                outcomes.isEmpty() ? OPERATIONS_PER_SILENT_TURN : OPERATIONS_PER_TURN);
+                request.getOperationsCount() / MOST_BATCHES,
+                outcomes.isEmpty() ? OPERATIONS_PER_SILENT_BATCH : OPERATIONS_PER_BATCH);
     }
 
-    private void keepWaiting(long bytes) {
-        call.connection().arrived(bytes - waitingBytes);
-        waitingBytes = bytes;
+    /** A client that sets no timeout may send all it has and rely on flow control, so the wait behind its own batches does not count. */
+    @Override
+    public long arrivedNanos() {
+        Message message = messages.element();
+        return message.request.getOperations(next).hasTimeout() ? message.arrivedNanos : batchBeganNanos;
+    }
+
+    /** Limited to a year, since longer ones would overflow. Core limits it further. */
+    @Override
+    public @Nullable Duration timeout() {
+        PipelineRequest.Operation operation = messages.element().request.getOperations(next);
+        if (!operation.hasTimeout()) {
+            return null;
+        }
+        long seconds = Math.max(-1, Math.min(31_536_000L, operation.getTimeout().getSeconds()));
+        return Duration.ofSeconds(
+                seconds,
+                Math.max(0, Math.min(999_999_999, operation.getTimeout().getNanos())));
+    }
+
+    @Override
+    public void startNext(@Nullable Duration left) {
+        startedInBatch++;
+        confined(() -> begin(take(), left));
+    }
+
+    @Override
+    public void refuseNext() {
+        new StreamedOperation(take()).failed(operations.waitedTooLong());
+    }
+
+    /** The operation counts as under way until it has an outcome. */
+    private PipelineRequest.Operation take() {
+        Message message = messages.element();
+        PipelineRequest.Operation operation = message.request.getOperations(next++);
+        open++;
+        underWay++;
+        if (next == message.request.getOperationsCount()) {
+            messages.remove();
+            queue.hold(-message.heldBytes());
+            next = 0;
+            beginBatch();
+            if (mayReceive) {
+                // The stream had no room for another message, and may have it now.
+                scheduleDrain();
+            }
+        }
+        return operation;
     }
 
     @Override
@@ -193,35 +265,30 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     private boolean mayBegin() {
-        return outcomeBytes < UNTAKEN_BYTES && !call.connection().areEnough(underWay);
+        return !messages.isEmpty()
+                && open < maxOperations
+                && outcomeBytes < UNTAKEN_BYTES
+                && !call.connection().areEnough(underWay);
     }
 
     private void goOn() {
-        Runnable rest = waiting;
-        if (rest != null && !closed && mayBegin()) {
-            waiting = null;
-            if (context.clock().nanos() - arrivedNanos < YIELD_AFTER_NANOS) {
-                context.loop().execute(() -> confined(rest));
-            } else {
-                context.loop().after(java.time.Duration.ZERO, () -> confined(rest));
-            }
+        if (!queued && mayBegin()) {
+            queued = true;
+            context.loop().execute(this::enterQueue);
         }
     }
 
     private void receive() {
-        if (mayReceive && !closed && !noMore && open < maxOperations && outcomeBytes < UNTAKEN_BYTES) {
+        boolean hasRoom = messages.isEmpty() || queue.mayReadAhead();
+        boolean clientReads = outcomes.size() < maxOperations && outcomeBytes < UNTAKEN_BYTES;
+        if (mayReceive && !closed && !noMore && hasRoom && clientReads) {
             mayReceive = false;
             observer.request(1);
         }
     }
 
-    private void begin(PipelineRequest.Operation operation, boolean later) {
+    private void begin(PipelineRequest.Operation operation, @Nullable Duration timeout) {
         StreamedOperation recipient = new StreamedOperation(operation);
-        underWay++;
-        java.time.@Nullable Duration timeout = operation.hasTimeout() ? timeout(operation.getTimeout()) : null;
-        if (later) {
-            timeout = operations.left(timeout, arrivedNanos);
-        }
         int size = operation.getSerializedSize();
         switch (operation.getOpCase()) {
             case GET -> operations.get(call, KvCodec.get(operation.getGet()), timeout, size, recipient);
@@ -235,12 +302,6 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
                 recipient.failed(StatusMapping.invalidRequest(
                         "operations.op", "must be get, put, delete, increment or update_set"));
         }
-    }
-
-    /** Limited to a year, since longer ones would overflow. Core limits it further. */
-    private static java.time.Duration timeout(Duration timeout) {
-        long seconds = Math.max(-1, Math.min(31_536_000L, timeout.getSeconds()));
-        return java.time.Duration.ofSeconds(seconds, Math.max(0, Math.min(999_999_999, timeout.getNanos())));
     }
 
     private void done(PipelineResponse.Outcome outcome) {
@@ -300,7 +361,7 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
     }
 
     private void completeIfIdle() {
-        if (noMore && open == 0 && !closed) {
+        if (noMore && open == 0 && messages.isEmpty() && !closed) {
             close();
             if (refusal != null) {
                 observer.onError(StatusMapping.exception(refusal));
@@ -321,7 +382,9 @@ final class PipelineStream implements StreamObserver<PipelineRequest> {
         closed = true;
         outcomes.clear();
         keep(-outcomeBytes);
-        keepWaiting(0);
+        messages.forEach(message -> queue.hold(-message.heldBytes()));
+        messages.clear();
+        queue.remove(this);
         ended.accept(this);
     }
 

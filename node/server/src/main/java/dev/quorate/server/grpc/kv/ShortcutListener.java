@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.rpc.Status;
 import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.runtime.WaitingCall;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.PutRequest;
@@ -22,6 +23,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListenerDecor
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Stream;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,13 +31,8 @@ import org.jspecify.annotations.Nullable;
  * whether the call can take it; if not, gRPC gets the headers then. A call whose data never comes keeps its stream, as one without a deadline does. Confined to the event loop.
  */
 final class ShortcutListener extends Http2FrameListenerDecorator {
-    /**
-     * A call whose headers gRPC has not seen.
-     *
-     * @param admittedOf see {@code Admission.share}
-     */
-    private record HeldCall(
-            Http2Headers headers, CallHeaders plain, Credential credential, double admittedOf, long arrivedNanos) {}
+    /** A call whose headers gRPC has not seen. */
+    private record HeldCall(Http2Headers headers, CallHeaders plain, Credential credential, long arrivedNanos) {}
 
     private final UnaryShortcut shortcut;
     private final ClientConnection client;
@@ -94,9 +91,11 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
             shortcut.passedOn.increment();
             return false;
         }
-        if (!refuses(stream.id(), shortcut.admission.refusalAtHeaders(client))) {
-            long nowNanos = shortcut.context.clock().nanos();
-            stream.setProperty(held, new HeldCall(headers, plain, credential, shortcut.admission.share(), nowNanos));
+        if (!refuses(stream.id(), shortcut.admission.refusalOfCall(client))) {
+            stream.setProperty(
+                    held,
+                    new HeldCall(
+                            headers, plain, credential, shortcut.context.clock().nanos()));
         }
         return true;
     }
@@ -107,8 +106,7 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
         Http2Stream stream = connection.stream(streamId);
         HeldCall call = release(stream);
         if (call != null) {
-            // Calls that must wait for earlier ones wait in gRPC.
-            if (endOfStream && isOneMessage(data) && !client.hasEnough() && serves(streamId, call, data)) {
+            if (endOfStream && isOneMessage(data) && serves(streamId, call, data)) {
                 // None if the call has failed at once: RequestDiscarder has returned the bytes to the window then.
                 return connection.local().flowController().unconsumedBytes(stream);
             }
@@ -136,12 +134,12 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
         if (left != null) {
             CallHeaders.setTimeout(call.headers, left.plusNanos(KvGrpcService.MARGIN_NANOS));
         }
-        client.passing(new ClientConnection.AdmittedCall(streamId, call.admittedOf));
+        client.passing(streamId);
         try {
             short weight = Http2CodecUtil.DEFAULT_PRIORITY_WEIGHT;
             super.onHeadersRead(channel, streamId, call.headers, 0, weight, false, 0, false);
         } finally {
-            client.passing(null);
+            client.passing(0);
         }
     }
 
@@ -154,46 +152,29 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
 
     /** Returns false if the message is not valid. */
     private boolean serves(int streamId, HeldCall call, ByteBuf data) {
-        if (refuses(streamId, shortcut.admission.refusalAtStart(client, call.admittedOf))) {
+        if (refuses(streamId, shortcut.admission.refusalAtQueue(client))) {
             return true;
         }
         int size = data.readableBytes() - AnswerWriter.PREFIX_BYTES;
         data.getBytes(data.readerIndex() + AnswerWriter.PREFIX_BYTES, shortcut.scratch, 0, size);
-        ShortcutCall answer = new ShortcutCall(streamId, call.plain.method());
+        MessageLite request;
         try {
-            begin(call, size, answer);
+            request = parse(call.plain.method(), size);
         } catch (InvalidProtocolBufferException invalid) {
             return false;
-        } catch (RuntimeException defect) {
-            // The codec would close the connection, with all its calls.
-            answer.failed(shortcut.context.defects().report("unary call", defect));
         }
         shortcut.served.increment();
+        shortcut.admission.enqueue(client, new ShortcutCall(streamId, call, request, size), size);
         return true;
     }
 
     /** The parsers copy what they keep of the bytes. */
-    private void begin(HeldCall call, int size, ShortcutCall answer) throws InvalidProtocolBufferException {
-        ClientOperations operations = shortcut.operations;
-        CallContext caller = new CallContext(
-                client, call.credential, /* repeated= */ false, call.plain.traceparent(), /* streamed= */ false);
-        byte[] bytes = shortcut.scratch;
-        Duration timeout = timeLeft(call);
-        switch (call.plain.method()) {
-            case GET ->
-                operations.get(
-                        caller, KvCodec.get(GetRequest.parser().parseFrom(bytes, 0, size)), timeout, size, answer);
-            case PUT ->
-                operations.write(
-                        caller, KvCodec.put(PutRequest.parser().parseFrom(bytes, 0, size)), timeout, size, answer);
-            case DELETE ->
-                operations.write(
-                        caller,
-                        KvCodec.delete(DeleteRequest.parser().parseFrom(bytes, 0, size)),
-                        timeout,
-                        size,
-                        answer);
-        }
+    private MessageLite parse(UnaryMethod method, int size) throws InvalidProtocolBufferException {
+        return switch (method) {
+            case GET -> GetRequest.parser().parseFrom(shortcut.scratch, 0, size);
+            case PUT -> PutRequest.parser().parseFrom(shortcut.scratch, 0, size);
+            case DELETE -> DeleteRequest.parser().parseFrom(shortcut.scratch, 0, size);
+        };
     }
 
     private @Nullable Duration timeLeft(HeldCall call) {
@@ -205,13 +186,86 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
         return Duration.ofNanos(timeoutNanos - waitedNanos - KvGrpcService.MARGIN_NANOS);
     }
 
-    private final class ShortcutCall implements ClientOperations.Recipient<ClientAnswer> {
+    private final class ShortcutCall implements WaitingCall, ClientOperations.Recipient<ClientAnswer> {
         private final int streamId;
         private final UnaryMethod method;
+        private final CallContext caller;
+        private final int size;
+        private final long arrivedNanos;
+        private final @Nullable Duration timeout;
 
-        ShortcutCall(int streamId, UnaryMethod method) {
+        /** Null once the call has left the queue. */
+        private @Nullable MessageLite request;
+
+        ShortcutCall(int streamId, HeldCall call, MessageLite request, int size) {
             this.streamId = streamId;
-            this.method = method;
+            this.method = call.plain.method();
+            this.caller = new CallContext(
+                    client, call.credential, /* repeated= */ false, call.plain.traceparent(), /* streamed= */ false);
+            this.request = request;
+            this.size = size;
+            this.arrivedNanos = client.queue().arrivalNanos();
+            this.timeout = timeLeft(call);
+        }
+
+        @Override
+        public String user() {
+            return caller.userName();
+        }
+
+        /** A call that its client has cancelled is dropped here, since the shortcut does not watch for resets. */
+        @Override
+        public boolean hasNext() {
+            if (request != null && !writer.awaitsAnswer(streamId)) {
+                leaveQueue();
+            }
+            return request != null;
+        }
+
+        @Override
+        public boolean isHeldBack() {
+            return client.hasEnough();
+        }
+
+        @Override
+        public long arrivedNanos() {
+            return arrivedNanos;
+        }
+
+        @Override
+        public @Nullable Duration timeout() {
+            return timeout;
+        }
+
+        @Override
+        public void startNext(@Nullable Duration left) {
+            MessageLite message = Objects.requireNonNull(request);
+            leaveQueue();
+            if (refuses(streamId, shortcut.admission.refusalOfCall(client))) {
+                return;
+            }
+            ClientOperations operations = shortcut.operations;
+            try {
+                switch (method) {
+                    case GET -> operations.get(caller, KvCodec.get((GetRequest) message), left, size, this);
+                    case PUT -> operations.write(caller, KvCodec.put((PutRequest) message), left, size, this);
+                    case DELETE -> operations.write(caller, KvCodec.delete((DeleteRequest) message), left, size, this);
+                }
+            } catch (RuntimeException defect) {
+                // Otherwise the client would wait for its deadline.
+                failed(shortcut.context.defects().report("unary call", defect));
+            }
+        }
+
+        @Override
+        public void refuseNext() {
+            leaveQueue();
+            refuses(streamId, shortcut.admission.callWaitedTooLong(client));
+        }
+
+        private void leaveQueue() {
+            request = null;
+            shortcut.admission.leftQueue(client, size);
         }
 
         @Override

@@ -9,9 +9,7 @@ import com.google.protobuf.ByteString;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.RetryInfo;
 import dev.quorate.core.runtime.Capacity;
-import dev.quorate.core.runtime.Clock;
-import dev.quorate.core.runtime.EventLoop;
-import dev.quorate.core.runtime.LoadShedder;
+import dev.quorate.core.runtime.ManualTime;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.GetTopologyRequest;
@@ -50,7 +48,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What clients hear of a node whose loop has no time for them. */
+/** What clients hear of a node that has no time or memory for them. */
 class AdmissionTest {
     private static final int CAPACITY_BYTES = 16 << 20;
     private static final ByteString SLOW = ByteString.copyFromUtf8("slow");
@@ -58,17 +56,19 @@ class AdmissionTest {
     private final List<Deadline> begun = new ArrayList<>();
     private final List<CallContext> calls = new ArrayList<>();
     private final LoopMetrics metrics = new LoopMetrics();
-    private final LoadShedder shedder = new LoadShedder(new SlowClock(), new ManualTimers(), metrics);
+    private final ManualTime time = new ManualTime();
     private final Capacity capacity = new Capacity(10, CAPACITY_BYTES, metrics);
-    private Runnable lastTimer;
+    private Duration timeLeft;
     private Server server;
     private ManagedChannel channel;
     private ClientConnection slow;
 
     @BeforeEach
     void start() throws Exception {
-        Admission admission =
-                new Admission(capacity, new ClientConnections(capacity, new ManualTimers(), metrics), shedder, metrics);
+        Admission admission = new Admission(
+                capacity,
+                new ClientConnections(capacity, TestCalls.turns(time, time, capacity, metrics), time, metrics),
+                metrics);
         String name = InProcessServerBuilder.generateName();
         server = InProcessServerBuilder.forName(name)
                 .directExecutor()
@@ -109,10 +109,7 @@ class AdmissionTest {
     void aCallRefusedAtItsHeadersDoesNotCountAsAnOpenStream() {
         getSlowly(60);
         int before = slow.allowedCalls();
-        for (int i = 0; i < 100_000; i++) {
-            shedder.serves(1);
-        }
-        lastTimer.run();
+        askForTooMuch();
 
         for (int i = 0; i < 10; i++) {
             leaveAnswerOf(1);
@@ -123,8 +120,34 @@ class AdmissionTest {
     }
 
     @Test
-    void streamsAndHealthAreNotRefused() throws Exception {
-        askForTooMuch();
+    void aCallThatHasWaitedForHalfOfItsTimeoutIsRefused() {
+        holdBackCalls();
+        StreamRecorder<GetResponse> answer = StreamRecorder.create();
+        KvServiceGrpc.newStub(channel).get(GetRequest.getDefaultInstance(), answer);
+        time.pass(Duration.ofMillis(990));
+        assertThat(answer.getError()).isNull();
+
+        time.pass(Duration.ofMillis(50));
+        StatusRuntimeException refused = (StatusRuntimeException) answer.getError();
+        assertThat(refused).hasMessageContaining("more requests arrive than the node has time for");
+        assertThat(detail(refused, ErrorInfo.class).getReason()).isEqualTo("OVERLOADED");
+        assertThat(metrics.value("admission_waiting_calls")).isZero();
+        assertThat(metrics.value("admission_arriving_bytes")).isZero();
+    }
+
+    @Test
+    void theWaitOfACallIsTakenOffTheDefaultTimeout() {
+        holdBackCalls();
+        KvServiceGrpc.newStub(channel).get(GetRequest.getDefaultInstance(), StreamRecorder.create());
+        time.pass(Duration.ofMillis(300));
+        slow.ended(false);
+
+        assertThat(timeLeft).isEqualTo(Duration.ofMillis(1700));
+    }
+
+    @Test
+    void streamsAndHealthDoNotWait() throws Exception {
+        holdBackCalls();
 
         StreamRecorder<PipelineResponse> outcomes = StreamRecorder.create();
         StreamObserver<PipelineRequest> requests =
@@ -138,7 +161,7 @@ class AdmissionTest {
 
     @Test
     void aCallForAnotherClusterIsRefusedOnce() {
-        askForTooMuch();
+        holdBackCalls();
         Metadata headers = new Metadata();
         headers.put(ExpectedCluster.HEADER, "another");
         KvServiceGrpc.KvServiceBlockingStub kv = KvServiceGrpc.newBlockingStub(channel)
@@ -147,6 +170,7 @@ class AdmissionTest {
         StatusRuntimeException refused =
                 catchThrowableOfType(StatusRuntimeException.class, () -> kv.get(GetRequest.getDefaultInstance()));
         assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
+        time.pass(Duration.ofMinutes(1));
         assertThat(metrics.value("admission_refused_total")).isZero();
     }
 
@@ -170,9 +194,7 @@ class AdmissionTest {
     /** HTTP/2 lets a client begin another call as soon as it has cancelled one, while the node still reads for that one. */
     @Test
     void callsOfAClientThatCancelsManyWaitForTheOperationsUnderWay() {
-        for (int i = 0; i < 100; i++) {
-            getSlowly(60).cancel("given up", null);
-        }
+        holdBackCalls();
         int enough = begun.size();
         assertThat(enough).isBetween(1, 10);
         getSlowly(20);
@@ -181,7 +203,6 @@ class AdmissionTest {
         assertThat(metrics.value("admission_waiting_calls")).isEqualTo(2);
 
         slow.ended(false);
-        slow.beginWaiting(Runnable::run);
         assertThat(begun).hasSize(enough + 1);
         assertThat(begun.get(enough).timeRemaining(TimeUnit.SECONDS)).isLessThan(20);
         assertThat(metrics.value("admission_waiting_calls")).isEqualTo(1);
@@ -189,9 +210,7 @@ class AdmissionTest {
 
     @Test
     void aCallThatHasWaitedStartsWithItsOwnHeaders() {
-        for (int i = 0; i < 100; i++) {
-            getSlowly(60).cancel("given up", null);
-        }
+        holdBackCalls();
         calls.clear();
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER), "first");
@@ -200,8 +219,7 @@ class AdmissionTest {
         getSlowly(60);
         assertThat(calls).isEmpty();
 
-        begun.forEach(underWay -> slow.ended(false));
-        slow.beginWaiting(Runnable::run);
+        List.copyOf(begun).forEach(underWay -> slow.ended(false));
 
         assertThat(calls).extracting(CallContext::traceparent).containsExactly("first", null);
         assertThat(calls).extracting(CallContext::repeated).containsExactly(true, false);
@@ -242,10 +260,13 @@ class AdmissionTest {
     }
 
     private void askForTooMuch() {
-        int asked = 0;
-        while (shedder.serves(1)) {
-            asked++;
-            assertThat(asked).isLessThan(10_000);
+        capacity.hold(CAPACITY_BYTES);
+    }
+
+    /** Leaves so many large reads under way that further calls wait. */
+    private void holdBackCalls() {
+        for (int i = 0; i < 100; i++) {
+            getSlowly(60).cancel("given up", null);
         }
     }
 
@@ -266,6 +287,7 @@ class AdmissionTest {
         @Override
         public void get(GetRequest request, StreamObserver<GetResponse> observer) {
             calls.add(CallContext.current());
+            timeLeft = CallContext.timeLeft();
             if (request.getKey().equals(SLOW)) {
                 begun.add(Context.current().getDeadline());
                 slow = CallContext.current().connection();
@@ -299,35 +321,6 @@ class AdmissionTest {
         public void getTopology(GetTopologyRequest request, StreamObserver<GetTopologyResponse> observer) {
             observer.onNext(GetTopologyResponse.getDefaultInstance());
             observer.onCompleted();
-        }
-    }
-
-    /** Every request takes a millisecond. */
-    private static final class SlowClock implements Clock {
-        private long nanos;
-
-        @Override
-        public long nanos() {
-            nanos += 1_000_000;
-            return nanos;
-        }
-
-        @Override
-        public long wallMillis() {
-            return 0;
-        }
-    }
-
-    private final class ManualTimers implements EventLoop {
-        @Override
-        public void execute(Runnable task) {
-            task.run();
-        }
-
-        @Override
-        public Timer after(Duration delay, Runnable task) {
-            lastTimer = task;
-            return () -> {};
         }
     }
 }

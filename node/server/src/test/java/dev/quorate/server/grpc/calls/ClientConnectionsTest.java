@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.EventLoop;
-import dev.quorate.core.runtime.LoadShedder;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.GetTopologyRequest;
@@ -69,9 +68,9 @@ class ClientConnectionsTest {
     @BeforeEach
     void start() throws Exception {
         Capacity capacity = new Capacity(10_000, BUDGET_BYTES, metrics);
-        ClientConnections connections = new ClientConnections(capacity, new FastTimers(), metrics);
-        Admission admission =
-                new Admission(capacity, connections, new LoadShedder(new SystemClock(), loop, metrics), metrics);
+        ClientConnections connections = new ClientConnections(
+                capacity, TestCalls.turns(new SystemClock(), loop, capacity, metrics), new FastTimers(), metrics);
+        Admission admission = new Admission(capacity, connections, metrics);
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .bossEventLoopGroup(loop.group())
                 .workerEventLoopGroup(loop.group())

@@ -7,7 +7,6 @@ import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.rpc.ErrorInfo;
 import dev.quorate.core.runtime.Capacity;
-import dev.quorate.core.runtime.LoadShedder;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
@@ -62,9 +61,9 @@ class GrpcRefusalsTest {
     @BeforeEach
     void start() throws IOException {
         Capacity capacity = new Capacity(1000, 64 << 20, metrics);
-        ClientConnections connections = new ClientConnections(capacity, loop, metrics);
-        Admission admission =
-                new Admission(capacity, connections, new LoadShedder(new SystemClock(), loop, metrics), metrics);
+        ClientConnections connections = new ClientConnections(
+                capacity, TestCalls.turns(new SystemClock(), loop, capacity, metrics), loop, metrics);
+        Admission admission = new Admission(capacity, connections, metrics);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .bossEventLoopGroup(loop.group())

@@ -2,6 +2,10 @@ package dev.quorate.server.grpc.calls;
 
 import com.google.protobuf.Message;
 import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.runtime.ClientTurns;
+import dev.quorate.core.runtime.Clock;
+import dev.quorate.core.runtime.EventLoop;
+import dev.quorate.core.runtime.Metrics;
 import dev.quorate.server.access.Access;
 import dev.quorate.server.access.Credential;
 import dev.quorate.server.metrics.LoopMetrics;
@@ -9,15 +13,31 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import java.time.Duration;
 import java.util.Map;
 
 /** The parts of a call, for tests that have no whole node to make them. */
 public final class TestCalls {
     private TestCalls() {}
 
+    /** With the default timeouts of a node. */
+    public static ClientTurns turns(Clock clock, EventLoop loop, Capacity capacity, Metrics metrics) {
+        return new ClientTurns(
+                clock,
+                loop,
+                capacity,
+                Duration.ofSeconds(2),
+                Duration.ofSeconds(30),
+                defect -> {
+                    throw defect;
+                },
+                metrics);
+    }
+
     /** A stream of an admin, without a socket. */
-    public static CallContext stream(Capacity capacity) {
-        return new CallContext(new ClientConnection(capacity, null, 1024), admin(), false, null, true);
+    public static CallContext stream(Capacity capacity, ClientTurns turns) {
+        return new CallContext(
+                new ClientConnection(capacity, turns.newQueue(), null, 1024), admin(), false, null, true);
     }
 
     /** Takes the place of the check of rights, and makes every caller an admin. */

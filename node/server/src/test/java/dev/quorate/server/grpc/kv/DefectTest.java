@@ -4,18 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.rpc.Status;
 import dev.quorate.core.ManualStorage;
-import dev.quorate.core.NodeCore;
-import dev.quorate.core.SingleNode;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientGet;
 import dev.quorate.core.operation.Consistency;
 import dev.quorate.core.operation.Result;
-import dev.quorate.core.replica.SafetyRules;
 import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.runtime.ClientQueue;
+import dev.quorate.core.runtime.ClientTurns;
 import dev.quorate.core.runtime.Clock;
-import dev.quorate.core.runtime.EventLoop;
-import dev.quorate.core.runtime.LoadShedder;
 import dev.quorate.core.storage.Storage;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
@@ -23,17 +20,11 @@ import dev.quorate.server.grpc.Defects;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.TestContext;
-import dev.quorate.server.grpc.calls.Admission;
 import dev.quorate.server.grpc.calls.CallContext;
-import dev.quorate.server.grpc.calls.ClientConnections;
 import dev.quorate.server.grpc.calls.TestCalls;
-import dev.quorate.server.grpc.monitoring.HotKeys;
-import dev.quorate.server.grpc.monitoring.SlowRequests;
 import dev.quorate.server.metrics.LoopMetrics;
 import dev.quorate.server.system.NettyEventLoop;
-import dev.quorate.server.system.SystemClock;
 import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ServerCallStreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -52,8 +43,9 @@ class DefectTest {
     private final List<Throwable> ofTheNode = new CopyOnWriteArrayList<>();
     private final NettyEventLoop loop = new NettyEventLoop("test", ofTheNode::add);
     private final ServerContext context =
-            TestContext.of(loop, new SystemClock(), new Capacity(1, 1 << 20, metrics), metrics);
-    private final CallContext call = TestCalls.stream(context.capacity());
+            TestContext.of(loop, new StillClock(), new Capacity(1, 1 << 20, metrics), metrics);
+    private final ClientTurns turns = TestCalls.turns(new StillClock(), loop, context.capacity(), metrics);
+    private final CallContext call = TestCalls.stream(context.capacity(), turns);
 
     @AfterEach
     void stop() throws Exception {
@@ -77,7 +69,7 @@ class DefectTest {
         assertThat(metrics.value("defects_total")).isEqualTo(1);
     }
 
-    /** A message of many operations is begun in turns, each a task of the loop. */
+    /** A message of many operations is begun in batches, each a task of the loop. */
     @Test
     void aLaterExceptionOfOneStreamEndsOnlyThatOne() throws Exception {
         PipelineRequest.Builder request = PipelineRequest.newBuilder();
@@ -94,7 +86,7 @@ class DefectTest {
         });
         assertThat(waiting)
                 .as("what is left of the message counts")
-                .isEqualTo(request.build().getSerializedSize());
+                .isEqualTo(request.build().getSerializedSize() + 100 * ClientQueue.OPERATION_BYTES);
         assertThat(client.ended.get(20, TimeUnit.SECONDS)).isSameAs(stream);
         assertThat(metrics.value("admission_arriving_bytes")).isZero();
         // NODE_DRAINING would tell the client that none of its open operations was applied.
@@ -105,24 +97,20 @@ class DefectTest {
 
     @Test
     void aStreamWhoseMessageTakesLongLetsTheLoopDoOtherWork() throws Exception {
-        Clock slow = new Clock() {
+        Clock slow = new StillClock() {
             private long nanos;
 
             @Override
             public long nanos() {
-                nanos += 1_000_000_000;
+                nanos += 10_000_000;
                 return nanos;
             }
-
-            @Override
-            public long wallMillis() {
-                return 0;
-            }
         };
-        ServerContext busy = TestContext.of(loop, slow, context.capacity(), metrics);
+        CallContext busy = TestCalls.stream(
+                context.capacity(), TestCalls.turns(slow, loop, context.capacity(), new LoopMetrics()));
         FailsLater client = new FailsLater();
         PipelineStream stream = new PipelineStream(
-                client, call, operations(new ManualStorage()), busy, 1000, () -> 1, client.ended::complete);
+                client, busy, operations(new ManualStorage()), context, 1000, () -> 1, client.ended::complete);
         CompletableFuture<Integer> messagesAtNextPass = new CompletableFuture<>();
 
         loop.execute(() -> {
@@ -155,28 +143,12 @@ class DefectTest {
                 .isZero();
     }
 
-    /** Of a node that serves. */
     private ClientOperations operations(Storage storage) {
-        Here loop = new Here();
-        Capacity capacity = context.capacity();
-        NodeCore core = new NodeCore(
-                SingleNode.CONFIG,
-                SingleNode.ports(new SystemClock(), loop, storage, metrics, capacity),
-                SafetyRules.production(metrics, Runnable::run));
-        assertThat(core.start().toCompletableFuture()).isCompleted();
-        ClientConnections connections = new ClientConnections(capacity, loop, metrics);
-        Admission admission =
-                new Admission(capacity, connections, new LoadShedder(new SystemClock(), loop, metrics), metrics);
-        return new ClientOperations(
-                context,
-                core,
-                admission,
-                new HotKeys(core.shard()),
-                new SlowRequests(core.shard(), Duration.ofHours(1)));
+        return TestOperations.of(context, turns, storage);
     }
 
-    /** The client's end of a stream, which takes the greeting and throws when the second turn has outcomes for it. */
-    private static final class FailsLater extends ServerCallStreamObserver<PipelineResponse> {
+    /** The client's end of a stream, which takes the greeting and throws when the second batch has outcomes for it. */
+    private static final class FailsLater extends StreamClient {
         private final CompletableFuture<PipelineStream> ended = new CompletableFuture<>();
         private final CompletableFuture<Throwable> error = new CompletableFuture<>();
         private int messages;
@@ -192,40 +164,6 @@ class DefectTest {
         public void onError(Throwable thrown) {
             error.complete(thrown);
         }
-
-        @Override
-        public void onCompleted() {}
-
-        @Override
-        public boolean isReady() {
-            return true;
-        }
-
-        @Override
-        public boolean isCancelled() {
-            return false;
-        }
-
-        @Override
-        public void request(int count) {}
-
-        @Override
-        public void disableAutoRequest() {}
-
-        @Override
-        public void disableAutoInboundFlowControl() {}
-
-        @Override
-        public void setOnReadyHandler(Runnable handler) {}
-
-        @Override
-        public void setOnCancelHandler(Runnable handler) {}
-
-        @Override
-        public void setCompression(String compression) {}
-
-        @Override
-        public void setMessageCompression(boolean enable) {}
     }
 
     private final class Caller implements ClientOperations.Recipient<ClientAnswer> {
@@ -240,15 +178,16 @@ class DefectTest {
         }
     }
 
-    private static final class Here implements EventLoop {
+    /** No turn ends, however slow the machine is. */
+    private static class StillClock implements Clock {
         @Override
-        public void execute(Runnable task) {
-            task.run();
+        public long nanos() {
+            return 0;
         }
 
         @Override
-        public Timer after(Duration delay, Runnable task) {
-            return () -> {};
+        public long wallMillis() {
+            return 0;
         }
     }
 }

@@ -1,0 +1,187 @@
+package dev.quorate.core.runtime;
+
+import dev.quorate.core.model.Check;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls of one connection that wait for their start, in their order. It decides whether the next operation starts, waits or is refused; {@link
+ * ClientTurns} decides when it is asked.
+ *
+ * <p>An operation is refused after half of its timeout, since it would hardly end in the other half. The queue is then more than a burst, so its limit is
+ * {@link #SHORT_WAIT} until it is empty: otherwise every later operation would wait for half of its timeout too. Confined to the event loop.
+ */
+public final class ClientQueue {
+    /** The memory of a waiting operation beyond its encoded size. */
+    public static final int OPERATION_BYTES = 128;
+
+    /** Streams are read while less than this waits, so that the node sees pings and the age of operations. Beyond it, flow control stops the client. */
+    static final long READ_AHEAD_BYTES = 4 << 20;
+
+    static final Duration SHORT_WAIT = Duration.ofMillis(50);
+
+    /** A shorter wait is not taken off the timeout, which is no more precise. */
+    private static final long NO_WAIT_NANOS = 1_000_000;
+
+    /** A loop that lacks processor time spends a sixth of its time or more on starts. Below a twentieth, it waits for something else. */
+    private static final int SPARE_TIME_DIVISOR = 20;
+
+    /** Where {@link ClientTurns} keeps a queue. */
+    enum Place {
+        /** It has no calls. */
+        NONE,
+        /** It has its turn, or waits for it. */
+        IN_TURN,
+        /** Its next operation waits for the end of an earlier one. */
+        HELD_BACK
+    }
+
+    private final ClientTurns turns;
+    private final Capacity capacity;
+    private final OperationWindow window;
+    private final ArrayDeque<WaitingCall> calls = new ArrayDeque<>(2);
+    private long waitingBytes;
+    private boolean standing;
+    private long roundBeganNanos;
+    private long startingBeforeRoundNanos;
+
+    Place place = Place.NONE;
+
+    ClientQueue(ClientTurns turns, Capacity capacity) {
+        this.turns = turns;
+        this.capacity = capacity;
+        this.window = new OperationWindow(turns.defaultTimeout.dividedBy(4));
+        beginRound();
+    }
+
+    /** The time from which the wait of a request counts that is read now: the loop's previous look at its sockets. */
+    public long arrivalNanos() {
+        return turns.sockets.arrivalNanos();
+    }
+
+    /** Call when the call has a next operation, and is not in the queue. If nothing else waits, its operations start before this returns. */
+    public void add(WaitingCall call) {
+        calls.add(call);
+        turns.offer(this);
+    }
+
+    /** Has no effect on a call that is not in the queue. */
+    public void remove(WaitingCall call) {
+        calls.remove(call);
+    }
+
+    /** Counts the memory of waiting operations, each with {@link #OPERATION_BYTES}; negative when they have left. The queue is empty when it holds none. */
+    public void hold(long bytes) {
+        waitingBytes += bytes;
+        Check.state(waitingBytes >= 0, "more bytes left a queue than entered it");
+        capacity.arrived(bytes);
+        standing &= waitingBytes > 0;
+    }
+
+    public long waitingBytes() {
+        return waitingBytes;
+    }
+
+    /** Whether a call must be refused for lack of memory. One may always wait. */
+    public boolean isFull() {
+        return waitingBytes > 0 && capacity.isExhaustedForArrivals(waitingBytes);
+    }
+
+    /** Whether a stream whose operations wait may read another message. */
+    public boolean mayReadAhead() {
+        return isWithinReadAhead() && !capacity.isExhaustedForArrivals(waitingBytes + READ_AHEAD_BYTES);
+    }
+
+    /** Whether so little waits that a message which was asked for may still arrive, however scarce memory has become since. */
+    public boolean isWithinReadAhead() {
+        return waitingBytes < READ_AHEAD_BYTES;
+    }
+
+    /** An operation for one key has started; {@link #ended} follows. Pages are not counted, since they may wait for long on purpose. */
+    public void began() {
+        window.began();
+    }
+
+    public void ended(long tookNanos) {
+        if (window.ended(tookNanos)) {
+            long roundNanos = turns.clock.nanos() - roundBeganNanos;
+            window.endRound(turns.startingNanos() - startingBeforeRoundNanos < roundNanos / SPARE_TIME_DIVISOR);
+            beginRound();
+        }
+        wake();
+    }
+
+    /** Call when {@link WaitingCall#isHeldBack} may have become false. */
+    public void wake() {
+        turns.wake(this);
+    }
+
+    private void beginRound() {
+        roundBeganNanos = turns.clock.nanos();
+        startingBeforeRoundNanos = turns.startingNanos();
+    }
+
+    void tick() {
+        window.tick();
+    }
+
+    /** Null if no call waits. */
+    @Nullable
+    WaitingCall first() {
+        return calls.peek();
+    }
+
+    /** Starts or refuses one operation. Returns false if there is none, or if it is held back. */
+    boolean serveNext(long nowNanos) {
+        WaitingCall call = calls.peek();
+        if (call == null) {
+            return false;
+        }
+        try {
+            boolean hasNext = call.hasNext();
+            if (hasNext && !serve(call, nowNanos)) {
+                return false;
+            }
+            if (!hasNext || !call.hasNext()) {
+                leave(call);
+            } else if (calls.size() > 1 && leave(call)) {
+                // A stream that never runs out of operations must not keep the other calls of its connection waiting.
+                calls.add(call);
+            }
+        } catch (RuntimeException defect) {
+            leave(call);
+            turns.defects.accept(defect);
+        }
+        return true;
+    }
+
+    /** Returns false if the call has removed itself meanwhile. */
+    private boolean leave(WaitingCall call) {
+        return calls.peek() == call && calls.poll() != null;
+    }
+
+    private boolean serve(WaitingCall call, long nowNanos) {
+        long waitedNanos = Math.max(0, nowNanos - call.arrivedNanos());
+        Duration timeout = call.timeout();
+        Duration allowed = waitedNanos < NO_WAIT_NANOS ? null : turns.bounded(timeout);
+        // A timeout that was over on arrival is no matter of load, and fails as such at its start.
+        if (allowed != null && allowed.compareTo(Duration.ZERO) > 0 && isTooLong(waitedNanos, allowed)) {
+            // One operation with a tiny timeout does not show that the queue stands.
+            standing |= waitedNanos > SHORT_WAIT.toNanos();
+            capacity.queueWaits.left(nowNanos, waitedNanos, true);
+            call.refuseNext();
+            return true;
+        }
+        if (call.isHeldBack() || window.holdsBack()) {
+            return false;
+        }
+        capacity.queueWaits.left(nowNanos, waitedNanos, false);
+        call.startNext(allowed == null ? timeout : (timeout == null ? allowed : timeout).minusNanos(waitedNanos));
+        return true;
+    }
+
+    private boolean isTooLong(long waitedNanos, Duration timeout) {
+        return waitedNanos > timeout.toNanos() / 2 || standing && waitedNanos > SHORT_WAIT.toNanos();
+    }
+}

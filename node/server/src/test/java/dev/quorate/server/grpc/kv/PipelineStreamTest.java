@@ -1,0 +1,152 @@
+package dev.quorate.server.grpc.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.quorate.core.ManualStorage;
+import dev.quorate.core.runtime.Capacity;
+import dev.quorate.core.runtime.ClientTurns;
+import dev.quorate.core.runtime.ManualTime;
+import dev.quorate.proto.kv.v1.PipelineRequest;
+import dev.quorate.proto.kv.v1.PipelineResponse;
+import dev.quorate.proto.kv.v1.PutRequest;
+import dev.quorate.server.grpc.ServerContext;
+import dev.quorate.server.grpc.TestContext;
+import dev.quorate.server.grpc.calls.TestCalls;
+import dev.quorate.server.metrics.LoopMetrics;
+import dev.quorate.server.system.NettyEventLoop;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A stream whose operations wait, on a node whose log completes no write. The time of its queue passes only when a test says so. */
+class PipelineStreamTest {
+    private static final int OPERATIONS = 1000;
+
+    private final LoopMetrics metrics = new LoopMetrics();
+    private final ManualTime time = new ManualTime();
+    private final List<Throwable> defects = new CopyOnWriteArrayList<>();
+    private final NettyEventLoop loop = new NettyEventLoop("test", defects::add);
+    private final Capacity capacity = new Capacity(100_000, 64 << 20, metrics);
+    private final Client client = new Client();
+    private PipelineStream stream;
+
+    @BeforeEach
+    void open() throws Exception {
+        ServerContext context = TestContext.of(loop, time, capacity, metrics);
+        ClientTurns turns = TestCalls.turns(time, time, capacity, metrics);
+        ManualStorage storage = new ManualStorage();
+        stream = new PipelineStream(
+                client,
+                TestCalls.stream(capacity, turns),
+                TestOperations.of(context, turns, storage),
+                context,
+                4096,
+                () -> 1,
+                ended -> {});
+        var unused = storage.holdSyncs();
+        onLoop(() -> stream.open(PipelineResponse.Greeting.getDefaultInstance()));
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        loop.stop();
+        assertThat(defects).isEmpty();
+    }
+
+    @Test
+    void aPingIsAnsweredWhileOperationsWait() throws Exception {
+        onLoop(() -> stream.onNext(puts(10)));
+        assertThat(capacity.operations()).isBetween(1, OPERATIONS - 1);
+        assertThat(client.requested).isEqualTo(2);
+
+        onLoop(() -> stream.onNext(PipelineRequest.getDefaultInstance()));
+
+        assertThat(client.messages).filteredOn(PipelineResponse::getPong).hasSize(1);
+        assertThat(outcomes()).isEmpty();
+    }
+
+    @Test
+    void operationsAreRefusedAfterHalfOfTheirTimeout() throws Exception {
+        onLoop(() -> stream.onNext(puts(10)));
+        onLoop(() -> time.pass(Duration.ofMillis(90)));
+        assertThat(outcomes()).isEmpty();
+
+        onLoop(() -> time.pass(Duration.ofMillis(40)));
+
+        assertThat(outcomes())
+                .hasSize(OPERATIONS - capacity.operations())
+                .isNotEmpty()
+                .allMatch(outcome -> outcome.getError().getCode() == io.grpc.Status.Code.RESOURCE_EXHAUSTED.value());
+        assertThat(metrics.value("client_overloaded_total"))
+                .isEqualTo(outcomes().size());
+        assertThat(metrics.value("admission_arriving_bytes")).isZero();
+    }
+
+    @Test
+    void theNodeReadsAheadOnlyAFewMebibytesAndForgetsThemWithTheStream() throws Exception {
+        for (int sent = 0; sent < client.requested && sent < 100; sent++) {
+            onLoop(() -> stream.onNext(puts(1000)));
+        }
+        assertThat(metrics.value("admission_arriving_bytes")).isBetween(4L << 20, 6L << 20);
+
+        onLoop(() -> stream.onError(new IllegalStateException("cancelled")));
+        assertThat(metrics.value("admission_arriving_bytes")).isZero();
+    }
+
+    /** Each has a timeout of 200 ms. */
+    private static PipelineRequest puts(int valueBytes) {
+        PipelineRequest.Builder request = PipelineRequest.newBuilder();
+        for (int id = 0; id < OPERATIONS; id++) {
+            PipelineRequest.Operation.Builder operation = request.addOperationsBuilder()
+                    .setId(id)
+                    .setPut(PutRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8("k" + id))
+                            .setValue(ByteString.copyFrom(new byte[valueBytes])));
+            operation.getTimeoutBuilder().setNanos(200_000_000);
+        }
+        return request.build();
+    }
+
+    private List<PipelineResponse.Outcome> outcomes() {
+        return client.messages.stream()
+                .flatMap(message -> message.getOutcomesList().stream())
+                .toList();
+    }
+
+    /** Returns when the loop has also run all tasks that follow from this one. */
+    private void onLoop(Runnable task) throws Exception {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        loop.execute(() -> {
+            task.run();
+            loop.after(Duration.ZERO, () -> done.complete(null));
+        });
+        done.get(30, TimeUnit.SECONDS);
+    }
+
+    private static final class Client extends StreamClient {
+        private final List<PipelineResponse> messages = new ArrayList<>();
+        private int requested;
+
+        @Override
+        public void onNext(PipelineResponse message) {
+            messages.add(message);
+        }
+
+        @Override
+        public void onError(Throwable thrown) {
+            throw new AssertionError(thrown);
+        }
+
+        @Override
+        public void request(int count) {
+            requested += count;
+        }
+    }
+}
