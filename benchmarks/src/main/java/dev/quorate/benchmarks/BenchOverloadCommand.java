@@ -6,6 +6,7 @@ import static dev.quorate.cli.terminal.CommandFailure.require;
 import com.google.gson.JsonObject;
 import dev.quorate.benchmarks.Target.TransportKind;
 import dev.quorate.cli.terminal.ExitCode;
+import dev.quorate.cli.terminal.Json;
 import dev.quorate.cli.terminal.Table;
 import dev.quorate.proto.kv.v1.ReadOptions;
 import java.io.IOException;
@@ -31,13 +32,18 @@ import picocli.CommandLine.Option;
                     + " process. Above --most-in-flight, it drops operations instead of starting them, and reports"
                     + " their number.",
             "",
+            "With --greedy, it measures a modest client instead, which offers a twentieth of the maximum all the time."
+                    + " The overload is a second client that keeps many puts in flight.",
+            "",
             "Examples:",
             "  kvctl bench overload --save overload.json",
+            "  kvctl bench overload --greedy 4000",
             "  kvctl bench overload --apart --transport unary --connections 7"
         })
 final class BenchOverloadCommand extends StressCommand {
 
     private static final Duration LEAST_QUIET = Duration.ofSeconds(10);
+    private static final double MODEST_SHARE = 0.05;
 
     @Option(
             names = "--factor",
@@ -45,6 +51,13 @@ final class BenchOverloadCommand extends StressCommand {
             defaultValue = "10",
             description = "Offered load, as a multiple of the maximum. Default: ${DEFAULT-VALUE}.")
     private double factor;
+
+    @Option(
+            names = "--greedy",
+            paramLabel = "NUMBER",
+            description =
+                    "Measure a modest client beside one that keeps this many puts in flight. --factor has no effect then.")
+    private int greedy;
 
     @Option(
             names = "--duration",
@@ -98,6 +111,9 @@ final class BenchOverloadCommand extends StressCommand {
     protected ExitCode run() throws Exception {
         require(factor > 0, "--factor must be above 0");
         require(
+                greedy >= 0 && greedy <= PipelineTarget.MOST_IN_FLIGHT,
+                "--greedy must be 0 to " + PipelineTarget.MOST_IN_FLIGHT);
+        require(
                 mostInFlight >= 1 && mostInFlight <= PipelineTarget.MOST_IN_FLIGHT,
                 "--most-in-flight must be 1 to " + PipelineTarget.MOST_IN_FLIGHT);
         require(
@@ -118,10 +134,36 @@ final class BenchOverloadCommand extends StressCommand {
             }
             double maximum = findMaximum(cluster, target);
             OverloadTrial trial = new OverloadTrial(cluster.processes(), target, keys, mostInFlight);
-            trial.offer(OverloadTrial.Phase.BEFORE, maximum / 2, quiet);
-            trial.offer(OverloadTrial.Phase.OVERLOAD, maximum * factor, duration);
-            trial.offer(OverloadTrial.Phase.AFTER, maximum / 2, quiet);
-            return tell(maximum, trial.outcome());
+            double usual = greedy > 0 ? maximum * MODEST_SHARE : maximum / 2;
+            trial.offer(OverloadTrial.Phase.BEFORE, usual, quiet);
+            @Nullable Neighbour neighbour = null;
+            if (greedy > 0) {
+                neighbour = offerBesideGreedyClient(cluster, trial, usual);
+            } else {
+                trial.offer(OverloadTrial.Phase.OVERLOAD, maximum * factor, duration);
+            }
+            trial.offer(OverloadTrial.Phase.AFTER, usual, quiet);
+            return tell(maximum, trial.outcome(), neighbour);
+        }
+    }
+
+    /** What the greedy client achieved. */
+    private record Neighbour(double putsPerSecond, SortedMap<String, Long> failures) {}
+
+    private Neighbour offerBesideGreedyClient(RunningCluster cluster, OverloadTrial trial, double operationsPerSecond)
+            throws InterruptedException {
+        try (Target own = target(cluster)) {
+            Load load = Loads.uniform(own, greedy, Mix.WRITES, keys);
+            long beganNanos = System.nanoTime();
+            load.start();
+            try {
+                trial.offer(OverloadTrial.Phase.OVERLOAD, operationsPerSecond, duration);
+                Recording.Interval puts = load.recording().take();
+                return new Neighbour(
+                        puts.response().getTotalCount() * 1e9 / (System.nanoTime() - beganNanos), puts.failures());
+            } finally {
+                load.stop();
+            }
         }
     }
 
@@ -136,7 +178,8 @@ final class BenchOverloadCommand extends StressCommand {
                 ReadOptions.getDefaultInstance());
     }
 
-    private ExitCode tell(double maximum, OverloadTrial.Outcome outcome) throws IOException, InterruptedException {
+    private ExitCode tell(double maximum, OverloadTrial.Outcome outcome, @Nullable Neighbour neighbour)
+            throws IOException, InterruptedException {
         if (timeline != null) {
             List<String> lines = new ArrayList<>();
             lines.add(OverloadSecond.HEADER);
@@ -173,6 +216,17 @@ final class BenchOverloadCommand extends StressCommand {
         String recovery = recoveredSeconds < 0
                 ? "p99 and failures were not back to normal in the time given\n"
                 : format("p99 and failures back to normal %.0f s after the overload%n", recoveredSeconds);
-        return report(json, table + recovery);
+        if (neighbour == null) {
+            return report(json, table + recovery);
+        }
+        JsonObject ofGreedy = new JsonObject();
+        ofGreedy.addProperty("inFlight", greedy);
+        ofGreedy.addProperty("goodput", Math.round(neighbour.putsPerSecond));
+        ofGreedy.add("failures", Json.numbers(neighbour.failures));
+        json.add("greedy", ofGreedy);
+        String greedyLine = format(
+                "the greedy client stored %,.0f puts/s; failed: %s%n",
+                neighbour.putsPerSecond, neighbour.failures.isEmpty() ? "none" : neighbour.failures);
+        return report(json, table + greedyLine + recovery);
     }
 }
