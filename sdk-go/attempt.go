@@ -1,7 +1,6 @@
 package quorate
 
 import (
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -16,16 +15,21 @@ const (
 	attemptQueued int32 = iota
 	attemptClaimed
 	attemptWithdrawn
+	// attemptAbandoned was sent, but its call waits no longer.
+	attemptAbandoned
 )
 
 // attempt is one request to one node.
 type attempt struct {
+	node     *node
 	request  proto.Message
 	deadline time.Time
 	// pinnedTo, if set, is the only start of the node that may get the request.
 	pinnedTo *bootID
 
 	state atomic.Int32
+	// stream is the pulse of the stream that has taken the attempt. It is nil until then.
+	stream atomic.Pointer[pulse]
 	// done gets one value when outcome is set.
 	done    chan struct{}
 	outcome outcome
@@ -33,6 +37,7 @@ type attempt struct {
 
 // outcome is the end of an attempt. It has either a response or an error.
 type outcome struct {
+	node     *node
 	response proto.Message
 	err      *Error
 	// sent is true if the request may have reached the node.
@@ -41,23 +46,44 @@ type outcome struct {
 	boot bootID
 }
 
-var spareAttempts = sync.Pool{New: func() any { return &attempt{done: make(chan struct{}, 1)} }}
+func (o outcome) failure() failedAttempt {
+	return failedAttempt{reason: o.err.Reason, sent: o.sent, retryAfter: o.err.retryAfter}
+}
 
-func newAttempt(request proto.Message, deadline time.Time, pinnedTo *bootID) *attempt {
-	a := spareAttempts.Get().(*attempt)
-	a.request, a.deadline, a.pinnedTo = request, deadline, pinnedTo
+func newAttempt(n *node, request proto.Message, deadline time.Time, pinnedTo *bootID) *attempt {
+	a := n.client.spareAttempts.Get().(*attempt)
+	a.node, a.request, a.deadline, a.pinnedTo = n, request, deadline, pinnedTo
 	return a
+}
+
+// ended returns nil for no attempt, so that a select passes over it.
+func (a *attempt) ended() <-chan struct{} {
+	if a == nil {
+		return nil
+	}
+	return a.done
+}
+
+// isUnsent is false for no attempt.
+func (a *attempt) isUnsent() bool {
+	return a != nil && a.state.Load() == attemptQueued
+}
+
+func (a *attempt) isAbandoned() bool {
+	return a.state.Load() == attemptAbandoned
 }
 
 // recycle is only for an attempt whose response the caller has received. A queue or a pipeline may
 // still hold any other.
 func (a *attempt) recycle() {
+	spare := &a.node.client.spareAttempts
 	*a = attempt{done: a.done}
-	spareAttempts.Put(a)
+	spare.Put(a)
 }
 
 // claim reserves the attempt for sending. It returns false if the caller has withdrawn it.
-func (a *attempt) claim() bool {
+func (a *attempt) claim(stream *pulse) bool {
+	a.stream.Store(stream)
 	return a.state.CompareAndSwap(attemptQueued, attemptClaimed)
 }
 
@@ -66,19 +92,28 @@ func (a *attempt) withdraw() bool {
 	return a.state.CompareAndSwap(attemptQueued, attemptWithdrawn) || a.state.Load() == attemptWithdrawn
 }
 
-// abandon returns the outcome for a caller that waits no longer.
+// abandon returns the outcome for a caller that waits no longer. An answer that has just come still counts.
 func (a *attempt) abandon(err *Error) outcome {
-	return outcome{err: err, sent: !a.withdraw()}
+	select {
+	case <-a.done:
+		return a.outcome
+	default:
+	}
+	if a.withdraw() {
+		return outcome{node: a.node, err: err}
+	}
+	a.state.Store(attemptAbandoned)
+	return outcome{node: a.node, err: err, sent: true}
 }
 
 // finish ends an attempt that was sent.
 func (a *attempt) finish(boot bootID, response proto.Message, err *Error) {
-	a.outcome = outcome{response: response, err: err, sent: true, boot: boot}
+	a.outcome = outcome{node: a.node, response: response, err: err, sent: true, boot: boot}
 	a.done <- struct{}{}
 }
 
 // reject ends an attempt that was not sent.
 func (a *attempt) reject(err *Error) {
-	a.outcome = outcome{err: err}
+	a.outcome = outcome{node: a.node, err: err}
 	a.done <- struct{}{}
 }

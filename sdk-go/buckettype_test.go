@@ -185,7 +185,7 @@ func TestAWiderRingAddsOwnersButALinearizableKeyStaysAtItsFirst(t *testing.T) {
 		client.ring.Store(r)
 		expectEqual(t, r.owners("default", "key"), r.nodes[:size.n])
 		for bucket, want := range map[string]string{"default": "c", "names": "a"} {
-			expectEqual(t, (&call{client: client, bucket: bucket, key: "key"}).chooseNode(nil).address, want)
+			expectEqual(t, (&call{client: client, bucket: bucket, key: "key"}).chooseNode().address, want)
 		}
 	}
 }

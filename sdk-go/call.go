@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 	"time"
 	"unicode/utf8"
 
@@ -15,14 +14,12 @@ import (
 )
 
 const (
-	// patience is how long a call waits for one node before it considers another.
-	patience = 500 * time.Millisecond
-
 	// maxRequestBytes keeps a batch below the 4 MiB that a node accepts in one message.
 	maxRequestBytes = 2 << 20
-)
 
-var timers = sync.Pool{New: func() any { return time.NewTimer(time.Hour) }}
+	// keylessRedirects limits the free attempts of a call whose owners the client does not know.
+	keylessRedirects = 2
+)
 
 // retryTerms says what a call may do beyond the usual retries.
 type retryTerms struct {
@@ -30,6 +27,8 @@ type retryTerms struct {
 	idempotent bool
 	// persistent is true if only the deadline and the budget limit the number of attempts.
 	persistent bool
+	// keyAbsent is true if the context is that of an absent key, and so names no version.
+	keyAbsent bool
 	// restartable, if set, reports whether the update of this write can safely begin again.
 	restartable func() bool
 }
@@ -48,7 +47,8 @@ type call struct {
 	terms   retryTerms
 	// localOnly keeps the call in the client's datacenter.
 	localOnly bool
-	// node gets the current attempt. If it is set at the start, it is asked first.
+	// node gets the next round, and in the end is the one that has answered. If it is set at the start,
+	// it is asked first.
 	node *node
 
 	// deadline is a plain time, because a context of its own would cost as much as the rest of a get.
@@ -56,10 +56,10 @@ type call struct {
 	tried    map[*node]tries
 	attempts int
 	failures int
-	// timedSince is the start of the current attempt if that is measured for its node's pace, or else zero.
-	timedSince time.Duration
-	// redirected is true once the call has had its free attempt after a node that stops or starts.
-	redirected bool
+	// redirects counts the free attempts after refusals.
+	redirects int
+	// hedged is true once the call has had two attempts at the same time.
+	hedged bool
 	// unsettled is the first failure after which the write may have been applied.
 	unsettled *Error
 	// pinnedTo is the only start of a node that may still get the write. It is nil if any may.
@@ -91,38 +91,22 @@ func (c *call) do(ctx context.Context) (proto.Message, error) {
 	}
 	c.client.budget.earn()
 	if c.node == nil {
-		c.node = c.chooseNode(nil)
+		c.node = c.chooseNode()
 	}
 
 	var last *Error
 	for c.node != nil && c.client.interruption(ctx) == nil {
-		a := newAttempt(c.request, c.deadline, c.pinnedTo)
-		c.attempts++
-		c.node.send(a)
-		result := c.await(ctx, a)
-		if c.timedSince != 0 {
-			c.endTiming(result)
-		}
+		result := c.ask(ctx)
+		c.node = result.node
 		if result.err == nil {
-			a.recycle()
 			return result.response, nil
 		}
 		last = result.err
-		c.node = c.nextNode(ctx, c.recordFailure(result))
+		c.node = c.nextNode(ctx, result.failure())
 	}
 	noNodes := newError(ReasonConnectFailed,
 		"Config.Seeds is empty, or a local quorum finds no node in Config.Datacenter")
 	return nil, c.finalError(ctx, cmp.Or(last, c.client.interruption(ctx), noNodes))
-}
-
-// endTiming counts a failure as slow. Otherwise a node that refuses at once would attract all reads.
-func (c *call) endTiming(result outcome) {
-	took := time.Since(programStart) - c.timedSince
-	if result.err != nil {
-		took = max(took, patience)
-	}
-	c.node.pace.measured(took)
-	c.timedSince = 0
 }
 
 // prepare fetches the first ring, and refuses a request that must not be sent.
@@ -156,47 +140,6 @@ func (c *call) prepare(ctx context.Context) *Error {
 	return nil
 }
 
-// await waits until the attempt ends, or until the call abandons it.
-func (c *call) await(ctx context.Context, a *attempt) outcome {
-	timer := timers.Get().(*time.Timer)
-	defer timers.Put(timer)
-	defer timer.Stop()
-
-	// A call with little time keeps half of it for another node.
-	period := min(patience, time.Until(c.deadline)/2)
-	for {
-		timer.Reset(period)
-		heard := c.node.messages.Load()
-		select {
-		case <-a.done:
-			return a.outcome
-		case <-ctx.Done():
-			return a.abandon(c.client.interruption(ctx))
-		case <-timer.C:
-		}
-		if c.node.messages.Load() == heard {
-			c.node.avoid()
-		}
-		period = min(period, time.Until(c.deadline))
-		if period <= 0 || c.leavesSlowNode(a) {
-			return a.abandon(newError(ReasonDeadline, "%s has not answered in time", c.node.address))
-		}
-	}
-}
-
-// leavesSlowNode reports whether asking another node is both promising and safe.
-func (c *call) leavesSlowNode(a *attempt) bool {
-	if !c.hasBetterNode() || c.pinnedTo != nil || !c.client.budget.available() {
-		return false
-	}
-	// Another owner may be unable to tell the outcome of a linearizable write, so that
-	// waits for a node that is only busy.
-	if isWrite(c.request) && !c.node.avoided.Load() && c.client.ring.Load().typeOf(c.bucket) == typeLinearizable {
-		return a.withdraw()
-	}
-	return a.withdraw() || !isWrite(c.request) || c.mayRepeatAnywhere() || c.terms.canRestart()
-}
-
 // mayRepeatAnywhere reports whether any node may get a write that may have been applied. That does no
 // harm to a latest value or a set, and the owners of a linearizable key never apply a write twice.
 func (c *call) mayRepeatAnywhere() bool {
@@ -205,24 +148,12 @@ func (c *call) mayRepeatAnywhere() bool {
 }
 
 // recordFailure notes what a failed attempt says about the write and about the node.
-func (c *call) recordFailure(result outcome) failedAttempt {
-	failure := failedAttempt{reason: result.err.Reason, sent: result.sent, retryAfter: result.err.retryAfter}
+func (c *call) recordFailure(result outcome) {
+	failure := result.failure()
 	if c.tried == nil {
 		c.tried = map[*node]tries{}
 	}
-	c.tried[c.node] = tries{count: c.tried[c.node].count + 1, unreachable: failure.unreachable()}
-	if result.err.hasReason(ReasonNodeStarting, ReasonNodeDraining) {
-		c.node.avoid()
-		failure.redirect = !c.redirected && c.unsettled == nil
-		c.redirected = true
-	}
-	if result.err.hasReason(ReasonNodeDraining) {
-		// The last answers of the node must not bring the calls back.
-		c.node.pace.beginRamp(time.Since(programStart))
-	}
-	if !failure.free() {
-		c.failures++
-	}
+	c.tried[result.node] = tries{count: c.tried[result.node].count + 1, unreachable: failure.unreachable()}
 	if isWrite(c.request) && failure.mayHaveApplied() {
 		c.unsettled = cmp.Or(c.unsettled, result.err)
 		c.request = withNextAttempt(c.request)
@@ -232,19 +163,41 @@ func (c *call) recordFailure(result outcome) failedAttempt {
 	}
 	if result.err.hasReason(ReasonPreconditionFailed) && c.isFirstLinearizableRetry() {
 		// A node refuses such a retry only if the first attempt was refused. With more attempts, another
-		// one may have been applied.
+		// one may have been applied, and so may a hedge that the first attempt has lost to.
 		c.unsettled = nil
 	}
-	return failure
 }
 
 func (c *call) isFirstLinearizableRetry() bool {
 	write, ok := c.request.(writeRequest)
-	return ok && write.GetOptions().GetAttempt() == 2 && c.client.ring.Load().typeOf(c.bucket) == typeLinearizable
+	return ok && !c.hedged && write.GetOptions().GetAttempt() == 2 &&
+		c.client.ring.Load().typeOf(c.bucket) == typeLinearizable
+}
+
+// redirect returns the owner that is asked without delay or budget after a node has sent the call away. It
+// returns nil once all owners were tried. It passes over the node except.
+func (c *call) redirect(except *node) *node {
+	owners := c.client.ring.Load().owners(c.bucket, c.key)
+	if c.pinnedTo != nil || c.redirects >= max(len(owners)-1, keylessRedirects) {
+		return nil
+	}
+	next := c.untriedOwner(except)
+	if next != nil {
+		c.redirects++
+	}
+	return next
 }
 
 // nextNode waits until the next attempt is due, and returns its node. It returns nil to end the call.
 func (c *call) nextNode(ctx context.Context, failure failedAttempt) *node {
+	var redirected *node
+	if failure.sendsAway() {
+		redirected = c.redirect(nil)
+		failure.redirect = redirected != nil
+	}
+	if !failure.free() {
+		c.failures++
+	}
 	pinned := c.pinnedTo != nil
 	decision := decideRetry(retryState{
 		pinned:      pinned,
@@ -266,7 +219,10 @@ func (c *call) nextNode(ctx context.Context, failure failedAttempt) *node {
 	}
 	switch decision.action {
 	case retryAnyNode:
-		return c.chooseNode(nil)
+		if redirected != nil {
+			return redirected
+		}
+		return c.chooseNode()
 	case retrySameNode:
 		// A node that does not own the key could forward the write to a different coordinator.
 		if slices.Contains(c.client.ring.Load().owners(c.bucket, c.key), c.node) {

@@ -7,8 +7,11 @@ import (
 	"crypto/tls"
 	"errors"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
+
+	"google.golang.org/grpc"
 )
 
 // Version is the version of this module.
@@ -55,7 +58,7 @@ type Config struct {
 type Client struct {
 	// Counters says how often the client has retried, and how often it has reached its bounds.
 	Counters struct {
-		// Retries counts the retries that the retry budget has allowed.
+		// Retries counts the retries and hedges that the retry budget has allowed.
 		Retries atomic.Int64
 		// RetriesRefused counts the calls that failed because the retry budget was used up.
 		RetriesRefused atomic.Int64
@@ -68,6 +71,8 @@ type Client struct {
 	config         Config
 	streamTimeouts streamTimeouts
 	leaseClock     func() time.Time
+	dialOptions    []grpc.DialOption
+	created        time.Time
 	// lifetime ends when the client is closed.
 	lifetime context.Context
 	cancel   context.CancelFunc
@@ -78,6 +83,8 @@ type Client struct {
 	budget     retryBudget
 	lanes      lanes
 	contexts   contextCache
+
+	spareAttempts, timers sync.Pool
 }
 
 // New creates a client. The client connects at its first call, so New succeeds while the cluster
@@ -88,6 +95,9 @@ func New(config Config) *Client {
 	config.Seeds = splitSeeds(config.Seeds)
 
 	c := &Client{config: config, streamTimeouts: defaultStreamTimeouts, leaseClock: time.Now}
+	c.created, c.dialOptions = time.Now(), dialOptions(config.TLS)
+	c.spareAttempts.New = func() any { return &attempt{done: make(chan struct{}, 1)} }
+	c.timers.New = func() any { return time.NewTimer(time.Hour) }
 	c.lifetime, c.cancel = context.WithCancel(context.Background())
 	c.token.Store(new(trimToken(config.Token)))
 	c.ring.Store(newRing(c, nil, nil))
@@ -102,6 +112,11 @@ func splitSeeds(seeds []string) []string {
 // Close closes all connections. Calls under way and later calls fail with [ReasonClientClosed].
 func (c *Client) Close() {
 	c.cancel()
+}
+
+// now is a monotonic time that fits into an atomic number.
+func (c *Client) now() time.Duration {
+	return time.Since(c.created)
 }
 
 func (c *Client) deadline(ctx context.Context) time.Time {

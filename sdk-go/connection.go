@@ -2,6 +2,7 @@ package quorate
 
 import (
 	"context"
+	"crypto/tls"
 	"log/slog"
 	"runtime"
 	"time"
@@ -29,6 +30,13 @@ const tokenRetryInterval = time.Second
 type connection struct {
 	node  *node
 	queue <-chan *attempt
+	// ctx ends with the connection.
+	ctx    context.Context
+	cancel context.CancelFunc
+	// firstPulse belongs to the first stream, and exists before that has greeted.
+	firstPulse *pulse
+	// replaced is closed when another connection has taken over the queue.
+	replaced chan struct{}
 	// channel is never reused after a failure, so gRPC's backoff cannot delay the next connection.
 	channel *grpc.ClientConn
 	// pipeline is nil until the node has greeted.
@@ -40,24 +48,40 @@ type connection struct {
 	presentAgainAt time.Time
 }
 
-// serve connects, and sends attempts until the stream ends. It returns the cause of that end.
-func (c *connection) serve() (err error) {
-	ctx, cancel := context.WithCancel(c.node.client.lifetime)
-	defer cancel()
-	if c.channel, err = c.dial(); err != nil {
-		return err
-	}
-	defer c.channel.Close()
-	c.pipeline, err = openPipeline(ctx, c.node, c.channel, c.token, c.node.client.streamTimeouts.greeting)
-	if err != nil {
-		return err
-	}
+func newConnection(n *node, queue <-chan *attempt) *connection {
+	c := &connection{node: n, queue: queue, firstPulse: newPulse(n.client.now()), replaced: make(chan struct{})}
+	c.ctx, c.cancel = context.WithCancel(n.client.lifetime)
+	return c
+}
 
-	for {
+// open connects, and waits for the greeting. The connection must be closed also after an error.
+func (c *connection) open(timeout time.Duration) (err error) {
+	c.token = c.node.client.currentToken()
+	if c.channel, err = grpc.NewClient("dns:///"+c.node.address, c.node.client.dialOptions...); err != nil {
+		return err
+	}
+	c.pipeline, err = c.openPipeline(c.token, c.firstPulse, timeout)
+	return err
+}
+
+func (c *connection) close() {
+	c.cancel()
+	if c.channel != nil {
+		// The only error says that the channel is closed already.
+		_ = c.channel.Close()
+	}
+}
+
+// serve sends attempts and pings until the stream ends. It returns the cause of that end.
+func (c *connection) serve() error {
+	for !isClosed(c.replaced) {
 		select {
 		case a := <-c.queue:
-			c.presentNewToken(ctx)
+			c.presentNewToken()
 			c.pipeline.add(a)
+		case <-c.pipeline.pulse.pingDue:
+			c.pipeline.ping()
+		case <-c.replaced:
 		case <-c.pipeline.ended:
 			return c.pipeline.err
 		}
@@ -69,20 +93,31 @@ func (c *connection) serve() (err error) {
 			c.pipeline.flush()
 		}
 	}
+	c.pipeline.drain()
+	return c.pipeline.err
+}
+
+func isClosed(signal <-chan struct{}) bool {
+	select {
+	case <-signal:
+		return true
+	default:
+		return false
+	}
 }
 
 // presentNewToken replaces the pipeline if the client's token has changed. The earlier pipeline stays
 // open until the node has answered all its requests.
-func (c *connection) presentNewToken(ctx context.Context) {
+func (c *connection) presentNewToken() {
 	token := c.node.client.currentToken()
 	if token == c.token || (token == c.refusedToken && time.Now().Before(c.presentAgainAt)) {
 		return
 	}
 	c.pipeline.flush()
 	began := time.Now()
-	next, err := openPipeline(ctx, c.node, c.channel, token, c.node.client.streamTimeouts.successorGreeting)
+	next, err := c.openPipeline(token, newPulse(c.node.client.now()), c.node.client.streamTimeouts.successorGreeting)
 	if err != nil {
-		if token != c.refusedToken && ctx.Err() == nil {
+		if token != c.refusedToken && c.ctx.Err() == nil {
 			slog.Warn("quorate: a node has not accepted the new token; its connection keeps the earlier one for now",
 				"address", c.node.address, "error", err)
 		}
@@ -93,21 +128,22 @@ func (c *connection) presentNewToken(ctx context.Context) {
 	}
 	c.pipeline.retire()
 	c.pipeline, c.token = next, token
+	c.node.use(c, next.pulse)
 	// The ring lists only the buckets in which the user has a right. Without them, calls cost a hop more.
-	go c.node.client.fetchRing(ctx, nil, c.node)
+	go c.node.client.fetchRing(c.ctx, nil, c.node)
 }
 
-func (c *connection) dial() (*grpc.ClientConn, error) {
+func dialOptions(config *tls.Config) []grpc.DialOption {
 	security := insecure.NewCredentials()
-	if config := c.node.client.config.TLS; config != nil {
+	if config != nil {
 		security = credentials.NewTLS(config)
 	}
-	return grpc.NewClient("dns:///"+c.node.address,
+	return []grpc.DialOption{
 		grpc.WithTransportCredentials(security),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: keepaliveInterval, Timeout: keepaliveTimeout}),
 		grpc.WithStaticStreamWindowSize(windowBytes),
 		grpc.WithStaticConnWindowSize(windowBytes),
 		grpc.WithNoProxy(),
 		grpc.WithDisableServiceConfig(),
-	)
+	}
 }

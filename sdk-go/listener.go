@@ -41,7 +41,8 @@ type CallInfo struct {
 	Start     time.Time
 	// Duration covers all attempts and the delays between them.
 	Duration time.Duration
-	// Attempts is 1 if the call needed no retry, and 0 if it failed before it could choose a node.
+	// Attempts is 1 if the call needed no retry and no hedge, and 0 if it failed before it could choose a
+	// node. Writes that share a request all report its attempts.
 	Attempts int
 	// Err is nil or an [*Error].
 	Err error

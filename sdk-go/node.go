@@ -4,15 +4,17 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"quorate.dev/sdk-go/internal/kvpb"
 )
 
 const (
 	// maxQueued is the number of attempts that may wait to be sent to one node.
 	maxQueued = 4096
 
-	probeInterval = time.Second
+	// reconnectInterval is the shortest time between two connections that no call waits for.
+	reconnectInterval = time.Second
+	// connectPause follows a connection that got no greeting, even if calls wait. Otherwise each call
+	// would cost a node that cannot serve it a handshake.
+	connectPause = 50 * time.Millisecond
 )
 
 // node is the client's view of one address: its health, and the attempts that wait for it. Attempts
@@ -20,48 +22,62 @@ const (
 type node struct {
 	client  *Client
 	address string
-	pace    pace
 
-	// avoided is true from a failure or a silence until the node's next message.
-	avoided atomic.Bool
-	// messages counts what the node has sent, which tells a slow node from a silent one.
-	messages           atomic.Int64
-	nextProbeUnixMilli atomic.Int64
+	// pulse belongs to the stream that gets new attempts. It is nil while the node has no connection.
+	pulse atomic.Pointer[pulse]
+	// down is true from the end of a connection until the next greeting.
+	down atomic.Bool
+	// alarm is closed and replaced to wake the calls that wait for a node that ails.
+	alarm atomic.Pointer[chan struct{}]
+	// reconnectAt is the earliest time for a connection that no call waits for.
+	reconnectAt atomic.Int64
 
 	mu sync.Mutex
-	// queue is nil while the node has no connection.
-	queue chan *attempt
+	// queue and connection are nil while the node has no connection.
+	queue      chan *attempt
+	connection *connection
+	// connectAt is the earliest time for any connection.
+	connectAt time.Duration
+	// seeking is true while a second connection waits for its greeting.
+	seeking bool
 }
 
-func (n *node) avoid() {
-	n.avoided.Store(true)
-	n.nextProbeUnixMilli.Store(time.Now().Add(probeInterval).UnixMilli())
+func newNode(client *Client, address string) *node {
+	n := &node{client: client, address: address}
+	n.alarm.Store(new(make(chan struct{})))
+	return n
 }
 
-// heard records a message from the node.
-func (n *node) heard() {
-	n.messages.Add(1)
-	n.avoided.Store(false)
+// isFit reports whether the node is connected, does not lag, and asks for all its keys.
+func (n *node) isFit(now time.Duration) bool {
+	pulse := n.pulse.Load()
+	return pulse != nil && !n.down.Load() && !pulse.lags(now) && pulse.share.Load() == fullShare
 }
 
-// probe asks an avoided node for a sign of life, at most once in probeInterval. It does not wait.
-func (n *node) probe() {
-	now := time.Now()
-	next := now.Add(probeInterval)
-	due := n.nextProbeUnixMilli.Load()
-	if now.UnixMilli() >= due && n.nextProbeUnixMilli.CompareAndSwap(due, next.UnixMilli()) {
-		n.send(newAttempt(&kvpb.GetTopologyRequest{KnownEpoch: n.client.ring.Load().epoch}, next, nil))
-	}
+func (n *node) isConnected() bool {
+	pulse := n.pulse.Load()
+	return pulse != nil && pulse.greeted.Load()
+}
+
+func (n *node) ails(now time.Duration) bool {
+	pulse := n.pulse.Load()
+	return pulse != nil && pulse.ails(now)
+}
+
+func (n *node) isSilent(now time.Duration) bool {
+	pulse := n.pulse.Load()
+	return pulse != nil && pulse.isSilent(now)
+}
+
+func (n *node) raiseAlarm() {
+	close(*n.alarm.Swap(new(make(chan struct{}))))
 }
 
 // send queues an attempt, and starts a connection if there is none. It does not wait.
 func (n *node) send(a *attempt) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.queue == nil {
-		n.queue = make(chan *attempt, maxQueued)
-		go n.connect(n.queue)
-	}
+	n.connect()
 	select {
 	case n.queue <- a:
 	default:
@@ -71,26 +87,122 @@ func (n *node) send(a *attempt) {
 	}
 }
 
-// connect serves the queue for the life of one connection, and then fails the remaining attempts.
-func (n *node) connect(queue chan *attempt) {
-	conn := connection{node: n, queue: queue, token: n.client.currentToken()}
-	err := grpcError(n.address, conn.serve(), ReasonConnectFailed)
-	n.avoid()
-	n.client.refreshRing(nil)
+// reconnect tries a node that is down, at most once in reconnectInterval. It does not wait.
+func (n *node) reconnect(now time.Duration) {
+	if n.claimReconnect(now) {
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		n.connect()
+	}
+}
 
+// seekOtherBackend replaces the connection to a load balancer, whose next choice may be a fit node. It
+// does so at most once in reconnectInterval, and does not wait. Calls use the present connection until
+// the new one has greeted, and those under way finish there.
+func (n *node) seekOtherBackend(now time.Duration) {
+	if !n.isConnected() || !n.client.ring.Load().isSoleEntrance(n) || !n.claimReconnect(now) {
+		return
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.connection != nil && !n.seeking {
+		n.seeking = true
+		go n.replace(n.connection, newConnection(n, n.queue))
+	}
+}
+
+func (n *node) claimReconnect(now time.Duration) bool {
+	due := n.reconnectAt.Load()
+	return int64(now) >= due && n.reconnectAt.CompareAndSwap(due, int64(now+reconnectInterval))
+}
+
+// connect starts a connection if there is none. The caller holds the lock.
+func (n *node) connect() {
+	if n.connection != nil {
+		return
+	}
+	if n.queue == nil {
+		n.queue = make(chan *attempt, maxQueued)
+	}
+	conn, pause := newConnection(n, n.queue), n.connectAt-n.client.now()
+	n.connection = conn
+	n.pulse.Store(conn.firstPulse)
+	go func() {
+		if pause > 0 {
+			n.client.sleep(n.client.lifetime, pause)
+		}
+		err := conn.open(n.client.streamTimeouts.greeting)
+		if err == nil {
+			n.down.Store(false)
+			err = conn.serve()
+		}
+		n.disconnected(conn, err)
+	}()
+}
+
+func (n *node) replace(former, next *connection) {
+	err := next.open(n.client.streamTimeouts.successorGreeting)
+	n.mu.Lock()
+	n.seeking = false
+	replaces := err == nil && n.connection == former
+	if replaces {
+		n.connection = next
+		n.pulse.Store(next.firstPulse)
+		close(former.replaced)
+	}
+	n.mu.Unlock()
+	if !replaces {
+		next.close()
+		return
+	}
+	n.disconnected(next, next.serve())
+}
+
+// use makes a stream of the connection the one by which routing judges the node.
+func (n *node) use(conn *connection, pulse *pulse) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.connection == conn {
+		n.pulse.Store(pulse)
+	}
+}
+
+// disconnected fails the attempts that a connection has left unanswered, and those that wait for it.
+func (n *node) disconnected(conn *connection, cause error) {
+	conn.close()
 	// The lock makes the retries of these attempts wait for a new connection.
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	current, now := n.connection == conn, n.client.now()
+	if current {
+		n.reconnectAt.Store(int64(now + reconnectInterval))
+		n.down.Store(true)
+		n.pulse.Store(nil)
+		n.connection = nil
+		n.client.refreshRing(nil)
+	}
 	if conn.pipeline != nil {
 		conn.pipeline.failUnanswered()
 	}
-	if err.hasReason(ReasonTokenUnknown) && conn.token != n.client.currentToken() {
-		// The node has refused an earlier token, which says nothing about the calls that wait now.
-		go n.connect(queue)
+	if !current {
 		return
 	}
-	for len(queue) > 0 {
-		(<-queue).reject(err)
+	err := grpcError(n.address, cause, ReasonConnectFailed)
+	if err.hasReason(ReasonTokenUnknown) && conn.token != n.client.currentToken() {
+		// The node has refused an earlier token, which says nothing about the calls that wait now.
+		n.connect()
+		return
 	}
-	n.queue = nil
+	if conn.pipeline == nil {
+		n.connectAt = now + connectPause
+	}
+	// A replaced connection may still take an attempt, so the length of the queue cannot be relied on.
+	for n.queue != nil {
+		select {
+		case a := <-n.queue:
+			a.reject(err)
+		default:
+			n.queue = nil
+		}
+	}
 }

@@ -46,18 +46,27 @@ type pipeline struct {
 	channel *grpc.ClientConn
 	stream  grpc.ClientStream
 	// ctx carries the token, and ends with the connection.
-	ctx       context.Context
+	ctx context.Context
+	// cancel ends the stream alone.
+	cancel    context.CancelCauseFunc
+	pulse     *pulse
 	boot      bootID
 	clusterID string
 
 	// Only the sending goroutine uses these fields.
-	lastID uint64
-	batch  batch
+	lastID     uint64
+	batch      batch
+	unaryCalls sync.WaitGroup
 
 	mu sync.Mutex
 	// unanswered is bounded by the flow control of the stream.
-	unanswered  map[uint64]*attempt
+	unanswered map[uint64]*attempt
+	// invoked holds the attempts that have a unary call.
+	invoked     map[uint64]*attempt
 	lastMessage time.Time
+	// watchdog runs watch. It is due within pingAfter while watched is true.
+	watchdog *time.Timer
+	watched  bool
 
 	// ended is closed when the stream has ended with err.
 	ended chan struct{}
@@ -65,9 +74,10 @@ type pipeline struct {
 }
 
 // openPipeline opens a stream and waits for the node's greeting.
-func openPipeline(
-	ctx context.Context, n *node, channel *grpc.ClientConn, token string, timeout time.Duration,
-) (*pipeline, error) {
+func (c *connection) openPipeline(token string, pulse *pulse, timeout time.Duration) (*pipeline, error) {
+	n, channel := c.node, c.channel
+	// A limping node would send the calls of a client away that does not route by shares.
+	ctx := metadata.AppendToOutgoingContext(c.ctx, "quorate-routing", "share")
 	if token != "" {
 		if !n.client.protectsToken(n.address) {
 			return nil, errors.New("the token would travel in plaintext; set Config.TLS")
@@ -92,42 +102,53 @@ func openPipeline(
 		channel:    channel,
 		stream:     stream,
 		ctx:        ctx,
+		cancel:     cancel,
+		pulse:      pulse,
 		boot:       bootID(first.GetGreeting().GetBoot()),
 		clusterID:  first.GetGreeting().GetClusterId(),
 		unanswered: map[uint64]*attempt{},
+		invoked:    map[uint64]*attempt{},
 		ended:      make(chan struct{}),
 	}
-	n.pace.greeted(p.boot, time.Since(programStart))
+	p.watchdog = time.AfterFunc(time.Hour, p.watch)
+	p.watchdog.Stop()
 	p.deliver(&first)
+	pulse.greet(first.GetGreeting().GetPings(), n.client.now())
 	go p.receive(streamCtx)
-	go p.watch(cancel)
 	return p, nil
 }
 
 // add puts an attempt into the next batch. A request that streams cannot carry gets a unary call.
 func (p *pipeline) add(a *attempt) {
-	if !a.claim() {
+	if !a.claim(p.pulse) {
 		return
 	}
 	if err := p.checkIdentity(a); err != nil {
 		a.reject(err)
 		return
 	}
+	timeout := time.Until(a.deadline)
+	if timeout <= 0 {
+		// A node would work for a caller that has gone, and the outcome of a write would be unknown.
+		a.reject(newError(ReasonDeadline, "the deadline passed before the call could be sent to %s", p.node.address))
+		return
+	}
+	p.lastID++
 	switch a.request.(type) {
 	case *kvpb.ChangesRequest:
-		go p.invoke(a, changesMethod, &kvpb.ChangesResponse{})
+		p.invoke(p.lastID, a, changesMethod, &kvpb.ChangesResponse{})
 		return
 	case *kvpb.ScanRequest:
-		go p.invoke(a, scanMethod, &kvpb.ScanResponse{})
+		p.invoke(p.lastID, a, scanMethod, &kvpb.ScanResponse{})
 		return
 	case *kvpb.GetTopologyRequest:
-		go p.invoke(a, topologyMethod, &kvpb.GetTopologyResponse{})
+		p.invoke(p.lastID, a, topologyMethod, &kvpb.GetTopologyResponse{})
 		return
 	}
 
-	p.lastID++
-	p.batch.add(p.lastID, a.request, max(time.Until(a.deadline), time.Nanosecond))
+	p.batch.add(p.lastID, a.request, timeout)
 	p.mu.Lock()
+	p.expectAnswer()
 	p.unanswered[p.lastID] = a
 	p.mu.Unlock()
 	if p.batch.isFull() {
@@ -157,15 +178,37 @@ func (p *pipeline) flush() {
 	p.batch.reset()
 }
 
-func (p *pipeline) invoke(a *attempt, method string, response proto.Message) {
-	ctx, cancel := context.WithDeadline(p.ctx, a.deadline)
-	defer cancel()
-	if err := p.channel.Invoke(ctx, method, a.request, response); err != nil {
+// ping sends an empty message, which the node answers at once.
+func (p *pipeline) ping() {
+	// An error ends the stream, and the receiving goroutine learns its cause.
+	_ = p.stream.SendMsg(&kvpb.PipelineRequest{})
+}
+
+// invoke starts a unary call, and does not wait for it.
+func (p *pipeline) invoke(id uint64, a *attempt, method string, response proto.Message) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.expectAnswer()
+	p.invoked[id] = a
+	p.unaryCalls.Go(func() {
+		ctx, cancel := context.WithDeadline(p.ctx, a.deadline)
+		defer cancel()
+		err := p.channel.Invoke(ctx, method, a.request, response)
+
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		delete(p.invoked, id)
+		if err == nil {
+			p.pulse.hear(false, p.outstanding() > 0, p.node.client.now())
+			a.finish(p.boot, response, nil)
+			return
+		}
+		if p.outstanding() == 0 {
+			// No late answer can come, so a node without pings would stay silent for good.
+			p.pulse.forgive()
+		}
 		a.finish(p.boot, nil, grpcError(p.node.address, err, ReasonConnectionLost))
-		return
-	}
-	p.node.heard()
-	a.finish(p.boot, response, nil)
+	})
 }
 
 func (p *pipeline) receive(streamCtx context.Context) {
@@ -174,46 +217,21 @@ func (p *pipeline) receive(streamCtx context.Context) {
 		var message kvpb.PipelineResponse
 		if err := p.stream.RecvMsg(&message); err != nil {
 			p.err = cmp.Or(context.Cause(streamCtx), err)
+			p.cancel(nil)
 			return
 		}
 		p.deliver(&message)
 	}
 }
 
-// watch cancels the stream when it has stalled or ended.
-func (p *pipeline) watch(cancel context.CancelCauseFunc) {
-	limit := p.node.client.streamTimeouts.overdue
-	ticks := time.Tick(limit / 4)
-	for !p.stalledSince(time.Now().Add(-limit)) {
-		select {
-		case <-ticks:
-		case <-p.ended:
-			cancel(nil)
-			return
-		}
-	}
-	cancel(fmt.Errorf("the stream has been silent for %v after the deadline of a request", limit))
-}
-
-// stalledSince reports whether an answer was already due at that time, and no message has come since.
-func (p *pipeline) stalledSince(since time.Time) bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.lastMessage.After(since) {
-		return false
-	}
-	for _, a := range p.unanswered {
-		if a.deadline.Before(since) {
-			return true
-		}
-	}
-	return false
-}
-
 // deliver hands the outcomes in a message to their callers.
 func (p *pipeline) deliver(message *kvpb.PipelineResponse) {
-	p.node.heard()
 	client := p.node.client
+	share := uint32(fullShare)
+	if message.Share != nil {
+		share = min(share, message.GetShare())
+	}
+	p.pulse.share.Store(int32(share))
 	if max(message.GetEpoch(), message.GetGreeting().GetEpoch()) > client.ring.Load().epoch {
 		client.refreshRing(p.node)
 	}
@@ -242,6 +260,7 @@ func (p *pipeline) deliver(message *kvpb.PipelineResponse) {
 			a.finish(p.boot, nil, statusError(p.node.address, answer.GetError(), ReasonUnknown))
 		}
 	}
+	p.pulse.hear(message.GetPong(), p.outstanding() > 0, p.lastMessage.Sub(client.created))
 }
 
 // retire lets the node end the stream once it has answered all that was sent.
@@ -249,6 +268,28 @@ func (p *pipeline) retire() {
 	// CloseSend reports no errors; the receiving goroutine gets them.
 	_ = p.stream.CloseSend()
 	go p.failUnanswered()
+}
+
+// drain waits until the node has answered all that was sent, or until the stream has stalled.
+func (p *pipeline) drain() {
+	p.flush()
+	// CloseSend reports no errors; the receiving goroutine gets them.
+	_ = p.stream.CloseSend()
+	// A frozen node never ends the stream, and the watchdog ends it only if an attempt is unanswered.
+	for limit := p.node.client.streamTimeouts.overdue; !isClosed(p.ended); {
+		select {
+		case <-p.ended:
+		case <-time.After(limit):
+			p.mu.Lock()
+			if len(p.unanswered) == 0 {
+				p.cancel(nil)
+			}
+			p.mu.Unlock()
+		}
+	}
+	if len(p.unanswered) == 0 {
+		p.unaryCalls.Wait()
+	}
 }
 
 // failUnanswered waits for the end of the stream, and fails the attempts that got no outcome. No
@@ -260,7 +301,11 @@ func (p *pipeline) failUnanswered() {
 	if !err.hasReason(ReasonNodeDraining) {
 		err = newError(ReasonConnectionLost, "the connection ended before the answer: %s", err.Message)
 	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.watchdog.Stop()
 	for _, a := range p.unanswered {
 		a.finish(p.boot, nil, err)
 	}
+	clear(p.unanswered)
 }

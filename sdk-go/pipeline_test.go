@@ -34,14 +34,16 @@ func TestASuccessorThatNeverGreetsLeavesTheStreamInUse(t *testing.T) {
 }
 
 func TestAFrozenStreamOnALiveConnectionIsReplaced(t *testing.T) {
-	bucket := fakeNode{beforePut: newGate(t).pass}.start(t, Config{})
-	bucket.client.streamTimeouts.overdue = 20 * time.Millisecond
-	overdue := newAttempt(&kvpb.PutRequest{}, time.Now(), nil)
-	bucket.client.ring.Load().nodes[0].send(overdue)
-	<-overdue.done
-	if got := overdue.outcome; !got.sent || got.err.Reason != ReasonConnectionLost {
-		t.Errorf("got %+v, want a lost connection", got)
-	}
-	_, err := bucket.Read(t.Context(), "key")
-	noError(t, err)
+	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].freeze(time.Minute)
+		overdue := newAttempt(f.client.ring.Load().nodes[0], &kvpb.PutRequest{}, time.Now().Add(time.Second), nil)
+		overdue.node.send(overdue)
+		<-overdue.done
+		expectEqual(t, overdue.outcome.failure(), failedAttempt{reason: ReasonConnectionLost, sent: true})
+		f.pass(time.Minute)
+		f.get()
+		f.seen()
+		f.get()
+		f.expectSeen("0")
+	})
 }

@@ -18,8 +18,13 @@ type failedAttempt struct {
 	sent bool
 	// retryAfter is the delay that the node asked for.
 	retryAfter time.Duration
-	// redirect is true for a call's first refusal by a node that stops or starts.
+	// redirect is true if the node has sent the call away, and an untried owner is left.
 	redirect bool
+}
+
+// sendsAway reports whether the refusal is about that node alone, so that another owner may serve at once.
+func (f failedAttempt) sendsAway() bool {
+	return f.reason == ReasonNotEnoughReplicasAlive || f.reason == ReasonNodeDraining || f.reason == ReasonNodeStarting
 }
 
 // free reports whether the failure says nothing about the cluster's load, so that the next attempt
@@ -87,7 +92,7 @@ func decideRetry(state retryState, failure failedAttempt) retryDecision {
 	case state.pinned:
 		action = retrySameNode
 	}
-	if failure.free() {
+	if failure.free() && state.timeLeft > 0 {
 		return retryDecision{action: action}
 	}
 

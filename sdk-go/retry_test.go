@@ -7,7 +7,6 @@ import (
 )
 
 func TestDecideRetry(t *testing.T) {
-	const ms = time.Millisecond
 	var (
 		lost       = failedAttempt{reason: ReasonConnectionLost, sent: true}
 		down       = failedAttempt{reason: ReasonConnectFailed}

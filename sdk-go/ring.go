@@ -17,7 +17,8 @@ type ring struct {
 	buckets   map[string]*kvpb.Topology_Bucket
 
 	// nodes lists the members, followed by the seeds that are not members.
-	nodes []*node
+	nodes   []*node
+	members int
 	// far marks the members in other datacenters, and the seeds that are not members.
 	far map[*node]bool
 	// table has a row of rowWidth owners for each slot, in the order of preference.
@@ -35,13 +36,14 @@ func newRing(client *Client, topology *kvpb.Topology, previous []*node) *ring {
 		hashSeed:  topology.GetHashSeed(),
 		log2Slots: topology.GetLog2Slots(),
 		buckets:   map[string]*kvpb.Topology_Bucket{},
+		members:   len(topology.GetNodes()),
 		far:       map[*node]bool{},
 		rowWidth:  int(topology.GetRowWidth()),
 	}
 	add := func(address string, far bool) {
 		n := findNode(previous, address)
 		if n == nil {
-			n = &node{client: client, address: address}
+			n = newNode(client, address)
 		}
 		r.nodes = append(r.nodes, n)
 		if far {
@@ -72,6 +74,13 @@ func findNode(nodes []*node, address string) *node {
 		return nodes[i]
 	}
 	return nil
+}
+
+// isSoleEntrance reports whether n is a seed that is no member, such as a load balancer, and the client is
+// connected to no member.
+func (r *ring) isSoleEntrance(n *node) bool {
+	return r.epoch != 0 && slices.Contains(r.nodes[r.members:], n) &&
+		!slices.ContainsFunc(r.nodes[:r.members], (*node).isConnected)
 }
 
 // owners returns the replicas of a key, or nil if this ring does not know the bucket yet.

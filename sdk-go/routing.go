@@ -1,90 +1,148 @@
 package quorate
 
 import (
-	"math"
-	"math/rand/v2"
+	"slices"
 	"time"
-
-	"quorate.dev/sdk-go/internal/kvpb"
 )
 
-// A call goes to the node with the lowest sum of these penalties.
-const (
-	farPenalty     = 1
-	triedPenalty   = 2
-	avoidedPenalty = 1 << 20
-)
+// usualOwners is the number of candidates that routing keeps on the stack.
+const usualOwners = 5
 
-// tries records the failed attempts of one call at one node.
+// tries records the attempts of one call at one node that have ended.
 type tries struct {
 	count       int
 	unreachable bool
 }
 
-// chooseNode returns the best node other than except, or nil if none is left. In this order, it
-// prefers healthy nodes, those that the call has tried least, near ones, and the owners of the key.
-func (c *call) chooseNode(except *node) *node {
-	ring := c.client.ring.Load()
-	// Two coordinators of a linearizable key would compete, so the clients of all datacenters choose the same one.
-	preferNear := ring.typeOf(c.bucket) != typeLinearizable
-	var best *node
-	lowest := math.MaxInt
+// chooseNode returns the best node for the next attempt, or nil if none is left.
+func (c *call) chooseNode() *node {
+	ring, now := c.client.ring.Load(), c.client.now()
 	owners := ring.owners(c.bucket, c.key)
-	for _, candidates := range [][]*node{owners, ring.nodes} {
-		for _, n := range candidates {
-			penalty := triedPenalty * c.tried[n].count
-			if preferNear && ring.far[n] {
-				penalty += farPenalty
-			}
-			if n.avoided.Load() {
-				n.probe()
-				penalty += avoidedPenalty
-			}
-			if n == except || c.tried[n].unreachable || (c.localOnly && ring.far[n]) {
-				continue
-			}
-			if penalty == 0 && preferNear && except == nil && len(owners) > 1 {
-				return c.fittestOwner(n, owners, ring)
-			}
-			if penalty == 0 {
-				return n
-			}
-			if penalty < lowest {
-				best, lowest = n, penalty
-			}
-		}
+	// Whatever the other owners are like, none ranks before a first owner that is fit and near.
+	if c.tried == nil && len(owners) > 0 && owners[0].isFit(now) && !ring.far[owners[0]] {
+		return owners[0]
+	}
+	c.reconnect(ring, owners, now)
+	candidates := c.candidates(make([]candidate, 0, usualOwners), ring, owners, now)
+	if len(candidates) == 0 {
+		return nil
+	}
+	best := slices.MinFunc(candidates, c.order(candidates, ring).compare).node
+	if pulse := best.pulse.Load(); pulse != nil && pulse.ails(now) {
+		best.seekOtherBackend(now)
 	}
 	return best
 }
 
-// fittestOwner returns first, unless that has just restarted or is slow, and another owner can stand in.
-func (c *call) fittestOwner(first *node, owners []*node, ring *ring) *node {
-	now := time.Since(programStart)
-	_, read := c.request.(*kvpb.GetRequest)
-	best := first
-	if first.pace.share(now) < 1 || (read && first.pace.mayBeSlow(now)) {
-		draw := rand.Float64()
-		if !read {
-			draw = keyDraw(c.key)
+// untriedOwner returns the best owner that has had no attempt of the call and is not silent, or nil. It
+// passes over the node except.
+func (c *call) untriedOwner(except *node) *node {
+	ring, now := c.client.ring.Load(), c.client.now()
+	candidates := c.candidates(nil, ring, ring.owners(c.bucket, c.key), now)
+	if len(candidates) == 0 {
+		return nil
+	}
+	order := c.order(candidates, ring)
+	candidates = slices.DeleteFunc(candidates, func(each candidate) bool {
+		return each.tries > 0 || each.node == except || each.node.isSilent(now)
+	})
+	if len(candidates) == 0 {
+		return nil
+	}
+	return slices.MinFunc(candidates, order.compare).node
+}
+
+// betterNode returns a node that is likelier to answer than that of an open attempt, or nil. There is none
+// unless the attempt's node is late or has the share 0, so a cluster that is only busy gets no extra load.
+func (c *call) betterNode(a *attempt) *node {
+	ring, now := c.client.ring.Load(), c.client.now()
+	if !a.node.down.Load() && !a.node.ails(now) {
+		if stream := a.stream.Load(); stream != nil && stream.ails(now) {
+			// The attempt is on a connection that was replaced, and another node is behind the same address.
+			return a.node
 		}
-		for _, n := range owners {
-			usable := !n.avoided.Load() && !ring.far[n] && c.tried[n].count == 0
-			if usable && best.pace.yieldsTo(&n.pace, read, draw, now) {
-				best = n
+		return nil
+	}
+	owners := ring.owners(c.bucket, c.key)
+	c.reconnect(ring, owners, now)
+	candidates := c.candidates(make([]candidate, 0, usualOwners), ring, owners, now)
+	if len(candidates) == 0 {
+		return nil
+	}
+	// A node that is no candidate is down, or stands in for owners that answer again.
+	own := slices.IndexFunc(candidates, func(each candidate) bool { return each.node == a.node })
+	if own >= 0 {
+		candidates[own].tries++
+	}
+	order := c.order(candidates, ring)
+	best := slices.MinFunc(candidates, order.compare)
+	isBetter := own < 0 || order.isLate(candidates[own]) || candidates[own].share == 0 && best.share > 0
+	if !isBetter || best.node == a.node || best.node.down.Load() {
+		return nil
+	}
+	return best.node
+}
+
+func (c *call) order(candidates []candidate, ring *ring) order {
+	return orderOf(candidates, keyDraw(c.key), ring.typeOf(c.bucket) == typeLinearizable)
+}
+
+// reconnect tries the nodes that are down, and that the call would otherwise consider.
+func (c *call) reconnect(ring *ring, owners []*node, now time.Duration) {
+	wanted := ring.nodes
+	if slices.ContainsFunc(owners, func(n *node) bool { return !n.down.Load() && !n.isSilent(now) && !ring.far[n] }) {
+		wanted = owners
+	}
+	for _, n := range wanted {
+		if n.down.Load() && c.mayAsk(n, ring) {
+			n.reconnect(now)
+		}
+	}
+}
+
+// candidates appends the owners that are not down. Other nodes can forward the call, so it adds them if all
+// those owners are silent, and the near ones if all are far. If all nodes are down, it gives those that the
+// call has not found unreachable.
+func (c *call) candidates(found []candidate, ring *ring, owners []*node, now time.Duration) []candidate {
+	ownerAnswers, ownerIsNear := false, ring.typeOf(c.bucket) == typeLinearizable
+	for _, n := range owners {
+		if !n.down.Load() && c.mayAsk(n, ring) {
+			found = append(found, c.candidate(n, ring, now))
+			if !n.isSilent(now) {
+				ownerAnswers, ownerIsNear = true, ownerIsNear || !ring.far[n]
 			}
 		}
 	}
-	if read && best.pace.startTiming(now) {
-		c.timedSince = now
+	if ownerAnswers && ownerIsNear {
+		return found
 	}
-	return best
+	for _, n := range ring.nodes {
+		if !n.down.Load() && c.mayAsk(n, ring) && !slices.Contains(owners, n) && !(ownerAnswers && ring.far[n]) {
+			found = append(found, c.candidate(n, ring, now))
+		}
+	}
+	if len(found) > 0 {
+		return found
+	}
+	for _, nodes := range [][]*node{owners, ring.nodes} {
+		for _, n := range nodes {
+			if c.mayAsk(n, ring) {
+				found = append(found, c.candidate(n, ring, now))
+			}
+		}
+	}
+	return found
 }
 
-// hasBetterNode reports whether another node is likelier to answer than the current, slow one.
-func (c *call) hasBetterNode() bool {
-	other := c.chooseNode(c.node)
-	if other == nil || other.avoided.Load() {
-		return false
+func (c *call) mayAsk(n *node, ring *ring) bool {
+	return !c.tried[n].unreachable && !(c.localOnly && ring.far[n])
+}
+
+// candidate takes a node that the client has not used yet to be fit.
+func (c *call) candidate(n *node, ring *ring, now time.Duration) candidate {
+	known := candidate{node: n, share: fullShare, tries: c.tried[n].count, far: ring.far[n]}
+	if pulse := n.pulse.Load(); pulse != nil {
+		known.lag, known.share = pulse.lag(now), int(pulse.share.Load())
 	}
-	return c.node.avoided.Load() || c.tried[other].count == 0
+	return known
 }

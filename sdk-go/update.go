@@ -130,7 +130,7 @@ func (u *updater[T]) compareAndSet(ctx context.Context, seen Versioned[T]) (writ
 		if m.deletes && !seen.Found() {
 			return &kvpb.DeleteResponse{Context: seen.Context, Report: seen.report.decode()}, nil
 		}
-		response, err := b.send(ctx, b.writeRequest(m), retryTerms{persistent: true})
+		response, err := b.send(ctx, b.writeRequest(m), retryTerms{persistent: true, keyAbsent: !seen.Found()})
 		// A try that runs into the deadline would turn a clear refusal into an unknown outcome.
 		inTime := longestPause+3*time.Since(began) < time.Until(b.client.deadline(ctx))
 		if !refused(err, ReasonPreconditionFailed) || b.options.IfAbsent || !inTime {

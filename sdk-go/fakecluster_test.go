@@ -1,0 +1,366 @@
+package quorate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/status"
+	"google.golang.org/grpc/test/bufconn"
+	"google.golang.org/protobuf/proto"
+
+	"quorate.dev/sdk-go/internal/kvpb"
+)
+
+const (
+	ms = time.Millisecond
+
+	balancerAddress = "127.0.0.1:9"
+)
+
+// fakeCluster has three nodes in memory, on virtual time. They own every key in the order of their numbers.
+// Each bucket is named after its type.
+type fakeCluster struct {
+	t      *testing.T
+	client *Client
+	nodes  []*member
+
+	mu sync.Mutex
+	// balanced leaves a load balancer as the only address that answers. It takes the nodes in turn.
+	balanced    bool
+	balancerHad int
+	arrivals    []arrival
+}
+
+// member is a node of a fakeCluster. The cluster's lock guards its fields.
+type member struct {
+	cluster  *fakeCluster
+	number   int
+	listener *bufconn.Listener
+	server   *grpc.Server
+
+	behaviour
+	pings, dials int
+	routing      []string
+	streams      []func(*kvpb.PipelineResponse)
+}
+
+type behaviour struct {
+	// earlier makes it a node of a release without pings.
+	earlier bool
+	dead    bool
+	// The node does nothing before frozenUntil.
+	frozenUntil time.Time
+	// distance delays pongs and answers, and work delays answers further.
+	distance, work time.Duration
+	share          *uint32
+	// refuses gives the reason for which a request fails, or an empty string.
+	refuses func(proto.Message) string
+}
+
+type arrival struct {
+	node    int
+	request proto.Message
+}
+
+// inCluster runs a test on virtual time. The client has not connected yet.
+func inCluster(t *testing.T, test func(*testing.T, *fakeCluster)) {
+	synctest.Test(t, func(t *testing.T) {
+		f := &fakeCluster{t: t}
+		for number := range 3 {
+			m := &member{cluster: f, number: number, listener: bufconn.Listen(1 << 20)}
+			m.server = grpc.NewServer(grpc.UnknownServiceHandler(m.handle))
+			go m.server.Serve(m.listener)
+			defer m.server.Stop()
+			f.nodes = append(f.nodes, m)
+		}
+		f.useSeed(f.nodes[0].address())
+		defer func() {
+			f.client.Close()
+			f.pass(time.Second)
+		}()
+		test(t, f)
+	})
+}
+
+// inWarmCluster is like inCluster, but the client is connected to all nodes, and nothing is recorded yet.
+func inWarmCluster(t *testing.T, test func(*testing.T, *fakeCluster)) {
+	inCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.warmUp()
+		test(t, f)
+	})
+}
+
+func (f *fakeCluster) useSeed(seed string) {
+	if f.client != nil {
+		f.client.Close()
+	}
+	f.client = New(Config{Seeds: []string{seed}, Timeout: 2 * time.Second})
+	f.client.dialOptions = append(f.client.dialOptions, grpc.WithContextDialer(f.dial))
+}
+
+func (f *fakeCluster) warmUp() {
+	f.get()
+	for _, n := range f.client.ring.Load().nodes {
+		n.reconnect(f.client.now())
+	}
+	f.pass(time.Second)
+	f.seen()
+	for _, m := range f.nodes {
+		m.takePings()
+	}
+}
+
+// pass lets virtual time pass.
+func (f *fakeCluster) pass(delay time.Duration) {
+	<-time.After(delay)
+	synctest.Wait()
+}
+
+// get reads a key, and returns the time that it took.
+func (f *fakeCluster) get() time.Duration {
+	f.t.Helper()
+	began := time.Now()
+	_, _, err := f.client.Bucket(typeSiblings).Get(f.t.Context(), "key")
+	noError(f.t, err)
+	return time.Since(began)
+}
+
+func (f *fakeCluster) useUpBudget() {
+	f.client.budget.debt.Store(10 * retryReserve * callsPerRetry)
+}
+
+// received returns the requests since the last time.
+func (f *fakeCluster) received() []arrival {
+	synctest.Wait()
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	arrivals := f.arrivals
+	f.arrivals = nil
+	return arrivals
+}
+
+// seen describes each request since the last time by its node, and a write also by its attempt, as in "0#1".
+func (f *fakeCluster) seen() (seen []string) {
+	for _, each := range f.received() {
+		text := fmt.Sprint(each.node)
+		if write, ok := each.request.(writeRequest); ok {
+			text += fmt.Sprint("#", write.GetOptions().GetAttempt())
+		}
+		seen = append(seen, text)
+	}
+	return seen
+}
+
+func (f *fakeCluster) expectSeen(want ...string) {
+	f.t.Helper()
+	expectEqual(f.t, f.seen(), want)
+}
+
+func (f *fakeCluster) dial(ctx context.Context, address string) (net.Conn, error) {
+	f.mu.Lock()
+	number := slices.IndexFunc(f.nodes, func(m *member) bool { return m.address() == address })
+	if address == balancerAddress {
+		number = f.balancerHad % len(f.nodes)
+		f.balancerHad++
+	}
+	m := f.nodes[number]
+	m.dials++
+	refused := m.dead || f.balanced && address != balancerAddress
+	f.mu.Unlock()
+	if refused {
+		return nil, errors.New("connection refused")
+	}
+	return m.listener.DialContext(ctx)
+}
+
+func (f *fakeCluster) topology() *kvpb.Topology {
+	topology := &kvpb.Topology{Epoch: 1, Level: changesLevel, HashSeed: fakeHashSeed, Owners: []uint32{0, 1, 2}, RowWidth: 3}
+	for _, m := range f.nodes {
+		topology.Nodes = append(topology.Nodes, &kvpb.Topology_Node{ClientAddress: m.address()})
+	}
+	for name, kind := range map[string]kvpb.BucketType{
+		typeSiblings:     0,
+		typeLatest:       kvpb.BucketType_BUCKET_TYPE_LATEST,
+		typeLinearizable: kvpb.BucketType_BUCKET_TYPE_LINEARIZABLE,
+		typeCounter:      kvpb.BucketType_BUCKET_TYPE_COUNTER,
+		typeSet:          kvpb.BucketType_BUCKET_TYPE_SET,
+	} {
+		topology.Buckets = append(topology.Buckets, &kvpb.Topology_Bucket{Name: name, N: 3, Type: kind})
+	}
+	return topology
+}
+
+func (m *member) address() string {
+	return fmt.Sprint("127.0.0.1:", m.number+1)
+}
+
+func (m *member) set(change func(*behaviour)) {
+	m.cluster.mu.Lock()
+	defer m.cluster.mu.Unlock()
+	change(&m.behaviour)
+}
+
+func (m *member) behaves() behaviour {
+	m.cluster.mu.Lock()
+	defer m.cluster.mu.Unlock()
+	return m.behaviour
+}
+
+func (m *member) freeze(length time.Duration) {
+	m.set(func(b *behaviour) { b.frozenUntil = time.Now().Add(length) })
+}
+
+func (m *member) takes(work time.Duration) {
+	m.set(func(b *behaviour) { b.work = work })
+}
+
+func (m *member) refuse(reason string) {
+	m.set(func(b *behaviour) { b.refuses = func(proto.Message) string { return reason } })
+}
+
+// announce changes the share, and pushes it to all streams.
+func (m *member) announce(share uint32) {
+	m.cluster.mu.Lock()
+	m.share = &share
+	streams := slices.Clone(m.streams)
+	m.cluster.mu.Unlock()
+	for _, send := range streams {
+		send(&kvpb.PipelineResponse{})
+	}
+	synctest.Wait()
+}
+
+func (m *member) takePings() int {
+	return m.take(&m.pings)
+}
+
+func (m *member) takeDials() int {
+	return m.take(&m.dials)
+}
+
+func (m *member) take(counter *int) (count int) {
+	synctest.Wait()
+	m.cluster.mu.Lock()
+	defer m.cluster.mu.Unlock()
+	count, *counter = *counter, 0
+	return count
+}
+
+// wait returns false if the stream ends before the node is thawed and the delay has passed.
+func (m *member) wait(ctx context.Context, delay time.Duration) bool {
+	select {
+	case <-time.After(max(0, time.Until(m.behaves().frozenUntil)) + delay):
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+func (m *member) handle(_ any, stream grpc.ServerStream) error {
+	if !m.wait(stream.Context(), 0) {
+		return nil
+	}
+	if method, _ := grpc.MethodFromServerStream(stream); method == topologyMethod {
+		return stream.SendMsg(&kvpb.GetTopologyResponse{Topology: m.cluster.topology()})
+	}
+	var sending sync.Mutex
+	send := func(response *kvpb.PipelineResponse) {
+		sending.Lock()
+		defer sending.Unlock()
+		response.Share = m.behaves().share
+		_ = stream.SendMsg(response)
+	}
+	send(&kvpb.PipelineResponse{Greeting: &kvpb.PipelineResponse_Greeting{Boot: 1, Pings: !m.behaves().earlier}})
+	m.cluster.mu.Lock()
+	m.streams = append(m.streams, send)
+	m.routing = metadata.ValueFromIncomingContext(stream.Context(), "quorate-routing")
+	m.cluster.mu.Unlock()
+
+	var answers sync.WaitGroup
+	defer answers.Wait()
+	answer := func(delay time.Duration, response *kvpb.PipelineResponse) {
+		answers.Go(func() {
+			if m.wait(stream.Context(), delay) {
+				send(response)
+			}
+		})
+	}
+	for {
+		var request kvpb.PipelineRequest
+		if err := stream.RecvMsg(&request); errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		b := m.behaves()
+		if len(request.GetOperations()) == 0 {
+			m.cluster.mu.Lock()
+			m.pings++
+			m.cluster.mu.Unlock()
+			answer(b.distance, &kvpb.PipelineResponse{Pong: true})
+		}
+		for _, operation := range request.GetOperations() {
+			answer(b.distance+b.work, &kvpb.PipelineResponse{Outcomes: []*kvpb.PipelineResponse_Outcome{m.perform(b, operation)}})
+		}
+	}
+}
+
+// perform gives a put its own value as the context, and finds every key absent.
+func (m *member) perform(b behaviour, operation *kvpb.PipelineRequest_Operation) *kvpb.PipelineResponse_Outcome {
+	answer := &kvpb.PipelineResponse_Outcome{Id: operation.GetId()}
+	var request proto.Message
+	switch op := operation.GetOp().(type) {
+	case *kvpb.PipelineRequest_Operation_Get:
+		request = op.Get
+		answer.Outcome = &kvpb.PipelineResponse_Outcome_Get{Get: &kvpb.GetResponse{Context: []byte("absent")}}
+	case *kvpb.PipelineRequest_Operation_Put:
+		request = op.Put
+		response := &kvpb.PutResponse{Context: op.Put.GetValue(), Report: &kvpb.Report{Coordinator: fmt.Sprint(m.number)}}
+		if op.Put.GetBucket() == typeLinearizable {
+			response.Version = 1
+		}
+		answer.Outcome = &kvpb.PipelineResponse_Outcome_Put{Put: response}
+	case *kvpb.PipelineRequest_Operation_Delete:
+		request = op.Delete
+		answer.Outcome = &kvpb.PipelineResponse_Outcome_Delete{Delete: &kvpb.DeleteResponse{Context: []byte("deleted")}}
+	case *kvpb.PipelineRequest_Operation_Increment:
+		request = op.Increment
+		answer.Outcome = &kvpb.PipelineResponse_Outcome_Increment{Increment: &kvpb.IncrementResponse{}}
+	case *kvpb.PipelineRequest_Operation_UpdateSet:
+		request = op.UpdateSet
+		answer.Outcome = &kvpb.PipelineResponse_Outcome_UpdateSet{UpdateSet: &kvpb.UpdateSetResponse{}}
+	}
+	m.cluster.mu.Lock()
+	defer m.cluster.mu.Unlock()
+	m.cluster.arrivals = append(m.cluster.arrivals, arrival{m.number, request})
+	if b.refuses != nil {
+		if reason := b.refuses(request); reason != "" {
+			answer.Outcome = &kvpb.PipelineResponse_Outcome_Error{Error: status.Convert(refusal(reason)).Proto()}
+		}
+	}
+	return answer
+}
+
+func expectWithin(t *testing.T, got, from, to time.Duration) {
+	t.Helper()
+	if got < from || got > to {
+		t.Errorf("took %v, want %v to %v", got, from, to)
+	}
+}
+
+func expectUnknown(t *testing.T, err error, reason string) {
+	t.Helper()
+	if failure, ok := errors.AsType[*Error](err); !ok || failure.Reason != reason || !failure.OutcomeUnknown {
+		t.Errorf("got %v, want an unknown outcome with the reason %s", err, reason)
+	}
+}

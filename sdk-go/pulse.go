@@ -1,0 +1,180 @@
+package quorate
+
+import (
+	"math"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+const (
+	// pingAfter is how long a node may be quiet while a call waits, before it gets a ping.
+	pingAfter = 10 * time.Millisecond
+	// pingInterval is the shortest time between two pings on a stream.
+	pingInterval = 100 * time.Millisecond
+	// silenceLimit is how long a node may be quiet while it owes an answer, before it counts as silent.
+	silenceLimit = 500 * time.Millisecond
+
+	never = time.Duration(math.MaxInt64)
+)
+
+// pulse says how promptly the node behind one stream answers, and which share of its keys it asks for.
+// An operation may be slow for many reasons, but a node answers a ping at once, so only pings measure
+// the lag. Times are those of [Client.now]. It is safe for concurrent use.
+type pulse struct {
+	// pingDue gets a value when the stream is to carry a ping.
+	pingDue chan struct{}
+
+	// These fields let a call choose a healthy node without the lock.
+	greeted atomic.Bool
+	share   atomic.Int32
+	// lagsFrom is the time from which the lag exceeds lagFloor, unless the node answers before.
+	lagsFrom atomic.Int64
+
+	mu          sync.Mutex
+	offersPings bool
+	pingOpen    bool
+	pingedAt    time.Duration
+	// lowest is the time of the fastest ping, which is due to the distance. It is 0 until the first pong.
+	lowest   time.Duration
+	measured bool
+	// lastLag is the time of the last answered ping, less the lowest.
+	lastLag time.Duration
+	// quietSince is the time since which the node owes an answer and has sent nothing, or else never.
+	quietSince time.Duration
+}
+
+// newPulse returns the pulse of a stream that is being opened, and so is owed a greeting.
+func newPulse(now time.Duration) *pulse {
+	p := &pulse{pingDue: make(chan struct{}, 1), quietSince: now}
+	p.share.Store(fullShare)
+	p.publish()
+	return p
+}
+
+// greet records the greeting. The first ping shows what is normal for this connection.
+func (p *pulse) greet(offersPings bool, now time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.offersPings = offersPings
+	if offersPings {
+		p.sendPing(now)
+	}
+	p.greeted.Store(true)
+}
+
+// expect records that a node that has owed nothing got a request.
+func (p *pulse) expect(now time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.quietSince = now
+	p.publish()
+}
+
+// forgive records that the client expects no answer any more.
+func (p *pulse) forgive() {
+	p.expect(never)
+}
+
+// hear records a message. Only a pong ends a ping, because other messages may have left the node earlier.
+func (p *pulse) hear(pong, owesMore bool, now time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.quietSince = never
+	if owesMore {
+		p.quietSince = now
+	}
+	if pong && p.pingOpen {
+		took := max(0, now-p.pingedAt)
+		if !p.measured || took < p.lowest {
+			p.lowest, p.measured = took, true
+		}
+		p.pingOpen, p.lastLag = false, took-p.lowest
+	}
+	p.publish()
+}
+
+// watch pings the node if that is due while a call waits. It returns the delay until the next look.
+func (p *pulse) watch(now time.Duration) time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	quiet := p.quietFor(now)
+	if quiet >= pingAfter || p.lastLag > lagFloor {
+		p.pingIfAllowed(now)
+	}
+	delay := pingAfter
+	if quiet < pingAfter {
+		delay -= quiet
+	}
+	if untilLag := time.Duration(p.lagsFrom.Load()) - now; untilLag > 0 {
+		delay = min(delay, untilLag)
+	}
+	return delay
+}
+
+// lag also pings a node that lags. Such a node gets no calls, so nothing else would show its recovery.
+func (p *pulse) lag(now time.Duration) time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	switch {
+	case p.pingOpen:
+		return max(p.lastLag, now-p.pingedAt-p.lowest)
+	case !p.offersPings && p.quietFor(now) >= silenceLimit:
+		return p.quietFor(now)
+	case p.lastLag > lagFloor:
+		p.pingIfAllowed(now)
+	}
+	return p.lastLag
+}
+
+// lags reports whether the lag exceeds lagFloor. Whether that is late depends on the other owners.
+func (p *pulse) lags(now time.Duration) bool {
+	return now >= time.Duration(p.lagsFrom.Load())
+}
+
+// ails reports whether a call that waits for this node might do better at another.
+func (p *pulse) ails(now time.Duration) bool {
+	return p.lags(now) || p.share.Load() == 0
+}
+
+func (p *pulse) isSilent(now time.Duration) bool {
+	if !p.lags(now) {
+		return false
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.quietFor(now) >= silenceLimit
+}
+
+func (p *pulse) quietFor(now time.Duration) time.Duration {
+	return max(0, now-p.quietSince)
+}
+
+func (p *pulse) pingIfAllowed(now time.Duration) {
+	if p.offersPings && !p.pingOpen && now-p.pingedAt >= pingInterval {
+		p.sendPing(now)
+	}
+}
+
+// sendPing starts the ping's time at once, so a stream that is too full to take the ping lags too.
+func (p *pulse) sendPing(now time.Duration) {
+	p.pingOpen, p.pingedAt = true, now
+	select {
+	case p.pingDue <- struct{}{}:
+	default:
+	}
+	p.publish()
+}
+
+func (p *pulse) publish() {
+	from := never
+	switch {
+	case p.lastLag > lagFloor:
+		from = 0
+	case p.pingOpen:
+		from = p.pingedAt + p.lowest + lagFloor + time.Nanosecond
+	case !p.offersPings && p.quietSince != never:
+		from = p.quietSince + silenceLimit
+	}
+	p.lagsFrom.Store(int64(from))
+}

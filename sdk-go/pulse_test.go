@@ -1,0 +1,117 @@
+package quorate
+
+import (
+	"context"
+	"testing"
+	"time"
+)
+
+func TestAStreamAsksForSharesAndGetsOnePingAfterItsGreeting(t *testing.T) {
+	inCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.get()
+		expectEqual(t, f.nodes[0].takePings(), 1)
+		expectEqual(t, f.nodes[0].routing, []string{"share"})
+	})
+}
+
+func TestAClientWithQuickAnswersOrWithoutCallsSendsNoPingsAndHasNoTimer(t *testing.T) {
+	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].takes(9 * ms)
+		for range 100 {
+			f.get()
+		}
+		f.pass(pingAfter)
+		expectEqual(t, f.client.ring.Load().nodes[0].connection.pipeline.watchdog.Stop(), false)
+		f.pass(10 * time.Second)
+		expectEqual(t, f.nodes[0].takePings(), 0)
+	})
+}
+
+func TestASlowOperationCausesTenPingsASecondAndNoHedge(t *testing.T) {
+	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].takes(time.Second)
+		expectEqual(t, f.get(), time.Second)
+		expectEqual(t, f.nodes[0].takePings(), 10)
+		f.expectSeen("0")
+	})
+}
+
+func TestAnAbandonedCallCausesNoPings(t *testing.T) {
+	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].takes(time.Hour)
+		ctx, cancel := context.WithTimeout(t.Context(), 5*ms)
+		defer cancel()
+		expectUnknown(t, f.client.Bucket(typeSiblings).Put(ctx, "key", "value"), ReasonDeadline)
+		f.pass(10 * time.Second)
+		expectEqual(t, f.nodes[0].takePings(), 0)
+	})
+}
+
+func TestAFrozenNodeGetsOnePingAndItsKeysBackWhenItAnswersPromptly(t *testing.T) {
+	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].freeze(time.Second)
+		expectWithin(t, f.get(), 30*ms, 31*ms)
+		f.expectSeen("0", "1")
+		f.pass(500 * ms)
+		expectEqual(t, f.get(), 0)
+		f.expectSeen("1")
+		expectEqual(t, f.nodes[0].takePings(), 1)
+
+		// The late pong leaves the node late, until routing has caused another ping.
+		f.pass(time.Second)
+		f.get()
+		f.expectSeen("1")
+		f.get()
+		f.expectSeen("0")
+	})
+}
+
+func TestADistantNodeIsNotLate(t *testing.T) {
+	inCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].set(func(b *behaviour) { b.distance = 80 * ms })
+		f.warmUp()
+		f.get()
+		f.get()
+		f.expectSeen("0", "0")
+	})
+}
+
+func TestOnlyAPongEndsAPing(t *testing.T) {
+	p := newPulse(0)
+	p.greet(true, 0)
+	p.hear(true, false, 2*ms)
+	p.expect(time.Second)
+	p.watch(time.Second + pingAfter)
+	p.hear(false, true, time.Second+40*ms)
+	expectEqual(t, p.lag(time.Second+50*ms), 38*ms)
+	p.hear(true, false, time.Second+60*ms)
+	expectEqual(t, p.lag(time.Second+70*ms), 48*ms)
+}
+
+func TestANodeWithoutPingsIsLateFromHalfASecondOfSilenceUntilItsNextMessage(t *testing.T) {
+	inCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].set(func(b *behaviour) { b.earlier = true })
+		f.warmUp()
+		f.nodes[0].freeze(time.Second)
+		expectWithin(t, f.get(), silenceLimit, silenceLimit+10*ms)
+		f.get()
+		f.expectSeen("0", "1", "1")
+		f.pass(time.Second)
+		f.get()
+		f.expectSeen("0")
+		expectEqual(t, f.nodes[0].takePings(), 0)
+	})
+}
+
+func TestTheSilenceOfANodeWithoutPingsOutlastsShortCalls(t *testing.T) {
+	inCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].set(func(b *behaviour) { b.earlier = true })
+		f.warmUp()
+		f.nodes[0].freeze(time.Hour)
+		ctx, cancel := context.WithTimeout(t.Context(), 300*ms)
+		defer cancel()
+		expectUnknown(t, f.client.Bucket(typeSiblings).Put(ctx, "key", "value"), ReasonDeadline)
+		f.pass(200 * ms)
+		expectEqual(t, f.get(), 0)
+	})
+}

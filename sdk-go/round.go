@@ -1,0 +1,261 @@
+package quorate
+
+import (
+	"context"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"quorate.dev/sdk-go/internal/kvpb"
+)
+
+// patience is how long a write that is repeated, and not hedged, waits for a node that ails.
+const patience = 500 * time.Millisecond
+
+// round is one attempt of a call, together with its hedge if it gets one. The first success wins. A
+// failure counts only when both have ended, because the other attempt may still apply the write.
+type round struct {
+	call *call
+	// first and hedge are nil unless they are open.
+	first, hedge *attempt
+	// began is the time at which first was made, and patientUntil the end of its patience.
+	began, patientUntil time.Time
+	// repeatAt is the time from which a hedge with an unknown outcome may be repeated, or else zero.
+	repeatAt time.Time
+	// failure is the one that decides what follows the round.
+	failure outcome
+}
+
+// ask makes one round, which begins at the call's node.
+func (c *call) ask(ctx context.Context) outcome {
+	r := round{call: c, began: time.Now()}
+	// A call with little time keeps half of it for another node.
+	r.patientUntil = r.began.Add(min(patience, c.deadline.Sub(r.began)/2))
+	c.attempts++
+	r.first = c.launch(c.node, c.request)
+
+	// The call sleeps until its node raises the alarm, so a healthy node costs it no wake-up.
+	alarm, delay := *c.node.alarm.Load(), r.patientUntil.Sub(r.began)
+	if !c.node.isConnected() {
+		alarm, delay = nil, min(delay, pingAfter)
+	}
+	timer := c.client.timers.Get().(*time.Timer)
+	defer c.client.timers.Put(timer)
+	defer timer.Stop()
+	timer.Reset(delay)
+
+	for r.first != nil || r.hedge != nil {
+		select {
+		case <-r.first.ended():
+			if r.first.outcome.err == nil {
+				return r.won(r.first, r.hedge)
+			}
+			r.failed(r.first.outcome)
+			r.first = nil
+			continue
+		case <-r.hedge.ended():
+			if r.hedge.outcome.err == nil {
+				return r.won(r.hedge, r.first)
+			}
+			r.hedgeFailed()
+			timer.Reset(r.untilNextLook())
+			continue
+		case <-ctx.Done():
+			return r.abandon(c.client.interruption(ctx))
+		case <-alarm:
+		case <-timer.C:
+		}
+		alarm = nil
+		if !time.Now().Before(c.deadline) || r.look() == leave {
+			return r.abandon(nil)
+		}
+		timer.Reset(r.untilNextLook())
+	}
+	return r.failure
+}
+
+func (c *call) launch(n *node, request proto.Message) *attempt {
+	a := newAttempt(n, request, c.deadline, c.pinnedTo)
+	n.send(a)
+	return a
+}
+
+// won returns the outcome of the winner. The loser may be nil.
+func (r *round) won(winner, loser *attempt) outcome {
+	if loser != nil {
+		loser.abandon(nil)
+	}
+	result := winner.outcome
+	winner.recycle()
+	return result
+}
+
+// failed prefers a final failure to a temporary one, since a retry would only meet it again.
+func (r *round) failed(result outcome) {
+	r.call.recordFailure(result)
+	if r.failure.err == nil || r.failure.err.Retryable {
+		r.failure = result
+	}
+}
+
+// hedgeFailed lets the hedge go on while the first attempt is open, whose node may never answer. It does not
+// after OVERLOADED, which asks for less load.
+func (r *round) hedgeFailed() {
+	c, hedge := r.call, r.hedge
+	r.hedge = nil
+	r.failed(hedge.outcome)
+	if r.first == nil {
+		return
+	}
+	var next *node
+	switch failure := hedge.outcome.failure(); {
+	case failure.unreachable():
+		next = c.betterNode(r.first)
+	case failure.sendsAway():
+		next = c.redirect(r.first.node)
+	case failure.mayHaveApplied() && retryable(failure.reason):
+		// The hedge's node may have forwarded it to the ailing one, before it noticed that itself.
+		if c.failures++; c.failures < maxFailures {
+			r.repeatAt = time.Now().Add(max(failure.retryAfter, backoff(c.failures)))
+		}
+	}
+	if next != nil {
+		c.attempts++
+		r.hedge = c.launch(next, hedge.request)
+	}
+}
+
+// abandon ends the open attempts with this error, or for lack of time if it is nil.
+func (r *round) abandon(cause *Error) outcome {
+	var success outcome
+	for _, a := range []*attempt{r.hedge, r.first} {
+		if a == nil {
+			continue
+		}
+		err := cause
+		if err == nil {
+			err = newError(ReasonDeadline, "%s has not answered in time", a.node.address)
+		}
+		if result := a.abandon(err); result.err == nil {
+			success = result
+		} else {
+			r.failed(result)
+		}
+	}
+	if success.response != nil {
+		return success
+	}
+	return r.failure
+}
+
+type verdict bool
+
+const (
+	stay  verdict = false
+	leave verdict = true
+)
+
+// look moves or hedges the attempts if their node ails, as far as that is safe.
+func (r *round) look() verdict {
+	c, now := r.call, time.Now()
+	if c.pinnedTo != nil || now.Sub(r.began) < pingAfter {
+		return stay
+	}
+	if r.hedge.isUnsent() {
+		r.hedge = r.moved(r.hedge)
+	}
+	if r.first.isUnsent() {
+		r.first = r.moved(r.first)
+		return stay
+	}
+	hedges, repeats := c.mayHedge(), !r.repeatAt.IsZero() && !now.Before(r.repeatAt)
+	if r.first == nil || c.hedged && !repeats || !hedges && now.Before(r.patientUntil) {
+		return stay
+	}
+	better := c.betterNode(r.first)
+	switch {
+	case better == nil || c.tried[better].count > 0 && !repeats:
+	case hedges || c.mayRepeatWhileOpen():
+		r.sendHedge(better)
+	case c.client.budget.available() && c.terms.canRestart():
+		return leave
+	}
+	return stay
+}
+
+// moved returns the attempt that takes the place of one that has not left the process. That costs no budget.
+func (r *round) moved(a *attempt) *attempt {
+	better := r.call.betterNode(a)
+	if better == nil || r.first != nil && better == r.first.node || !a.withdraw() {
+		return a
+	}
+	return r.call.launch(better, a.request)
+}
+
+func (r *round) sendHedge(n *node) {
+	c := r.call
+	if !c.client.budget.spend() {
+		return
+	}
+	c.client.Counters.Retries.Add(1)
+	c.hedged, r.repeatAt = true, time.Time{}
+	c.attempts++
+	request := c.request
+	if isWrite(request) {
+		request = withNextAttempt(request)
+	}
+	r.hedge = c.launch(n, request)
+}
+
+// untilNextLook grows with the wait, so that many calls at a slow node do not keep the client busy.
+func (r *round) untilNextLook() time.Duration {
+	c, now := r.call, time.Now()
+	left, waited := c.deadline.Sub(now), now.Sub(r.began)
+	delay := max(pingAfter, waited/3)
+	switch {
+	case c.pinnedTo != nil:
+		return left
+	case waited < pingAfter:
+		delay = pingAfter - waited
+	case r.first.isUnsent() || r.hedge.isUnsent():
+	case now.Before(r.repeatAt):
+		delay = r.repeatAt.Sub(now)
+	case c.hedged && r.repeatAt.IsZero():
+		return left
+	case c.mayHedge():
+	case !c.mayRepeatWhileOpen() && c.terms.restartable == nil:
+		return left
+	case now.Before(r.patientUntil):
+		delay = r.patientUntil.Sub(now)
+	}
+	return min(delay, left)
+}
+
+// mayHedge reports whether two attempts at once do no harm. That holds for reads, and for linearizable
+// writes that name a version: a version never returns, so at most one attempt finds it.
+func (c *call) mayHedge() bool {
+	write, ok := c.request.(writeRequest)
+	if !ok {
+		return true
+	}
+	return c.client.ring.Load().typeOf(c.bucket) == typeLinearizable && !c.terms.keyAbsent && namesVersion(write)
+}
+
+// namesVersion reports whether a write is a compare-and-set if its bucket is linearizable.
+func namesVersion(write writeRequest) bool {
+	var context []byte
+	switch write := write.(type) {
+	case *kvpb.PutRequest:
+		context = write.GetContext()
+	case *kvpb.DeleteRequest:
+		context = write.GetContext()
+	}
+	return len(context) > 0 && !write.GetOptions().GetCarried() && !write.GetOptions().GetIfAbsent()
+}
+
+// mayRepeatWhileOpen reports whether a write may go to a second node once its patience is over. It waits
+// that long, because a slow first attempt could undo the caller's next write. A linearizable write waits
+// for its node, since another owner could only confirm it.
+func (c *call) mayRepeatWhileOpen() bool {
+	return c.mayRepeatAnywhere() && c.client.ring.Load().typeOf(c.bucket) != typeLinearizable
+}

@@ -1,0 +1,209 @@
+package quorate
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+)
+
+func compareAndSet(ctx context.Context, c *Client) error {
+	return c.Bucket(typeLinearizable).With(Options{Context: []byte("version")}).Put(ctx, "key", "value")
+}
+
+func TestWhatBecomesOfAWriteAtAFrozenNode(t *testing.T) {
+	type write func(context.Context, *Client) error
+	put := func(bucket string, options Options) write {
+		return func(ctx context.Context, c *Client) error {
+			return c.Bucket(bucket).With(options).Put(ctx, "key", "value")
+		}
+	}
+	increment := func(bucket string) write {
+		return func(ctx context.Context, c *Client) error {
+			_, err := c.Bucket(bucket).Increment(ctx, "key", 1)
+			return err
+		}
+	}
+	const hedged, waits = 30 * ms, 2 * time.Second
+	for name, test := range map[string]struct {
+		write write
+		takes time.Duration
+	}{
+		"a compare-and-set": {compareAndSet, hedged},
+		"a linearizable delete of a version": {func(ctx context.Context, c *Client) error {
+			return c.Bucket(typeLinearizable).With(Options{Context: []byte("version")}).Delete(ctx, "key")
+		}, hedged},
+		"a latest value": {put(typeLatest, Options{}), patience},
+		"an add": {func(ctx context.Context, c *Client) error {
+			return c.Bucket(typeSet).Add(ctx, "key", "item")
+		}, patience},
+		"a plain linearizable put":     {put(typeLinearizable, Options{}), waits},
+		"a linearizable put if absent": {put(typeLinearizable, Options{IfAbsent: true, Context: []byte("absent")}), waits},
+		"a linearizable increment":     {increment(typeLinearizable), waits},
+		"a sibling":                    {put(typeSiblings, Options{}), waits},
+		"a sibling with a context":     {put(typeSiblings, Options{Context: []byte("seen")}), waits},
+		"an increment of a counter":    {increment(typeCounter), waits},
+		"a put of a counter":           {put(typeCounter, Options{}), waits},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+				// A carried context names no version.
+				f.client.contexts.put(bucketKey{typeLinearizable, "key"}, []byte("carried"))
+				f.nodes[0].freeze(time.Hour)
+				began := time.Now()
+				err := test.write(t.Context(), f.client)
+				expectWithin(t, time.Since(began), test.takes, test.takes+ms)
+				if test.takes == waits {
+					expectUnknown(t, err, ReasonDeadline)
+					f.expectSeen("0#1")
+					return
+				}
+				noError(t, err)
+				got := f.received()
+				if len(got) != 2 || got[1].node != 1 || !proto.Equal(got[1].request, withNextAttempt(got[0].request)) {
+					t.Errorf("got %v, want the same write as attempt 2 at the second owner", got)
+				}
+			})
+		})
+	}
+}
+
+func TestAnUpdateAtANodeThatLimpsAfterItsRead(t *testing.T) {
+	limpAfterRead := func(f *fakeCluster, bucket string, change func(string) string) error {
+		first := true
+		_, err := NewBucket(f.client, bucket, Text(Latest[string])).Update(f.t.Context(), "key", func(old string) (string, error) {
+			if first {
+				first = false
+				f.nodes[0].freeze(time.Hour)
+			}
+			return change(old), nil
+		})
+		return err
+	}
+	constant := func(string) string { return "value" }
+	t.Run("restarts if it is harmless", func(t *testing.T) {
+		inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+			noError(t, limpAfterRead(f, typeSiblings, constant))
+			f.expectSeen("0", "0#1", "1", "1#1")
+		})
+	})
+	t.Run("waits if it is not", func(t *testing.T) {
+		inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+			expectUnknown(t, limpAfterRead(f, typeSiblings, func(old string) string { return old + "x" }), ReasonDeadline)
+			f.expectSeen("0", "0#1")
+		})
+	})
+	t.Run("is not hedged if it creates a linearizable key", func(t *testing.T) {
+		inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+			expectUnknown(t, limpAfterRead(f, typeLinearizable, constant), ReasonDeadline)
+			f.expectSeen("0", "0#1")
+		})
+	})
+}
+
+func TestAReadIsHedgedWhenItsNodeAnnouncesTheShareZero(t *testing.T) {
+	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].takes(time.Hour)
+		took := make(chan time.Duration)
+		go func() { took <- f.get() }()
+		f.pass(55 * ms)
+		f.nodes[0].announce(0)
+		expectWithin(t, <-took, 55*ms, 65*ms)
+		f.expectSeen("0", "1")
+		expectEqual(t, f.client.Counters.Retries.Load(), 1)
+	})
+}
+
+func TestAHedgeNeedsBudgetAndHappensOnce(t *testing.T) {
+	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.useUpBudget()
+		f.nodes[0].freeze(time.Second)
+		expectEqual(t, f.get(), time.Second)
+		f.expectSeen("0")
+	})
+	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].freeze(time.Second)
+		f.nodes[1].freeze(time.Hour)
+		expectEqual(t, f.get(), time.Second)
+		f.expectSeen("0", "1")
+	})
+}
+
+func TestTheFailureOfAHedgeCountsOnlyWhenTheFirstAttemptHasEnded(t *testing.T) {
+	const refused = ReasonPreconditionFailed
+	for name, test := range map[string]struct {
+		first, hedge, want string
+		unknown            bool
+	}{
+		"the first succeeds":            {"", refused, "", false},
+		"the hedge meets an overload":   {"", ReasonOverloaded, "", false},
+		"both are refused":              {refused, refused, refused, false},
+		"a final refusal is not undone": {refused, ReasonOverloaded, refused, false},
+		"the first is unknown":          {ReasonQuorumNotMet, refused, ReasonQuorumNotMet, true},
+		"the hedge is unknown":          {refused, ReasonOutcomeUnknown, ReasonOutcomeUnknown, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+				f.nodes[0].freeze(time.Second)
+				f.nodes[0].refuse(test.first)
+				f.nodes[1].refuse(test.hedge)
+				began := time.Now()
+				switch err := compareAndSet(t.Context(), f.client); {
+				case test.want == "":
+					noError(t, err)
+				case test.unknown:
+					expectUnknown(t, err, test.want)
+				default:
+					expectRefusal(t, err, test.want)
+				}
+				expectEqual(t, time.Since(began), time.Second)
+				f.expectSeen("0#1", "1#2")
+			})
+		})
+	}
+}
+
+func TestARefusedHedgeLeavesTheOutcomeUnknownIfTheFirstAttemptNeverEnds(t *testing.T) {
+	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].freeze(time.Hour)
+		f.nodes[1].refuse(ReasonPreconditionFailed)
+		expectUnknown(t, compareAndSet(t.Context(), f.client), ReasonDeadline)
+	})
+}
+
+func TestAHedgeGoesOnAfterItWasSentAwayOrLost(t *testing.T) {
+	for reason, last := range map[string]string{ReasonNodeDraining: "2#2", ReasonQuorumNotMet: "2#3"} {
+		inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+			f.nodes[0].freeze(time.Hour)
+			f.nodes[1].refuse(reason)
+			noError(t, compareAndSet(t.Context(), f.client))
+			f.expectSeen("0#1", "1#2", last)
+		})
+	}
+}
+
+func TestALeaseOfTwoSecondsSurvivesAFaultOfItsFirstOwner(t *testing.T) {
+	for name, fault := range map[string]func(*member){
+		"frozen":            func(m *member) { m.freeze(time.Hour) },
+		"cut off, refusing": func(m *member) { m.refuse(ReasonNotEnoughReplicasAlive) },
+		"cut off during a renewal": func(m *member) {
+			m.takes(time.Hour)
+			m.cluster.pass(800 * ms)
+			m.announce(0)
+		},
+		"frozen, without pings": func(m *member) { m.freeze(time.Hour) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			inCluster(t, func(t *testing.T, f *fakeCluster) {
+				f.nodes[0].set(func(b *behaviour) { b.earlier = name == "frozen, without pings" })
+				f.warmUp()
+				lease, err := f.client.Bucket(typeLinearizable).Lease(t.Context(), "key", 2*time.Second)
+				noError(t, err)
+				fault(f.nodes[0])
+				f.pass(time.Minute)
+				expectEqual(t, lease.Held(), true)
+			})
+		})
+	}
+}

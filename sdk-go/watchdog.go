@@ -1,0 +1,76 @@
+package quorate
+
+import (
+	"fmt"
+	"time"
+)
+
+// outstanding counts the attempts that the node has not answered. The caller holds the lock.
+func (p *pipeline) outstanding() int {
+	return len(p.unanswered) + len(p.invoked)
+}
+
+// expectAnswer starts the stream's only timer for an attempt that is about to be sent. The caller holds
+// the lock, and has not counted the attempt yet.
+func (p *pipeline) expectAnswer() {
+	if p.outstanding() == 0 {
+		p.pulse.expect(p.node.client.now())
+	}
+	if !p.watched {
+		p.watched = true
+		p.watchdog.Reset(pingAfter)
+	}
+}
+
+// watch runs on the timer. It pings a quiet node, wakes the calls that wait for one that ails, and cancels
+// a stream that has stalled. The timer stops when all attempts are answered.
+func (p *pipeline) watch() {
+	client := p.node.client
+	limit := client.streamTimeouts.overdue
+	p.mu.Lock()
+	now, awaited := client.now(), false
+	switch {
+	case p.outstanding() == 0 || isClosed(p.ended):
+	case p.stalledSince(time.Now().Add(-limit)):
+		p.cancel(fmt.Errorf("the stream has been silent for %v after the deadline of a request", limit))
+	case p.isAwaited():
+		awaited = true
+		p.watchdog.Reset(p.pulse.watch(now))
+	default:
+		p.watchdog.Reset(limit / 4)
+	}
+	p.watched = awaited
+	p.mu.Unlock()
+
+	if awaited && p.pulse.ails(now) {
+		p.node.raiseAlarm()
+		if p.node.pulse.Load() == p.pulse {
+			p.node.seekOtherBackend(now)
+		}
+	}
+}
+
+// isAwaited reports whether a call still waits for one of the outstanding attempts.
+func (p *pipeline) isAwaited() bool {
+	for _, attempts := range []map[uint64]*attempt{p.unanswered, p.invoked} {
+		for _, a := range attempts {
+			if !a.isAbandoned() {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// stalledSince reports whether an answer was already due at that time, and no message has come since.
+func (p *pipeline) stalledSince(since time.Time) bool {
+	if p.lastMessage.After(since) {
+		return false
+	}
+	for _, a := range p.unanswered {
+		if a.deadline.Before(since) {
+			return true
+		}
+	}
+	return false
+}
