@@ -34,12 +34,13 @@ func TestAPanicOfTheListenerIsLoggedAndFailsNoCall(t *testing.T) {
 func TestTheListenerHearsAWriteWhoseTurnNeverCame(t *testing.T) {
 	var heard CallInfo
 	bucket := fakeNode{}.start(t, Config{Listener: func(_ context.Context, call CallInfo) { heard = call }})
-	_, leave := bucket.client.lanes.join(bucketKey{"default", "key"})
+	_, leave, err := bucket.client.enterLane(t.Context(), bucketKey{"default", "key"})
+	noError(t, err)
 	defer leave()
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 
-	err := bucket.Delete(ctx, "key")
+	err = bucket.Delete(ctx, "key")
 	expectRefusal(t, err, ReasonInterrupted)
 	if heard.Operation != OperationDelete || heard.Attempts != 0 || heard.Err != err {
 		t.Errorf("got %+v, want the failed delete", heard)

@@ -11,7 +11,8 @@ import (
 // WriteResult describes a put or a delete that has reached its quorum.
 type WriteResult struct {
 	// Context covers this write and what it has replaced. Pass it in [Options.Context] to replace exactly
-	// this write, without reading the key first.
+	// this write, without reading the key first. If a concurrent put of this client was sent in place of this
+	// one, it is the context of the write before both.
 	Context []byte
 	// Report says which replicas have stored the write.
 	Report Report

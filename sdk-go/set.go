@@ -64,7 +64,11 @@ func (b Bucket[T]) updateSet(ctx context.Context, key string, request *kvpb.Upda
 		return err
 	}
 	request.Bucket, request.Key, request.Options = b.name, []byte(key), options
-	_, err = b.inLane(ctx, OperationUpdateSet, key, func(ctx context.Context) (writeResponse, error) {
+	var makePart func() *part
+	if len(request.Remove) == 0 && !b.options.IfAbsent && !b.options.IfCurrent {
+		makePart = func() *part { return b.newPart(key, request) }
+	}
+	_, err = b.inLane(ctx, OperationUpdateSet, key, makePart, func(ctx context.Context) (writeResponse, error) {
 		change := b.newCall(key, request, retryTerms{})
 		_, err := run[*kvpb.UpdateSetResponse](ctx, &change)
 		return nil, err

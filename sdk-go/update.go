@@ -55,7 +55,7 @@ func (b Bucket[T]) Update(ctx context.Context, key string, change func(T) (T, er
 
 func (b Bucket[T]) update(ctx context.Context, key string, change func(T) (T, error)) (T, writeResponse, error) {
 	u := updater[T]{bucket: b, key: key, change: change}
-	response, err := b.inLane(ctx, OperationGet, key, u.run)
+	response, err := b.inLane(ctx, OperationGet, key, nil, u.run)
 	if err != nil {
 		var zero T
 		return zero, nil, cmp.Or(u.unsettled, err)

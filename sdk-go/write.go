@@ -25,6 +25,8 @@ type mutation struct {
 // acknowledged before; docs/guarantees.md has the exact terms. It also replaces the key's expiry,
 // unless [Options.KeepTTL] is set.
 //
+// Of concurrent puts of one key with equal options, the client may send only the last. All get its outcome.
+//
 // Sets, maps and counters refuse Put. Change them with [Bucket.Update].
 func (b Bucket[T]) Put(ctx context.Context, key string, value T) error {
 	_, err := b.put(ctx, key, value)
@@ -85,7 +87,11 @@ func (b Bucket[T]) write(ctx context.Context, m mutation) (writeResponse, error)
 	if m.deletes {
 		operation = OperationDelete
 	}
-	return b.inLane(ctx, operation, m.key, func(ctx context.Context) (writeResponse, error) {
+	var makePart func() *part
+	if o := b.options; !m.deletes && m.context == nil && !o.IfAbsent && !o.IfCurrent && !o.KeepTTL {
+		makePart = func() *part { return b.newPart(m.key, b.writeRequest(m)) }
+	}
+	return b.inLane(ctx, operation, m.key, makePart, func(ctx context.Context) (writeResponse, error) {
 		if b.options.IfAbsent && !m.deletes {
 			return b.create(ctx, m)
 		}
@@ -94,29 +100,39 @@ func (b Bucket[T]) write(ctx context.Context, m mutation) (writeResponse, error)
 }
 
 // inLane runs a write after the client's earlier writes of the key, and remembers the context of its
-// response, if it gives one. If its turn never comes, the listener hears that the first operation
-// has failed.
+// response, if it gives one. If makePart is not nil, a shared request may serve the write instead. If it
+// gets no turn of its own, the listener hears how the first operation has ended.
 func (b Bucket[T]) inLane(
-	ctx context.Context, first Operation, key string, write func(context.Context) (writeResponse, error),
+	ctx context.Context, first Operation, key string, makePart func() *part,
+	write func(context.Context) (writeResponse, error),
 ) (writeResponse, error) {
 	if err := b.checkWriteQuorum(key); err != nil {
 		return nil, err
 	}
 	began := time.Now()
 	lane := bucketKey{b.name, key}
-	turn, leave, err := b.client.enterLane(ctx, lane)
-	if err != nil {
-		b.client.notify(ctx, CallInfo{Operation: first, Bucket: b.name, Key: key, Start: began, Err: err})
-		return nil, err
+	turn, cancel := context.WithDeadline(ctx, b.client.deadline(ctx))
+	defer cancel()
+	if ended := b.client.awaitTurn(turn, lane, makePart); ended != nil {
+		info := CallInfo{Operation: first, Bucket: b.name, Key: key, Start: began, Attempts: ended.attempts}
+		if ended.err != nil {
+			info.Err = ended.err
+		}
+		b.client.notify(ctx, info)
+		return ended.response, info.Err
 	}
-	defer leave()
+	defer b.client.leaveLane(lane)
 	response, err := write(turn)
 	if err != nil || response == nil {
 		return nil, err
 	}
-	forgotten := b.client.contexts.put(lane, response.GetContext())
-	b.client.Counters.ContextsForgotten.Add(int64(forgotten))
+	b.client.rememberContext(lane, response)
 	return response, nil
+}
+
+func (c *Client) rememberContext(key bucketKey, response writeResponse) {
+	forgotten := c.contexts.put(key, response.GetContext())
+	c.Counters.ContextsForgotten.Add(int64(forgotten))
 }
 
 // replace sends a write with the caller's context, or else with that of the client's last write.
