@@ -1,5 +1,6 @@
 package dev.quorate.core;
 
+import dev.quorate.core.fitness.FitnessMonitor;
 import dev.quorate.core.node.Loops;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.node.NodeServices;
@@ -52,6 +53,8 @@ record NodeAssembly(WholeNode whole, List<Shard> shards, List<Router> routers) {
             shards.add(new Shard(config, node.with(storage), seenAs.apply(services), range, rules, ports));
         }
         shards.forEach(ofWhole::add);
+        List<FitnessMonitor> monitors = shards.stream().map(Shard::monitor).toList();
+        ranges.forEach(range -> monitors.get(range.loop()).connect(loops.get(range.loop()), monitors));
 
         List<Router> routers = ranges.stream()
                 .map(range -> new Router(whole, shards, shards.get(range.loop()), loops.get(range.loop())))

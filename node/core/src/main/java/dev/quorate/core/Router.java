@@ -94,6 +94,11 @@ public final class Router {
         return node.peers();
     }
 
+    /** The share of its keys that the node asks for. The transport adds it to the answers of this loop. */
+    public int share() {
+        return own.monitor().share();
+    }
+
     /** The transport has given a connection of this loop up; the requests over it will not be answered. */
     public void onConnectionLost(NodeId peer, long connection) {
         node.peers().onConnectionLost(peer, connection);
@@ -155,7 +160,7 @@ public final class Router {
         } else if (request instanceof PeerRequest.ChangePage page) {
             changes.read(from, page, answer);
         } else if (request instanceof PeerRequest.Ping) {
-            answer.accept(PeerReply.Pong.INSTANCE);
+            answer.accept(own.monitor().pong());
         } else if (request instanceof PeerRequest.OfTopology || request instanceof PeerRequest.OfMembership) {
             Consumer<PeerReply> here = loops.answerFrom(Loops.FIRST, answer);
             if (!offer(Loops.FIRST, 0, guarded(Loops.FIRST, () -> whole.onPeerRequest(from, request, here)))) {

@@ -6,6 +6,7 @@ import dev.quorate.core.coordination.Coordinator;
 import dev.quorate.core.coordination.Coordinator.Placement;
 import dev.quorate.core.coordination.DotMint;
 import dev.quorate.core.coordination.Inspection;
+import dev.quorate.core.fitness.FitnessMonitor;
 import dev.quorate.core.hints.HintDelivery;
 import dev.quorate.core.lifecycle.Collector;
 import dev.quorate.core.lifecycle.FeedUpkeep;
@@ -23,6 +24,7 @@ import dev.quorate.core.operation.ClientScan;
 import dev.quorate.core.operation.ClientWrite;
 import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
+import dev.quorate.core.peer.Fitness;
 import dev.quorate.core.peer.OwnNode;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
@@ -73,6 +75,7 @@ public final class Shard {
     private final ChangePages changePages;
     private final ChangeCoordinator changes;
     private final FeedUpkeep feeds;
+    private final FitnessMonitor monitor;
     private final Coordinator coordinator;
     private final DotMint mint;
     private final HybridClockMark clockMark;
@@ -119,8 +122,9 @@ public final class Shard {
                         node.storage().load(), node.storage().isFlushing()),
                 replica.work()::operations,
                 node.metrics());
-        this.coordinator =
-                new Coordinator(replica, side, mint, capacity, throttle, ports.compression(), config.clusterKey());
+        this.monitor = new FitnessMonitor(node, range.loop(), rules.limping()::isMuchFaster);
+        this.coordinator = new Coordinator(
+                replica, side, monitor, mint, capacity, throttle, ports.compression(), config.clusterKey());
         this.hints = new HintDelivery(replica, config.handoff(), throttle);
         this.antiEntropy =
                 new AntiEntropy(replica, side, config.antiEntropy(), throttle, hints.begunAfter(), hints::backlogWith);
@@ -157,6 +161,7 @@ public final class Shard {
     void serve() {
         Check.state(state == NodeState.STARTING, "a shard that is %s cannot begin to serve", state);
         state = NodeState.READY;
+        monitor.start();
         links.start();
         antiEntropy.start();
         hints.start();
@@ -167,6 +172,7 @@ public final class Shard {
 
     void drain() {
         state = NodeState.DRAINING;
+        monitor.withdraw();
         changes.stopWaiting();
     }
 
@@ -224,6 +230,20 @@ public final class Shard {
 
     public int operationsInFlight() {
         return capacity.operations();
+    }
+
+    public FitnessMonitor monitor() {
+        return monitor;
+    }
+
+    /** Whether the node limps and why, as this loop sees it. */
+    public Fitness fitness() {
+        return monitor.fitness();
+    }
+
+    /** Whether this node limps, and a client would do better to ask another owner of the key. Any loop may be asked. */
+    public boolean sendsAway(String bucket, Bytes key) {
+        return monitor.limps() && coordinator.sendsAway(bucket, key);
     }
 
     public LocalReplica replica() {
@@ -318,6 +338,7 @@ public final class Shard {
             answer.accept(new PeerReply.Refused(PeerReply.Refusal.MALFORMED));
             return;
         }
+        monitor.called();
         boolean reads = readsValues(request);
         if (reads && capacity.isExhaustedForPeers()) {
             // Checked before the value is read, since it would take more memory.
@@ -355,6 +376,7 @@ public final class Shard {
 
     private <A> CompletionStage<Result<A>> admitted(Consumer<Consumer<Result<A>>> operation) {
         CompletableFuture<Result<A>> stage = new CompletableFuture<>();
+        monitor.called();
         Failure refused = refusal();
         if (refused != null) {
             stage.complete(Result.failed(refused));

@@ -42,6 +42,7 @@ class ArchitectureTest {
             Map.entry("node", 4),
             Map.entry("scaling", 4),
             Map.entry("replica", 5),
+            Map.entry("fitness", 5),
             Map.entry("membership", 5),
             Map.entry("topology", 5),
             Map.entry("consensus", 6),

@@ -125,7 +125,8 @@ final class ConsensusWorld extends Testbed<ConsensusWorld.Node> {
         committed = RingState.of(SlotTable.of(1, 0, members, List.of(row)), List.of(), Feature.LATEST_LEVEL);
         members.forEach(member -> add(new Node(member.id())));
         lose(message -> parking.stream().anyMatch(which -> which.test(message)) && parked.add(message));
-        pass(Duration.ofSeconds(2));
+        // Until all have their full shares, and so agree on the order of the owners.
+        pass(Duration.ofSeconds(32));
     }
 
     // ---- Messages

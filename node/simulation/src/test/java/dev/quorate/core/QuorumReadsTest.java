@@ -76,7 +76,7 @@ class QuorumReadsTest {
         assertThat(cluster.get(first, "k", 2)).isNotDone();
         cluster.pass(Duration.ofSeconds(1));
         cluster.node(second).resume();
-        cluster.pass(Duration.ofMillis(500));
+        cluster.pass(Duration.ofSeconds(1));
         assertThat(cluster.node(first).core().router().peers().reachable(second))
                 .isTrue();
         assertThat(answer(get(cluster, first, 2)).report().acknowledged()).containsExactlyInAnyOrder(first, third);
@@ -84,7 +84,7 @@ class QuorumReadsTest {
                 .as("when all are needed")
                 .hasSize(3);
 
-        cluster.pass(Duration.ofSeconds(31));
+        cluster.pass(Duration.ofSeconds(33));
         assertThat(answer(get(cluster, first, 2)).report().acknowledged()).containsExactlyInAnyOrder(first, second);
     }
 

@@ -86,15 +86,15 @@ class SlowReplicasTest {
         restart(third);
         cluster.pass(Duration.ofSeconds(15));
         restart(second);
-        assertThat(percentAnsweredBySecond(Duration.ZERO)).isLessThan(5);
+        assertThat(percentOfKeysReadFromSecond()).isLessThan(5);
         cluster.pass(Duration.ofSeconds(15));
-        assertThat(percentAnsweredBySecond(Duration.ZERO)).isBetween(15, 45);
+        assertThat(percentOfKeysReadFromSecond()).isBetween(15, 45);
         cluster.pass(Duration.ofSeconds(15));
-        assertThat(percentAnsweredBySecond(Duration.ZERO)).isEqualTo(100);
+        assertThat(percentOfKeysReadFromSecond()).isEqualTo(100);
     }
 
     @Test
-    void forwardedReadsAvoidAReturnedOwnerButWritesDoNotSinceRetriesMustFindTheirOwner() {
+    void forwardedReadsAndWritesAvoidAReturnedOwner() {
         restart(second);
         List<NodeId> readers = new ArrayList<>();
         List<NodeId> writers = new ArrayList<>();
@@ -105,8 +105,8 @@ class SlowReplicasTest {
             readers.add(answer(get).report().coordinator());
             writers.add(answer(put).report().coordinator());
         }
-        assertThat(readers).filteredOn(second::equals).hasSizeLessThan(2);
-        assertThat(writers).filteredOn(second::equals).hasSizeGreaterThan(5);
+        assertThat(readers).containsOnly(first, third);
+        assertThat(writers).containsOnly(first, third);
     }
 
     private void restart(NodeId node) {
@@ -114,6 +114,22 @@ class SlowReplicasTest {
         cluster.deliver();
         cluster.node(node).start();
         cluster.pass(Duration.ofSeconds(2));
+    }
+
+    /** A node on its ramp gets a share of the keys, not of the reads of each key. */
+    private int percentOfKeysReadFromSecond() {
+        List<String> keys = IntStream.range(0, 10_000)
+                .mapToObj(number -> "k" + number)
+                .filter(key -> cluster.owners(key).equals(cluster.owners("k")))
+                .limit(100)
+                .toList();
+        int answered = 0;
+        for (String key : keys) {
+            var get = cluster.get(first, key, 2);
+            cluster.deliver();
+            answered += answer(get).report().acknowledged().contains(second) ? 1 : 0;
+        }
+        return answered;
     }
 
     private int percentAnsweredBySecond(Duration delay) {

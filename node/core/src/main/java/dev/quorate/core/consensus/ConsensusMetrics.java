@@ -7,6 +7,8 @@ final class ConsensusMetrics {
     final Metrics.Counter requests;
     final Metrics.Counter refusedRequests;
     final Metrics.Counter failedRounds;
+    final Metrics.Counter passedOn;
+    final Metrics.Counter provenByRead;
     final Metrics.Counter completedBatches;
     final Metrics.Counter unknownOutcomes;
     private final Metrics.Counter reads;
@@ -17,6 +19,10 @@ final class ConsensusMetrics {
         requests = metrics.counter("consensus_requests_total", "Linearizable operations coordinated");
         refusedRequests = metrics.counter(
                 "consensus_requests_refused_total", "Linearizable operations refused: too many wait for the key");
+        passedOn = metrics.counter(
+                "consensus_passed_on_total", "Requests that a limping coordinator left to another owner");
+        provenByRead = metrics.counter(
+                "consensus_batches_proven_total", "Batches of a limping coordinator answered by another owner's read");
         failedRounds = metrics.counter("consensus_rounds_failed_total", "Rounds without a majority");
         completedBatches =
                 metrics.counter("consensus_batches_completed_total", "Batches found applied after a failed round");

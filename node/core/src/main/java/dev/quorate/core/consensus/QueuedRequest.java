@@ -14,6 +14,7 @@ final class QueuedRequest {
     private final RegisterOperation operation;
     private final Consumer<Result<Chosen>> done;
     private final DeadlineWheel.Handle timer;
+    private final long staysUntilNanos;
     private boolean proposed;
     private boolean answered;
 
@@ -27,6 +28,9 @@ final class QueuedRequest {
         this.registers = registers;
         this.operation = operation;
         this.done = done;
+        // A request that comes to a limping node may have no other owner left, so it gets its chance.
+        this.staysUntilNanos =
+                registers.local.node().clock().nanos() + (registers.ranking.limps() ? timeout.toNanos() / 4 : 0);
         this.timer = registers.local.node().timers().after(timeout, () -> timeOut(key, hash));
     }
 
@@ -41,6 +45,11 @@ final class QueuedRequest {
     /** Whether an owner may hold a state that includes this write. From then on, no failure may say that nothing was written. */
     boolean isProposed() {
         return proposed;
+    }
+
+    /** Whether a limping coordinator may refuse it now, so that it goes to another owner. */
+    boolean mayBePassedOn(long nowNanos) {
+        return !proposed && nowNanos - staysUntilNanos >= 0;
     }
 
     /** A touch may be repeated, so only writes count. */

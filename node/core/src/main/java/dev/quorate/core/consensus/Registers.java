@@ -1,5 +1,6 @@
 package dev.quorate.core.consensus;
 
+import dev.quorate.core.fitness.OwnerRanking;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
@@ -21,12 +22,12 @@ import dev.quorate.core.version.RegisterState;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,15 +46,29 @@ public final class Registers {
     // Used by all batches and rounds.
     final LocalReplica local;
     final Capacity capacity;
-    final UnaryOperator<List<NodeId>> reachableInOrder;
+    final OwnerRanking ranking;
+    final BiFunction<Key, List<NodeId>, List<NodeId>> reachableInOrder;
     final Voter voter;
     final Transitions transitions;
     final Terms terms;
     final ConsensusMetrics metrics;
 
     private final NodeContext node;
-    // Only used for look-ups: its order is never visible. Has a key only while a batch of it is under way.
-    private final Map<KeyHash, ArrayDeque<QueuedRequest>> queues = new HashMap<>();
+    // Has a key only while a batch of it is under way.
+    private final Map<KeyHash, KeyQueue> queues = new LinkedHashMap<>();
+
+    /** The batch of a key, and the requests that wait for the next one. */
+    private static final class KeyQueue {
+        final Key key;
+        final ArrayDeque<QueuedRequest> waiting = new ArrayDeque<>(1);
+
+        @Nullable
+        RequestBatch batch;
+
+        KeyQueue(Key key) {
+            this.key = key;
+        }
+    }
 
     /** @param reachableInOrder gives the reachable ones among some owners: this node first, then those that probably answer soonest */
     public Registers(
@@ -61,10 +76,12 @@ public final class Registers {
             RecordRescue rescue,
             Capacity capacity,
             ValueCompression compression,
-            UnaryOperator<List<NodeId>> reachableInOrder) {
+            OwnerRanking ranking,
+            BiFunction<Key, List<NodeId>, List<NodeId>> reachableInOrder) {
         this.local = local;
         this.node = local.node();
         this.capacity = capacity;
+        this.ranking = ranking;
         this.reachableInOrder = reachableInOrder;
         this.voter = new Voter(local, rescue);
         this.transitions = new Transitions(local, compression);
@@ -81,9 +98,9 @@ public final class Registers {
     /** Coordinates an operation. {@code done} is called exactly once, at the latest when {@code timeout} has passed. */
     public void submit(
             RegisterOperation operation, Key key, KeyHash hash, Duration timeout, Consumer<Result<Chosen>> done) {
-        ArrayDeque<QueuedRequest> queue = queues.get(hash);
+        KeyQueue queue = queues.get(hash);
         Failure refusal = operation.addsValue() ? refusedByStorage(WriteKind.CLIENT_PUT) : null;
-        if (queue != null && queue.size() >= MAX_WAITING) {
+        if (queue != null && queue.waiting.size() >= MAX_WAITING) {
             metrics.refusedRequests.increment();
             refusal = Failure.of(Failure.Kind.OVERLOADED)
                     .with("node", node.self())
@@ -97,25 +114,69 @@ public final class Registers {
         metrics.requests.increment();
         QueuedRequest request = new QueuedRequest(this, operation, key, hash, timeout, done);
         if (queue != null) {
-            queue.add(request);
+            queue.waiting.add(request);
             return;
         }
-        ArrayDeque<QueuedRequest> opened = new ArrayDeque<>(1);
-        opened.add(request);
+        KeyQueue opened = new KeyQueue(key);
+        opened.waiting.add(request);
         queues.put(hash, opened);
-        serve(key, hash, opened);
+        serve(hash, opened);
     }
 
-    private void serve(Key key, KeyHash hash, ArrayDeque<QueuedRequest> queue) {
-        if (queue.isEmpty()) {
+    private void serve(KeyHash hash, KeyQueue queue) {
+        ArrayDeque<QueuedRequest> waiting = queue.waiting;
+        List<QueuedRequest> requests = new ArrayList<>(Math.min(waiting.size(), MAX_BATCH));
+        while (!waiting.isEmpty() && requests.size() < MAX_BATCH) {
+            QueuedRequest request = waiting.remove();
+            if (!request.isAnswered()) {
+                requests.add(request);
+            }
+        }
+        if (requests.isEmpty()) {
             queues.remove(hash);
             return;
         }
-        List<QueuedRequest> requests = new ArrayList<>(Math.min(queue.size(), MAX_BATCH));
-        while (!queue.isEmpty() && requests.size() < MAX_BATCH) {
-            requests.add(queue.remove());
+        queue.batch = new RequestBatch(this, queue.key, hash, requests, () -> serve(hash, queue));
+        queue.batch.begin();
+    }
+
+    /**
+     * Call regularly. While this node limps, it refuses the requests that have written nothing and that a fit owner could take, or for which it
+     * reaches no majority. For the others it tries to learn the outcome from that owner (limping.md K5).
+     */
+    public void review() {
+        if (!ranking.limps() || !local.rules().limping().standsBack()) {
+            return;
         }
-        new RequestBatch(this, key, hash, requests, () -> serve(key, hash, queue)).begin();
+        // Answers start and end other batches.
+        for (KeyHash hash : List.copyOf(queues.keySet())) {
+            KeyQueue queue = queues.get(hash);
+            if (queue != null && queue.batch != null) {
+                review(hash, queue, queue.batch);
+            }
+        }
+    }
+
+    private void review(KeyHash hash, KeyQueue queue, RequestBatch batch) {
+        NodeId relief = ranking.relief(local.ownership().owners(queue.key, hash), queue.key);
+        Failure refusal = relief == null
+                ? lackOfOwners(queue.key, hash)
+                : Failure.of(Failure.Kind.OVERLOADED)
+                        .with("node", node.self())
+                        .with("cause", "it is much slower than " + relief);
+        if (refusal == null) {
+            return;
+        }
+        List<QueuedRequest> requests = new ArrayList<>(batch.requests());
+        requests.addAll(queue.waiting);
+        long nowNanos = node.clock().nanos();
+        for (QueuedRequest request : requests) {
+            if (!request.isAnswered() && request.mayBePassedOn(nowNanos)) {
+                metrics.passedOn.increment();
+                request.fail(refusal);
+            }
+        }
+        batch.finishThrough(relief);
     }
 
     /**
@@ -189,6 +250,12 @@ public final class Registers {
                     .with("node", node.self())
                     .with("cause", "it is recovering the key's slot, or handing it over");
         }
+        Failure lack = lackOfOwners(key, hash);
+        return lack != null ? lack : refusedByStorage(WriteKind.CLIENT_DELETE);
+    }
+
+    private @Nullable Failure lackOfOwners(Key key, KeyHash hash) {
+        List<NodeId> owners = local.ownership().owners(key, hash);
         int alive = 0;
         for (NodeId owner : owners) {
             alive += node.reachable(owner) ? 1 : 0;
@@ -203,7 +270,7 @@ public final class Registers {
                                     .toList())
                     .with("cause", "a linearizable bucket always needs a majority");
         }
-        return refusedByStorage(WriteKind.CLIENT_DELETE);
+        return null;
     }
 
     Failure withoutMajority(Failure.Kind kind, Key key, KeyHash hash) {

@@ -2,8 +2,12 @@ package dev.quorate.core.consensus;
 
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
+import dev.quorate.core.model.Mode;
+import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.operation.Failure;
+import dev.quorate.core.operation.GetCommand;
+import dev.quorate.core.operation.GetCommand.GetAnswer;
 import dev.quorate.core.operation.Report;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.peer.PeerReply;
@@ -30,6 +34,9 @@ final class RequestBatch {
     private static final long SHORTEST_PAUSE_NANOS = 1_000_000;
     private static final long LONGEST_PAUSE_NANOS = 250_000_000;
 
+    /** Between two questions for the lineage. */
+    private static final long ASKING_INTERVAL_NANOS = 50_000_000;
+
     /** The answer that a request gets if its proposal is chosen. */
     private record PlannedAnswer(QueuedRequest request, Result<RegisterState> result) {}
 
@@ -51,6 +58,9 @@ final class RequestBatch {
     private long highestHeard;
     private long attemptBeganNanos;
     private long pauseNanos;
+    private @Nullable Round lastRound;
+    private boolean asking;
+    private long askAgainAtNanos;
 
     RequestBatch(Registers registers, Key key, KeyHash hash, List<QueuedRequest> requests, Runnable ended) {
         this.registers = registers;
@@ -62,6 +72,58 @@ final class RequestBatch {
         this.requests = requests;
         this.ended = ended;
         this.patience = local.config().defaultTimeout().dividedBy(2);
+        this.askAgainAtNanos = node.clock().nanos();
+    }
+
+    List<QueuedRequest> requests() {
+        return requests;
+    }
+
+    /**
+     * For a limping coordinator, whose own vote may never come. The other owners may have chosen its proposal without it, so it has one of them read the
+     * key. If the lineage of that chosen state lists the proposal, the computed answers hold (consensus.md P8). Otherwise the batch goes on as before.
+     *
+     * @param relief the owner to ask; null if there is none
+     */
+    void finishThrough(@Nullable NodeId relief) {
+        if (abandonIfAnswered()
+                || relief == null
+                || changes.isEmpty()
+                || asking
+                || node.clock().nanos() - askAgainAtNanos < 0) {
+            return;
+        }
+        asking = true;
+        GetCommand read = new GetCommand(
+                key, rules.majority(local.ownership().owners(key, hash).size()), 0, Mode.STRICT);
+        PeerRequest question =
+                new PeerRequest.ForwardGet(read, local.ownership().rowEpoch(hash), true);
+        node.peers().call(relief, question, patience, this::learn, failure -> learn(null));
+    }
+
+    private void learn(@Nullable PeerReply reply) {
+        asking = false;
+        askAgainAtNanos = node.clock().nanos() + ASKING_INTERVAL_NANOS;
+        if (!(reply instanceof PeerReply.ForwardedGet get && get.result() instanceof Result.Answered<GetAnswer> read)) {
+            return;
+        }
+        for (SentChange change : changes) {
+            if (rules.provesChosen(get.lineage(), change.ballot)) {
+                registers.metrics.provenByRead.increment();
+                give(change.answers, read.answer().report());
+                abandonIfAnswered();
+                return;
+            }
+        }
+    }
+
+    /** The next batch need not wait for a round that serves no request. Between two rounds, the batch ends at its next step. */
+    private boolean abandonIfAnswered() {
+        boolean answered = requests.stream().allMatch(QueuedRequest::isAnswered);
+        if (answered && lastRound != null) {
+            lastRound.abandon();
+        }
+        return answered;
     }
 
     /** Reads alone need no accept if the state is chosen already (consensus.md P6). */
@@ -229,11 +291,15 @@ final class RequestBatch {
     }
 
     private void answer(List<PlannedAnswer> answers, Report report) {
+        give(answers, report);
+        ended.run();
+    }
+
+    private static void give(List<PlannedAnswer> answers, Report report) {
         for (PlannedAnswer planned : answers) {
             planned.request.answer(
                     planned.result.match(state -> Result.of(new Chosen(state, report)), Result::<Chosen>failed));
         }
-        ended.run();
     }
 
     /** Full disks refuse puts at their prepare, when it is still certain that nothing was written. They never hold up a read or a delete. */
@@ -260,7 +326,8 @@ final class RequestBatch {
                 lost(round);
             }
         };
-        new Round(registers, kind, ballot, vote, hash, patience, decided).start(held);
+        lastRound = new Round(registers, kind, ballot, vote, hash, patience, decided);
+        lastRound.start(held);
     }
 
     private void lost(Round round) {
@@ -275,13 +342,7 @@ final class RequestBatch {
         if (round.hasTimedOut()) {
             patience = patience.multipliedBy(2);
         }
-        if (round.lacksOnlyOwnVote()) {
-            standBack(Failure.of(Failure.Kind.OVERLOADED)
-                    .with("node", node.self())
-                    .with("cause", "its log is slow to sync"));
-        } else {
-            pause();
-        }
+        pause();
     }
 
     /** A rival needs about as long as this attempt took, so the random pause begins there, and doubles (consensus.md P7). */

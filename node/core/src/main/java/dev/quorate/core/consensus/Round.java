@@ -84,7 +84,7 @@ final class Round {
         this.ended = ended;
         List<NodeId> row = local.ownership().owners(request.key(), hash);
         this.majority = rules.majority(row.size());
-        this.voters = registers.reachableInOrder.apply(row);
+        this.voters = registers.reachableInOrder.apply(request.key(), row);
         this.agreeing = new ArrayList<>(majority);
         this.damagesBefore = local.records().damages().count();
     }
@@ -194,6 +194,11 @@ final class Round {
         }
     }
 
+    /** Ends the round as lost, as its timeout may at any moment. */
+    void abandon() {
+        end(false);
+    }
+
     private void timeOut() {
         timedOut = true;
         end(false);
@@ -221,11 +226,6 @@ final class Round {
 
     boolean hasTimedOut() {
         return timedOut;
-    }
-
-    /** Whether the others have voted in time, and this node has not. */
-    boolean lacksOnlyOwnVote() {
-        return timedOut && awaitsOwnVote && agreeing.size() >= majority;
     }
 
     /** Whether so many disks are full that no majority remains. */

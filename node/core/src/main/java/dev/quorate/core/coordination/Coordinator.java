@@ -1,5 +1,7 @@
 package dev.quorate.core.coordination;
 
+import dev.quorate.core.fitness.FitnessMonitor;
+import dev.quorate.core.fitness.OwnerRanking;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
@@ -35,6 +37,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the operations of clients and the requests of peers. If this node owns the key, it
@@ -52,6 +55,8 @@ public final class Coordinator {
     private final RegisterCoordinator registers;
     private final ScanCoordinator scans;
     private final Forwarder forwarder;
+    private final OwnerRanking ranking;
+    private final QuietOwners quietOwners;
     private final ValueCompression compression;
     private final String forwardedIdPrefix;
     private final Metrics.Counter asFallback;
@@ -61,6 +66,7 @@ public final class Coordinator {
     public Coordinator(
             LocalReplica local,
             ReplicaSide replicaSide,
+            FitnessMonitor monitor,
             DotMint mint,
             Capacity capacity,
             BackgroundThrottle throttle,
@@ -74,11 +80,14 @@ public final class Coordinator {
         AnswerSize sizes = new AnswerSize(local.config(), compression);
         Fallbacks fallbacks = new Fallbacks(node.ring());
         LocalDatacenter datacenter = new LocalDatacenter(node.self(), node.ring());
+        this.ranking = new OwnerRanking(node, monitor);
+        this.quietOwners = new QuietOwners(local, ranking);
         this.gate = new ClientGate(local, new ContextToken(clusterKey), compression, sizes, datacenter);
-        this.reads = new ReadCoordinator(local, capacity, replicaSide, sizes, fallbacks, datacenter);
+        this.reads = new ReadCoordinator(local, capacity, replicaSide, sizes, fallbacks, datacenter, ranking);
         this.writes = new WriteCoordinator(local, replicaSide, mint, sizes, fallbacks, datacenter, reads);
-        this.forwarder = new Forwarder(local, datacenter);
-        this.registers = new RegisterCoordinator(local, reads, compression, forwarder, writes.ledger);
+        this.forwarder = new Forwarder(local, datacenter, ranking);
+        this.registers = new RegisterCoordinator(local, reads, compression, forwarder, ranking, writes.ledger);
+        monitor.onTick(registers::review);
         this.scans =
                 new ScanCoordinator(local, gate, registers, datacenter, capacity, throttle, new ScanToken(clusterKey));
         this.asFallback =
@@ -102,6 +111,38 @@ public final class Coordinator {
         }
         Consumer<Result<GetAnswer>> answer = result ->
                 done.accept(result.match(answered -> gate.answer(key, hash, answered), Result::<ClientAnswer>failed));
+        QuietOwners.Need unmet = unmetNeed(key, hash, command.r(), command.mode());
+        if (unmet == null) {
+            route(command, hash, timeout, answer);
+        } else {
+            quietOwners.await(unmet, timeout, left -> route(command, hash, left, answer), answer);
+        }
+    }
+
+    /** What an operation has to wait for; null if it may begin, which takes no look at its owners in a healthy cluster. */
+    private QuietOwners.@Nullable Need unmetNeed(Key key, KeyHash hash, int required, Mode mode) {
+        if (!node.peers().hasQuietPeer()) {
+            return null;
+        }
+        List<NodeId> owners = ownership.owners(key, hash);
+        QuietOwners.Need need = registers.serves(key)
+                ? new QuietOwners.Need(owners, owners.size() / 2 + 1, Mode.STRICT)
+                : new QuietOwners.Need(owners, required, mode);
+        return quietOwners.holdUp(need) ? need : null;
+    }
+
+    /** Whether a client should ask another owner of the key, because this node limps. A request that is invalid gets its error here. */
+    public boolean sendsAway(String bucketName, Bytes keyBytes) {
+        try {
+            Key key = gate.key(gate.bucket(bucketName), keyBytes);
+            return ranking.sendsAway(ownership.owners(key, local.keyspace().hash(key)));
+        } catch (ClientGate.RefusedException refused) {
+            return false;
+        }
+    }
+
+    private void route(GetCommand command, KeyHash hash, Duration timeout, Consumer<Result<GetAnswer>> answer) {
+        Key key = command.key();
         List<NodeId> owners = ownership.owners(key, hash);
         if (registers.serves(key)) {
             registers.get(command, hash, timeout, answer);
@@ -181,6 +222,16 @@ public final class Coordinator {
         Key key = command.key();
         Consumer<Result<WriteAnswer>> answer = result ->
                 done.accept(result.match(answered -> gate.answer(key, hash, answered), Result::<ClientAnswer>failed));
+        QuietOwners.Need unmet = unmetNeed(key, hash, command.w(), command.mode());
+        if (unmet == null) {
+            route(command, hash, timeout, answer);
+        } else {
+            quietOwners.await(unmet, timeout, left -> route(command, hash, left, answer), answer);
+        }
+    }
+
+    private void route(WriteCommand command, KeyHash hash, Duration timeout, Consumer<Result<WriteAnswer>> answer) {
+        Key key = command.key();
         if (registers.serves(key)) {
             registers.write(command, hash, timeout, answer);
             return;
@@ -212,7 +263,7 @@ public final class Coordinator {
             return;
         }
         writes.write(command, hash, timeout, result -> {
-            if (owners.size() == 1 || !onlyThisOwnerCannot(result)) {
+            if (owners.size() == 1 || !onlyThisOwnerCannot(result, owners, key)) {
                 answer.accept(result);
                 return;
             }
@@ -241,12 +292,14 @@ public final class Coordinator {
 
     /**
      * Nothing was done, for a reason that applies only to this node: it must not write over a record that it cannot
-     * read, or its disk is full.
+     * read, its disk is full, or its log is backed up while it limps.
      */
-    private static boolean onlyThisOwnerCannot(Result<?> result) {
+    private boolean onlyThisOwnerCannot(Result<?> result, List<NodeId> owners, Key key) {
         Failure failure = result.match(answered -> null, failed -> failed);
         return failure != null
-                && (failure.kind() == Failure.Kind.RECORD_CORRUPT || failure.kind() == Failure.Kind.STORAGE_FULL);
+                && (failure.kind() == Failure.Kind.RECORD_CORRUPT
+                        || failure.kind() == Failure.Kind.STORAGE_FULL
+                        || failure.kind() == Failure.Kind.OVERLOADED && ranking.relief(owners, key) != null);
     }
 
     /**
@@ -303,7 +356,12 @@ public final class Coordinator {
         } else if (request instanceof PeerRequest.Inspect inspect) {
             replicaSide.inspect(inspect.key(), answer);
         } else if (request instanceof PeerRequest.ForwardGet get) {
-            if (ownsOrRefuses(get, hash, answer)) {
+            if (!ownsOrRefuses(get, hash, answer)) {
+                return;
+            }
+            if (get.forLineage() && registers.serves(get.key())) {
+                registers.lineageHere(get.key(), hash, timeout, answer);
+            } else {
                 read(
                         get.command(),
                         hash,

@@ -1,6 +1,7 @@
 package dev.quorate.core.coordination;
 
 import dev.quorate.core.consensus.Registers;
+import dev.quorate.core.fitness.OwnerRanking;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
@@ -16,6 +17,7 @@ import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.replica.LocalReplica;
 import dev.quorate.core.replica.Ownership;
+import dev.quorate.core.runtime.DeadlineWheel;
 import dev.quorate.core.runtime.Metrics;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,11 +31,14 @@ import org.jspecify.annotations.Nullable;
  * Forwards a whole operation to an owner, once: the owner coordinates it and never forwards it again. Only owners mint
  * dots, which keeps contexts small.
  * Owners in this datacenter come first (rules.md D2), and only they coordinate a local quorum.
- * A write that has left this node is never sent again (rules.md A11); a client's
- * retry of it goes to the same owner, if that is reachable. If every owner has refused it, nothing was written.
+ * Owners that are late or on their ramp come last, and a read that waits at such an owner is hedged at the next one.
+ * A write that has left this node is never sent again (rules.md A11), unless it is a retry that names a version. A client's
+ * retry goes to the same owner, if that is reachable and fit. If every owner has refused a write, nothing was written.
  * Confined to the event loop.
  */
 final class Forwarder {
+    private static final Duration FIRST_LOOK = Duration.ofMillis(10);
+
     /** Coordinates an operation on this node, when its turn among the owners has come. */
     interface OwnTurn<A> {
         void coordinate(Duration timeout, Consumer<Result<A>> done);
@@ -45,14 +50,18 @@ final class Forwarder {
     private final LocalDatacenter datacenter;
     private final Metrics.Counter forwarded;
     private final Metrics.Counter retried;
+    private final Metrics.Counter hedges;
+    private final OwnerRanking ranking;
 
-    Forwarder(LocalReplica local, LocalDatacenter datacenter) {
+    Forwarder(LocalReplica local, LocalDatacenter datacenter, OwnerRanking ranking) {
+        this.ranking = ranking;
         this.datacenter = datacenter;
         this.local = local;
         this.node = local.node();
         this.ownership = local.ownership();
         this.forwarded = node.metrics().counter("forwarded_total", "Operations forwarded to an owner");
         this.retried = node.metrics().counter("forwarded_again_total", "Operations forwarded to a second owner");
+        this.hedges = node.metrics().counter("forwarded_hedged_total", "Forwarded operations hedged at a second owner");
     }
 
     void get(GetCommand command, List<NodeId> owners, Duration timeout, Consumer<Result<GetAnswer>> done) {
@@ -85,7 +94,7 @@ final class Forwarder {
                 .begin(null);
     }
 
-    /** For a linearizable key: all nodes try the owners in the order of the row, so that its requests meet at one (consensus.md P7). */
+    /** For a linearizable key: all nodes rank the owners alike, from the order of the row, so that its requests meet at one (consensus.md P7). */
     void getInOrder(
             GetCommand command,
             List<NodeId> owners,
@@ -121,10 +130,12 @@ final class Forwarder {
                 .begin(here);
     }
 
-    private final class Hop<A> implements PeerCalls.Waiter {
+    private final class Hop<A> {
         private final LongFunction<PeerRequest.Keyed> request;
         private final Key key;
         private final boolean repeatable;
+        // Null for a read.
+        private final @Nullable WriteCommand write;
         private final boolean nearOnly;
         private final int start;
         private final long deadlineNanos;
@@ -134,8 +145,15 @@ final class Forwarder {
         private List<NodeId> owners;
         private long rowEpoch;
         private boolean asksUnderNewRow;
-        private int tried;
+        private final List<NodeId> tried = new ArrayList<>(1);
+        /** Attempts and fetches of the ring that have not ended; more than one only after a hedge. */
+        private int open;
+
+        private boolean hedged;
+        private boolean finished;
         private @Nullable Failure lastFailure;
+        // A failure that no other owner can mend. It waits for the open attempts, which may still apply the write.
+        private @Nullable Failure verdict;
         // Null unless the owners are tried in the order of the row, this node among them.
         private @Nullable OwnTurn<A> ownTurn;
 
@@ -153,6 +171,7 @@ final class Forwarder {
             this.nearOnly = nearOnly;
             this.start = start;
             this.repeatable = any instanceof PeerRequest.ForwardGet;
+            this.write = any instanceof PeerRequest.ForwardWrite forward ? forward.command() : null;
             this.deadlineNanos = node.clock().nanos() + timeout.toNanos();
             this.done = done;
             this.reader = reader;
@@ -168,7 +187,7 @@ final class Forwarder {
 
         private void findCandidates() {
             candidates.clear();
-            tried = 0;
+            tried.clear();
             if (ownTurn != null) {
                 addCandidates(owners);
                 return;
@@ -194,96 +213,193 @@ final class Forwarder {
             }
         }
 
-        void next() {
+        /** Asks the best untried owner. Without one, it reports the failure once no attempt is open. */
+        private void next() {
+            if (finished) {
+                return;
+            }
             boolean late =
                     ownTurn != null && lastFailure != null && node.clock().nanos() >= deadlineNanos;
-            if (tried == candidates.size() || late) {
-                done.accept(Result.failed(
-                        lastFailure != null
-                                ? lastFailure
-                                : Failure.of(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE)
-                                        .with("required", ownTurn == null ? 1 : owners.size() / 2 + 1)
-                                        .with("alive", 0)
-                                        .with("replicas", nearOnly ? datacenter.near(owners) : owners)));
-                return;
+            NodeId owner = verdict != null || late ? null : bestUntried();
+            if (owner != null) {
+                if (!tried.isEmpty()) {
+                    retried.increment();
+                }
+                new Attempt(owner).begin();
+            } else if (open == 0) {
+                finish(Result.failed(verdict != null ? verdict : lastFailure != null ? lastFailure : noOwner()));
             }
-            if (tried > 0) {
-                retried.increment();
+        }
+
+        private @Nullable NodeId bestUntried() {
+            for (NodeId owner : ranking.rank(candidates, key)) {
+                if (!tried.contains(owner)) {
+                    return owner;
+                }
             }
-            long leftNanos = Math.max(0, deadlineNanos - node.clock().nanos());
-            // A read keeps time to ask the others if the first owner does not answer. A write is sent once and gets the
-            // whole time.
-            long shareNanos = repeatable ? leftNanos / (candidates.size() - tried) : leftNanos;
-            NodeId owner = candidates.get(tried++);
-            if (ownTurn != null) {
-                if (owner.equals(node.self())) {
-                    ownTurn.coordinate(Duration.ofNanos(leftNanos), this::coordinated);
+            return null;
+        }
+
+        private Failure noOwner() {
+            return Failure.of(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE)
+                    .with("required", ownTurn == null ? 1 : owners.size() / 2 + 1)
+                    .with("alive", 0)
+                    .with("replicas", nearOnly ? datacenter.near(owners) : owners);
+        }
+
+        private void finish(Result<A> result) {
+            if (!finished) {
+                finished = true;
+                done.accept(result);
+            }
+        }
+
+        /** An unknown outcome of one attempt outweighs the refusal of another, which that very attempt may have caused. */
+        private void conclude(Failure failure) {
+            if (verdict == null || verdict.kind().nothingWritten()) {
+                verdict = failure;
+            }
+            next();
+        }
+
+        private boolean namesVersion() {
+            return ownTurn != null && write != null && write.namesVersion();
+        }
+
+        /** A first attempt of a write is not hedged: its owner would give the client's retry a refusal that the hedge has caused (consensus.md P9). */
+        private boolean mayHedge() {
+            return !hedged && (write == null || namesVersion() && write.attempt() > 1);
+        }
+
+        /** The operation at one owner. */
+        private final class Attempt implements PeerCalls.Waiter {
+            private final NodeId owner;
+            private DeadlineWheel.Handle timer = DeadlineWheel.Handle.NONE;
+            private boolean ended;
+
+            Attempt(NodeId owner) {
+                this.owner = owner;
+            }
+
+            void begin() {
+                long leftNanos = Math.max(0, deadlineNanos - node.clock().nanos());
+                // A read keeps time to ask the others if the first owner does not answer. A write gets the whole time.
+                long shareNanos = repeatable ? leftNanos / (candidates.size() - tried.size()) : leftNanos;
+                tried.add(owner);
+                open++;
+                if (ownTurn != null) {
+                    if (owner.equals(node.self())) {
+                        ownTurn.coordinate(Duration.ofNanos(leftNanos), this::coordinated);
+                        return;
+                    }
+                    forwarded.increment();
+                }
+                lookLater(FIRST_LOOK);
+                node.peers().call(owner, request.apply(rowEpoch), Duration.ofNanos(shareNanos), this);
+            }
+
+            private void lookLater(Duration delay) {
+                if (mayHedge() || namesVersion()) {
+                    timer = node.timers().after(delay, () -> look(delay));
+                }
+            }
+
+            private void look(Duration lastDelay) {
+                if (finished) {
                     return;
                 }
-                forwarded.increment();
-            }
-            node.peers().call(owner, request.apply(rowEpoch), Duration.ofNanos(shareNanos), this);
-        }
-
-        @Override
-        public void answered(PeerReply reply) {
-            Result<A> result = reader.apply(reply);
-            if (result == null) {
-                // The owner refused before it did anything.
-                if (askUnderNewRow(reply)) {
+                if (!mayHedge() && !node.peers().answering(owner)) {
+                    // The retry of such a write is decided by any owner, and the client still has time for it.
+                    failed(PeerCalls.CallFailure.TIMEOUT);
                     return;
                 }
-                lastFailure = Failure.of(kindOf(reply)).with("node", candidates.get(tried - 1));
-                next();
-                return;
+                lookLater(lastDelay.plus(lastDelay.dividedBy(4)));
+                NodeId other = mayHedge() && verdict == null && candidates.contains(owner) ? bestUntried() : null;
+                if (other != null && ranking.isWorthHedging(owner, other, candidates)) {
+                    hedged = true;
+                    hedges.increment();
+                    timer.cancel();
+                    new Attempt(other).begin();
+                }
             }
-            coordinated(result);
-        }
 
-        private void coordinated(Result<A> result) {
-            Failure failure = result.match(answer -> null, failed -> failed);
-            // At a busy linearizable key, another owner would be a rival, and slow the first one down further.
-            if (failure != null
-                    && anotherOwnerMayDo(failure.kind())
-                    && !failure.details().containsKey(Registers.WAITING)) {
-                lastFailure = failure;
-                next();
-                return;
+            /** Returns false if it had ended before. */
+            private boolean end() {
+                if (ended) {
+                    return false;
+                }
+                ended = true;
+                open--;
+                timer.cancel();
+                return true;
             }
-            done.accept(result);
-        }
 
-        @Override
-        public void failed(PeerCalls.CallFailure failure) {
-            if (repeatable || failure == PeerCalls.CallFailure.NOT_SENT) {
-                lastFailure = Failure.of(
-                                repeatable ? Failure.Kind.QUORUM_NOT_MET : Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE)
-                        .with("node", candidates.get(tried - 1))
-                        .with("cause", failure);
-                next();
-                return;
+            @Override
+            public void answered(PeerReply reply) {
+                Result<A> result = reader.apply(reply);
+                if (result != null) {
+                    coordinated(result);
+                } else if (end() && !askUnderNewRow(reply)) {
+                    // The owner refused before it did anything.
+                    lastFailure = Failure.of(kindOf(reply)).with("node", owner);
+                    next();
+                }
             }
-            done.accept(Result.failed(Failure.of(Failure.Kind.DEADLINE)
-                    .with("node", candidates.get(tried - 1))
-                    .with("cause", failure)));
-        }
 
-        /** The row has changed: continues with its present owners, once. */
-        private boolean askUnderNewRow(PeerReply reply) {
-            PeerReply.Refusal refusal = reply.refusal();
-            boolean stale = refusal == PeerReply.Refusal.STALE_RING || refusal == PeerReply.Refusal.NOT_OWNER;
-            if (!stale || asksUnderNewRow) {
-                return false;
+            private void coordinated(Result<A> result) {
+                if (!end()) {
+                    return;
+                }
+                Failure failure = result.match(answer -> null, failed -> failed);
+                if (failure == null) {
+                    finish(result);
+                } else if (anotherOwnerMayDo(failure.kind())
+                        // At a busy linearizable key, another owner would be a rival, and slow the first one down.
+                        && !failure.details().containsKey(Registers.WAITING)) {
+                    lastFailure = failure;
+                    next();
+                } else {
+                    conclude(failure);
+                }
             }
-            asksUnderNewRow = true;
-            local.whole().fetchRing(candidates.get(tried - 1), () -> {
-                KeyHash hash = local.keyspace().hash(key);
-                owners = ownership.owners(key, hash);
-                rowEpoch = ownership.rowEpoch(hash);
-                findCandidates();
-                next();
-            });
-            return true;
+
+            @Override
+            public void failed(PeerCalls.CallFailure failure) {
+                if (!end()) {
+                    return;
+                }
+                if (repeatable || failure == PeerCalls.CallFailure.NOT_SENT) {
+                    lastFailure = Failure.of(
+                                    repeatable ? Failure.Kind.QUORUM_NOT_MET : Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE)
+                            .with("node", owner)
+                            .with("cause", failure);
+                    next();
+                } else {
+                    conclude(Failure.of(Failure.Kind.DEADLINE)
+                            .with("node", owner)
+                            .with("cause", failure));
+                }
+            }
+
+            /** The row has changed: continues with its present owners, once. */
+            private boolean askUnderNewRow(PeerReply reply) {
+                PeerReply.Refusal refusal = reply.refusal();
+                boolean stale = refusal == PeerReply.Refusal.STALE_RING || refusal == PeerReply.Refusal.NOT_OWNER;
+                if (!stale || asksUnderNewRow) {
+                    return false;
+                }
+                asksUnderNewRow = true;
+                open++;
+                local.whole().fetchRing(owner, () -> {
+                    open--;
+                    KeyHash hash = local.keyspace().hash(key);
+                    owners = ownership.owners(key, hash);
+                    rowEpoch = ownership.rowEpoch(hash);
+                    findCandidates();
+                    next();
+                });
+                return true;
+            }
         }
 
         private static Failure.Kind kindOf(PeerReply reply) {

@@ -124,7 +124,7 @@ final class ReadAttempt {
         this.required = Math.max(
                 command.localQuorum() ? local.rules().localQuorum(owners.size()) : coordinator.quorums.r(command),
                 command.pr());
-        this.targets = new ReadTargets(coordinator.view, owners, command.localQuorum());
+        this.targets = new ReadTargets(coordinator.view, key, owners, command.localQuorum());
         this.sloppy = local.rules().usesFallbacks(command.mode());
         this.quorum = new ReadQuorum(targets.reachableOwners(), required, command.pr());
         if (sloppy && targets.reachableOwners() < owners.size()) {

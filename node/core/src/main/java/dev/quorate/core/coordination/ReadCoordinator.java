@@ -1,5 +1,7 @@
 package dev.quorate.core.coordination;
 
+import dev.quorate.core.fitness.OwnerRanking;
+import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
@@ -11,6 +13,7 @@ import dev.quorate.core.replica.ReplicaSide;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.Metrics;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -49,10 +52,11 @@ final class ReadCoordinator {
             ReplicaSide replicaSide,
             AnswerSize sizes,
             Fallbacks fallbacks,
-            LocalDatacenter datacenter) {
+            LocalDatacenter datacenter,
+            OwnerRanking ranking) {
         this.sizes = sizes;
         this.local = local;
-        this.view = new OwnView(local.node(), datacenter);
+        this.view = new OwnView(local.node(), datacenter, ranking);
         this.capacity = capacity;
         this.replicaSide = replicaSide;
         this.repair = new ReadRepair(local, replicaSide);
@@ -87,7 +91,8 @@ final class ReadCoordinator {
         new ReadAttempt(this, command, hash, timeout, false, done).begin(true);
     }
 
-    private record OwnView(NodeContext node, LocalDatacenter datacenter) implements ReadTargets.NodeView {
+    private record OwnView(NodeContext node, LocalDatacenter datacenter, OwnerRanking ranking)
+            implements ReadTargets.NodeView {
         @Override
         public NodeId self() {
             return node.self();
@@ -101,6 +106,11 @@ final class ReadCoordinator {
         @Override
         public boolean prefers(NodeId one, NodeId other) {
             return node.peers().prefers(one, other);
+        }
+
+        @Override
+        public List<NodeId> rank(List<NodeId> peers, Key key) {
+            return ranking.rank(peers, key);
         }
 
         @Override

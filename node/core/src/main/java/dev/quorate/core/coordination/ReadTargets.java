@@ -1,13 +1,16 @@
 package dev.quorate.core.coordination;
 
+import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes that one read may ask, best first: this node, the reachable owners in its datacenter, those in others, then fallbacks. Among near owners
- * and among far ones, the order of preference decides, unless the view prefers an owner. This class only chooses; it sends nothing.
+ * and among far ones, the order of preference decides, unless the view prefers an owner. Peers that are late or
+ * on their ramp then move back. This class only chooses; it sends nothing.
  */
 final class ReadTargets {
     /** What the coordinator knows about the nodes. It is itself reachable and near. */
@@ -18,6 +21,9 @@ final class ReadTargets {
 
         /** See {@link dev.quorate.core.peer.PeerCalls#prefers}. */
         boolean prefers(NodeId one, NodeId other);
+
+        /** See {@link dev.quorate.core.fitness.OwnerRanking#rank}. */
+        List<NodeId> rank(List<NodeId> peers, Key key);
 
         /** Whether the node is in the coordinator's datacenter. */
         boolean isNear(NodeId other);
@@ -34,15 +40,15 @@ final class ReadTargets {
     private int taken;
 
     /** @param owners those that count for the quorum, in the order of preference; a position is an index in this list */
-    ReadTargets(NodeView view, List<NodeId> owners, boolean localQuorum) {
+    ReadTargets(NodeView view, Key key, List<NodeId> owners, boolean localQuorum) {
         this.view = view;
         this.owners = owners;
         this.localQuorum = localQuorum;
-        this.nodes = reachableInOrder(view, owners);
+        this.nodes = reachableInOrder(view, key, owners);
         this.reachableOwners = nodes.size();
     }
 
-    static List<NodeId> reachableInOrder(NodeView view, List<NodeId> owners) {
+    static List<NodeId> reachableInOrder(NodeView view, Key key, List<NodeId> owners) {
         NodeId self = view.self();
         List<NodeId> ordered = new ArrayList<>(owners.size());
         if (owners.contains(self)) {
@@ -60,6 +66,11 @@ final class ReadTargets {
                 }
                 ordered.add(place, owner);
             }
+        }
+        List<NodeId> peers = ordered.subList(firstPeer, ordered.size());
+        List<NodeId> ranked = view.rank(peers, key);
+        if (ranked != peers) {
+            Collections.copy(peers, ranked);
         }
         return ordered;
     }

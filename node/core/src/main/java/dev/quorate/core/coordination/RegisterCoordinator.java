@@ -3,6 +3,7 @@ package dev.quorate.core.coordination;
 import dev.quorate.core.consensus.Chosen;
 import dev.quorate.core.consensus.RegisterOperation;
 import dev.quorate.core.consensus.Registers;
+import dev.quorate.core.fitness.OwnerRanking;
 import dev.quorate.core.model.Decimal;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.KeyHash;
@@ -45,6 +46,7 @@ final class RegisterCoordinator {
     private final NodeContext node;
     private final Registers registers;
     private final Forwarder forwarder;
+    private final OwnerRanking ranking;
     private final RequestLedger ledger;
 
     RegisterCoordinator(
@@ -52,6 +54,7 @@ final class RegisterCoordinator {
             ReadCoordinator reads,
             ValueCompression compression,
             Forwarder forwarder,
+            OwnerRanking ranking,
             RequestLedger ledger) {
         this.local = local;
         this.node = local.node();
@@ -60,8 +63,10 @@ final class RegisterCoordinator {
                 reads.replicaSide.rescue(),
                 reads.capacity,
                 compression,
-                owners -> ReadTargets.reachableInOrder(reads.view, owners));
+                ranking,
+                (key, owners) -> ReadTargets.reachableInOrder(reads.view, key, owners));
         this.forwarder = forwarder;
+        this.ranking = ranking;
         this.ledger = ledger;
     }
 
@@ -71,7 +76,8 @@ final class RegisterCoordinator {
     }
 
     void get(GetCommand command, KeyHash hash, Duration timeout, Consumer<Result<GetAnswer>> done) {
-        if (!local.ownership().owners(command.key(), hash).contains(node.self())) {
+        List<NodeId> owners = local.ownership().owners(command.key(), hash);
+        if (!owners.contains(node.self()) || ranking.relief(owners, command.key()) != null) {
             getAtFirstOwner(command, hash, timeout, done);
             return;
         }
@@ -130,6 +136,25 @@ final class RegisterCoordinator {
                 hash,
                 timeout,
                 result -> done.accept(getAnswer(result)));
+    }
+
+    /** Reads for a limping coordinator, which wants to know whether its proposal was chosen. */
+    void lineageHere(Key key, KeyHash hash, Duration timeout, Consumer<PeerReply> answer) {
+        registers.submit(
+                new RegisterOperation.ReadValue(0),
+                key,
+                hash,
+                timeout,
+                result -> answer.accept(result.match(
+                        chosen -> new PeerReply.ForwardedGet(
+                                Result.of(new GetAnswer(null, chosen.report())),
+                                chosen.state().lineage()),
+                        failure -> new PeerReply.ForwardedGet(Result.failed(failure)))));
+    }
+
+    /** See {@link Registers#review}. */
+    void review() {
+        registers.review();
     }
 
     /** Applies a write once, however many attempts of it arrive (consensus.md P9). */

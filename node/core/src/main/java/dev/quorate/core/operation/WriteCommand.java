@@ -4,6 +4,7 @@ import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.Key;
 import dev.quorate.core.model.Mode;
 import dev.quorate.core.version.CausalContext;
+import dev.quorate.core.version.RegisterState;
 import dev.quorate.core.version.Sibling;
 import dev.quorate.core.version.VersionedObject;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +80,11 @@ public record WriteCommand(
     /** The size of the value or mutation. */
     public int payloadBytes() {
         return mutation == null ? value.length() : mutation.bytes();
+    }
+
+    /** For a linearizable key: whether the write takes effect only on one version. A version never returns, so no two attempts of it can. */
+    public boolean namesVersion() {
+        return !ifAbsent && seen != null && (ifCurrent || !carried) && RegisterState.versionIn(seen) > 0;
     }
 
     public boolean isConditional() {

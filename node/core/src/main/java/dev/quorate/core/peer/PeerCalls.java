@@ -21,8 +21,8 @@ public final class PeerCalls {
     /** Calls in flight, over all peers; beyond this, a call fails at once as not sent. */
     static final int MAX_PENDING = 262_144;
 
-    /** A later answer to a ping is useless, since the peer's state has been decided by then. */
-    static final Duration PING_TIMEOUT = Duration.ofMillis(500);
+    /** A later answer to a ping is of no use, since a longer lag counts like no answer. */
+    static final Duration PING_TIMEOUT = Duration.ofSeconds(1);
 
     /**
      * The decisions of the failure detector about peers. Owned here, so that callers have one place to ask whether a
@@ -90,6 +90,8 @@ public final class PeerCalls {
 
     private final PeerTransport transport;
     private final DeadlineWheel wheel;
+    private final Clock clock;
+    private final AwakeClock awake;
     private final PeerHealth health;
     // Insertion order, so that a lost connection fails its calls in the same order on every run.
     private final Map<Long, Pending> pending = new LinkedHashMap<>();
@@ -103,7 +105,9 @@ public final class PeerCalls {
     public PeerCalls(PeerTransport transport, DeadlineWheel wheel, Clock clock, Metrics metrics) {
         this.transport = transport;
         this.wheel = wheel;
-        this.health = new PeerHealth(clock, wheel, metrics, this::ping);
+        this.clock = clock;
+        this.awake = new AwakeClock(clock);
+        this.health = new PeerHealth(clock, awake, wheel, metrics, this::ping);
         this.overflows = metrics.counter("peer_calls_refused_total", "Calls refused: too many");
         this.strays = metrics.counter("peer_answers_unmatched_total", "Late answers");
         this.timeouts = metrics.counter("peer_call_timeouts_total", "Calls that timed out");
@@ -149,7 +153,7 @@ public final class PeerCalls {
         return transport.reachable(peer) && !health.silent(peer);
     }
 
-    /** Whether a read should ask one peer before the other, because that is much slower, has just come back, or would need a message of its own. */
+    /** Whether a read should ask one peer before the other, because that is much slower, or would need a message of its own. */
     public boolean prefers(NodeId one, NodeId other) {
         return health.prefers(one, other);
     }
@@ -159,10 +163,77 @@ public final class PeerCalls {
         return health.heardSince(peer, nanos);
     }
 
-    private void ping(NodeId peer) {
-        if (transport.reachable(peer)) {
-            call(peer, PeerRequest.Ping.INSTANCE, PING_TIMEOUT, NO_WAITER);
+    /** Whether the peer has stopped answering for about 50 ms. It may be frozen or cut off, although it is still reachable. */
+    public boolean isQuiet(NodeId peer) {
+        return health.isQuiet(health.peer(peer));
+    }
+
+    /** Cheaper than {@link #isQuiet} for each. */
+    public boolean hasQuietPeer() {
+        return health.hasQuietPeer();
+    }
+
+    /** See {@link PeerLag}. */
+    public long lagNanos(NodeId peer) {
+        return health.lagNanos(health.peer(peer));
+    }
+
+    /** The share of its keys that the peer asks for, by its latest message. */
+    public int share(NodeId peer) {
+        return health.peer(peer).share;
+    }
+
+    /** The delay that the peer has reported of itself; {@link PeerReply.Pong#NO_DELAY} if it is dead or of an earlier release. */
+    public long delayNanos(NodeId peer) {
+        return health.peer(peer).delayNanos;
+    }
+
+    /** Whether the peer has its full share and no lag, so that {@link OwnerOrder} has nothing against it. */
+    public boolean isFit(NodeId peer) {
+        PeerHealth.Health known = health.peer(peer);
+        return known.share == OwnerOrder.FULL_SHARE && health.lagNanos(known) <= OwnerOrder.FLOOR_NANOS;
+    }
+
+    /** The peer as an untried owner in this datacenter. */
+    public OwnerOrder.Owner standing(NodeId peer) {
+        return new OwnerOrder.Owner(lagNanos(peer), share(peer), 0, false);
+    }
+
+    /** The clock of lags. */
+    public AwakeClock awakeClock() {
+        return awake;
+    }
+
+    /** The transport received a message with the peer's share. */
+    public void onShare(NodeId peer, int share) {
+        health.peer(peer).share = share;
+    }
+
+    /** Pings those of the group whose last ping is older than the interval, and any other peer that is slow. */
+    public void ping(List<NodeId> group, Duration interval) {
+        for (NodeId peer : group) {
+            if (!health.silent(peer) && health.peer(peer).lag.isDue(awake.nanos(), interval.toNanos())) {
+                ping(peer);
+            }
         }
+        health.pingSlowPeers();
+    }
+
+    private void ping(NodeId peer) {
+        if (!transport.reachable(peer)) {
+            return;
+        }
+        PeerHealth.Health known = health.peer(peer);
+        long sentNanos = clock.nanos();
+        long sentAwakeNanos = awake.at(sentNanos);
+        long number = known.lag.sent(sentAwakeNanos);
+        Consumer<PeerReply> answered = reply -> {
+            known.lag.answered(number, awake.at(lastAnswerNanos) - sentAwakeNanos, lastAnswerNanos - sentNanos);
+            if (reply instanceof PeerReply.Pong pong) {
+                known.delayNanos = pong.delayNanos();
+            }
+        };
+        call(peer, PeerRequest.Ping.INSTANCE, PING_TIMEOUT, answered, failure -> {});
     }
 
     /** Sends a request to a peer. The waiter may be called before this returns. */

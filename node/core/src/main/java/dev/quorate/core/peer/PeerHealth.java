@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A process that dies breaks its connections. If it is suspended, or the network drops all packets, its connections stay open,
  * and every request to it would wait until its deadline. So a peer that leaves requests unanswered is pinged; a busy
  * one answers that at once. If it sends nothing at all for {@link #SILENCE_NANOS}, it counts as silent until it sends
- * something.
+ * something. The pings also give its {@link PeerLag}, which shows a slow peer much sooner.
  */
 final class PeerHealth {
     static final Duration LOOK_INTERVAL = Duration.ofMillis(100);
@@ -28,8 +28,11 @@ final class PeerHealth {
     /** A check that is this much too late means that this process itself was suspended. */
     private static final long STALL_NANOS = Duration.ofMillis(200).toNanos();
 
-    /** The fractional parts of the multiples of the golden ratio are spread evenly, and need no randomness. */
-    private static final double DRAW_STEP = 0.6180339887498949;
+    /** A peer whose ping is this much overdue, and that has sent nothing else for as long, may be cut off or frozen. */
+    private static final long QUIET_NANOS = Duration.ofMillis(50).toNanos();
+
+    /** A request that has waited this long, with nothing else from its peer, is worth a ping. */
+    private static final long PING_AFTER_NANOS = Duration.ofMillis(10).toNanos();
 
     /** Reads that follow each other this closely are usually in one pass of the event loop. */
     private static final long BURST_GAP_NANOS = 200_000;
@@ -38,6 +41,11 @@ final class PeerHealth {
     static final class Health {
         private final NodeId id;
         private final PeerPace pace = new PeerPace();
+        final PeerLag lag = new PeerLag();
+        /** As the peer has announced. */
+        int share = OwnerOrder.FULL_SHARE;
+
+        long delayNanos = PeerReply.Pong.NO_DELAY;
         private int outstanding;
         /** Whether a request was sent since the peer's last answer, even if its caller has given up. */
         private boolean waiting;
@@ -59,23 +67,25 @@ final class PeerHealth {
     }
 
     private final Clock clock;
+    private final AwakeClock awake;
     private final DeadlineWheel wheel;
     private final Consumer<NodeId> ping;
     private final TreeMap<NodeId, Health> peers = new TreeMap<>();
-    // Peers that may be waiting or silent, in the order in which that began, so that healthy peers cost nothing.
+    // Peers that may be waiting, lagging or silent, in the order in which that began, so that healthy peers cost
+    // nothing.
     private final List<Health> watched = new ArrayList<>();
     private final Metrics.Counter fellSilent;
     private boolean looking;
     private long lookDueNanos;
-    private double draw;
     private long comparedAtNanos;
     // The peer that got the latest read, and when it was chosen.
     private @Nullable NodeId lastRead;
     private long lastReadAtNanos;
 
     /** @param ping asks the peer for an answer, which arrives as {@link #answered} */
-    PeerHealth(Clock clock, DeadlineWheel wheel, Metrics metrics, Consumer<NodeId> ping) {
+    PeerHealth(Clock clock, AwakeClock awake, DeadlineWheel wheel, Metrics metrics, Consumer<NodeId> ping) {
         this.clock = clock;
+        this.awake = awake;
         this.wheel = wheel;
         this.ping = ping;
         this.fellSilent = metrics.counter("peers_fell_silent_total", "Times a peer was silent for 600 ms");
@@ -99,6 +109,46 @@ final class PeerHealth {
         return peer != null && peer.silent;
     }
 
+    /** Whether the peer has stopped answering, though not for long enough to be silent. */
+    boolean isQuiet(Health peer) {
+        if (!peer.lag.isOpen()) {
+            return false;
+        }
+        long nowNanos = clock.nanos();
+        return nowNanos - peer.heardAtNanos > QUIET_NANOS && peer.lag.overdueNanos(awake.at(nowNanos)) > QUIET_NANOS;
+    }
+
+    boolean hasQuietPeer() {
+        for (int i = 0; i < watched.size(); i++) {
+            if (isQuiet(watched.get(i))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Reads the clock only while a ping is unanswered. */
+    long lagNanos(Health peer) {
+        return peer.lag.nanos(peer.lag.isOpen() ? awake.nanos() : 0);
+    }
+
+    /** Pings the peers that keep a request waiting, and those that lag, so that their recovery shows. */
+    void pingSlowPeers() {
+        long nowNanos = clock.nanos();
+        List<NodeId> due = new ArrayList<>(0);
+        for (Health peer : watched) {
+            boolean slow = peer.waiting && nowNanos - peer.waitingSinceNanos >= PING_AFTER_NANOS || lags(peer);
+            if (slow && !peer.silent && peer.lag.isDue(awake.at(nowNanos), PING_AFTER_NANOS)) {
+                due.add(peer.id);
+            }
+        }
+        due.forEach(ping);
+    }
+
+    private boolean lags(Health peer) {
+        return lagNanos(peer) > OwnerOrder.FLOOR_NANOS;
+    }
+
     /** Whether the peer has sent any answer at that time or later. */
     boolean heardSince(NodeId id, long nanos) {
         Health peer = peers.get(id);
@@ -107,16 +157,14 @@ final class PeerHealth {
 
     /** See {@link PeerPace#isPreferredTo}. Among equals, the reads of a burst stay with one peer, so that they share a message. */
     boolean prefers(NodeId one, NodeId other) {
-        draw += DRAW_STEP;
-        draw -= (int) draw;
         comparedAtNanos = clock.nanos();
         PeerPace first = peer(one).pace;
         PeerPace second = peer(other).pace;
         boolean continuesBurst =
                 one.equals(lastRead) && first.isTiming() && comparedAtNanos - lastReadAtNanos < BURST_GAP_NANOS;
         return continuesBurst
-                ? !second.isPreferredTo(first, draw, comparedAtNanos)
-                : first.isPreferredTo(second, draw, comparedAtNanos);
+                ? !second.isPreferredTo(first, comparedAtNanos)
+                : first.isPreferredTo(second, comparedAtNanos);
     }
 
     /** A request went out. */
@@ -148,7 +196,6 @@ final class PeerHealth {
     void heard(Health peer) {
         peer.everHeard = true;
         peer.heardAtNanos = clock.nanos();
-        peer.pace.heard(peer.heardAtNanos);
         peer.silent = false;
         // The other requests to it get the full time again: the answer shows that the peer is alive, not that it has
         // handled them.
@@ -169,14 +216,16 @@ final class PeerHealth {
 
     /**
      * Requests over a lost connection cannot be answered any more. A silent peer stays silent, since its next connection may be as
-     * bad.
+     * bad. It keeps its last delay too, as this node may be the one that is cut off. A process that ends breaks its connection without a silence.
      */
     void connectionLost(NodeId id) {
         Health peer = peers.get(id);
         if (peer != null) {
             peer.pace.interrupted();
+            peer.lag.connectionLost();
         }
         if (peer != null && !peer.silent) {
+            peer.delayNanos = PeerReply.Pong.NO_DELAY;
             peer.waiting = peer.outstanding > 0;
             peer.waitingSinceNanos = clock.nanos();
         }
@@ -205,20 +254,20 @@ final class PeerHealth {
         boolean undecided = false;
         List<NodeId> due = new ArrayList<>(0);
         watched.removeIf(peer -> {
-            peer.listed = peer.waiting || peer.silent;
+            peer.listed = peer.waiting || peer.silent || lags(peer);
             return !peer.listed;
         });
         for (Health peer : watched) {
             if (stalled && !peer.silent) {
                 peer.waitingSinceNanos = nowNanos;
             }
-            long quiet = nowNanos - peer.waitingSinceNanos;
+            long quiet = peer.waiting || peer.silent ? nowNanos - peer.waitingSinceNanos : 0;
             if (!peer.silent && quiet >= SILENCE_NANOS) {
                 peer.silent = true;
                 peer.pace.interrupted();
                 fellSilent.increment();
             }
-            undecided |= !peer.silent;
+            undecided |= peer.waiting && !peer.silent;
             if (quiet >= PING_INTERVAL.toNanos() && nowNanos - peer.pingedAtNanos >= PING_INTERVAL.toNanos()) {
                 peer.pingedAtNanos = nowNanos;
                 due.add(peer.id);

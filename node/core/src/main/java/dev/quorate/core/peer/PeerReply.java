@@ -107,8 +107,16 @@ public sealed interface PeerReply {
         }
     }
 
-    /** To {@link PeerRequest.ForwardGet}. */
-    record ForwardedGet(Result<GetAnswer> result) implements PeerReply {
+    /**
+     * To {@link PeerRequest.ForwardGet}.
+     *
+     * @param lineage of the chosen state of a linearizable key; empty unless it was asked for, and from an earlier release
+     */
+    record ForwardedGet(Result<GetAnswer> result, List<Long> lineage) implements PeerReply {
+        public ForwardedGet(Result<GetAnswer> result) {
+            this(result, List.of());
+        }
+
         @Override
         public long valueBytes() {
             return result.match(answer -> bytesOf(answer.object()), failure -> 0L);
@@ -137,9 +145,16 @@ public sealed interface PeerReply {
      */
     record HintCredits(int keys, int bytes, long expiresAtHybridTime, Duration retryAfter) implements PeerReply {}
 
-    /** To {@link PeerRequest.Ping} and {@link PeerRequest.GossipDelta}. */
-    record Pong() implements PeerReply {
-        public static final Pong INSTANCE = new Pong();
+    /**
+     * To {@link PeerRequest.Ping} and {@link PeerRequest.GossipDelta}.
+     *
+     * @param delayNanos by which the disk, pauses or the network slow the answering loop down
+     */
+    record Pong(long delayNanos) implements PeerReply {
+        /** From a node that does not serve yet, or is of an earlier release. */
+        public static final long NO_DELAY = -1;
+
+        public static final Pong INSTANCE = new Pong(NO_DELAY);
     }
 
     /** To {@link PeerRequest.CompareRoots}: the slots that differ, ascending. */

@@ -214,8 +214,16 @@ public sealed interface PeerRequest {
         }
     }
 
-    /** Coordinate this read: the sender does not own the key. */
-    record ForwardGet(GetCommand command, long rowEpoch) implements Keyed {
+    /**
+     * Coordinate this read: the sender does not own the key, or is too slow.
+     *
+     * @param forLineage whether the sender wants the lineage of a linearizable key instead of its value
+     */
+    record ForwardGet(GetCommand command, long rowEpoch, boolean forLineage) implements Keyed {
+        public ForwardGet(GetCommand command, long rowEpoch) {
+            this(command, rowEpoch, false);
+        }
+
         @Override
         public Key key() {
             return command.key();

@@ -4,6 +4,7 @@ import dev.quorate.core.ring.Bucket;
 import dev.quorate.core.ring.RingVersion;
 import dev.quorate.core.version.Ballots;
 import dev.quorate.core.version.RegisterState;
+import java.util.List;
 
 /** The decisions on which linearizability depends (consensus.md), each in one method without state. Overridden only by planted mistakes. */
 public class ConsensusRules {
@@ -67,6 +68,11 @@ public class ConsensusRules {
     /** Whether the state follows from the one that was proposed with this ballot (P8). */
     public boolean descendsFrom(RegisterState state, long ballot) {
         return state.lineage().contains(ballot);
+    }
+
+    /** Whether another owner's read proves that the change of this ballot was chosen. That the read succeeded does not (limping.md K5). */
+    public boolean provesChosen(List<Long> lineage, long ballot) {
+        return lineage.contains(ballot);
     }
 
     /** Whether the lineage would still list this ballot (P8). */

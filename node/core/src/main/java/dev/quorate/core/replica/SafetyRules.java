@@ -31,6 +31,7 @@ public class SafetyRules {
     private final HintRules hints;
     private final TransferRules transfers;
     private final ConsensusRules consensus = new ConsensusRules();
+    private final LimpingRules limping = new LimpingRules();
     private final ChangeRules changes = new ChangeRules();
     private final LoopRules loops = new LoopRules();
     private final LinkRules links = new LinkRules();
@@ -57,6 +58,10 @@ public class SafetyRules {
                 "dot_conflict_total",
                 "Merges that found two values with one dot: a node was restored or copied (rules.md A14)");
         return new SafetyRules(new VersionRules((kept, dropped) -> loopOfMetrics.execute(conflicts::increment)));
+    }
+
+    public LimpingRules limping() {
+        return limping;
     }
 
     public VersionRules versions() {

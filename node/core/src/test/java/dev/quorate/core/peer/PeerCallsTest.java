@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class PeerCallsTest {
     private static final NodeId PEER = new NodeId(2);
@@ -215,24 +217,6 @@ class PeerCallsTest {
     }
 
     @Test
-    void aPeerGetsItsReadsBackGraduallyAfterABrokenConnectionOrASilence() {
-        answerFor(Duration.ofSeconds(30));
-        assertThat(percentKept()).isEqualTo(100);
-        calls.onConnectionLost(PEER, connection++);
-        answerFor(Duration.ofSeconds(3));
-        assertThat(percentKept()).isLessThan(3);
-        answerFor(Duration.ofSeconds(12));
-        assertThat(percentKept()).isBetween(23L, 27L);
-        answerFor(Duration.ofSeconds(15));
-        assertThat(percentKept()).isEqualTo(100);
-        ask(PEER, LONG);
-        time.pass(Duration.ofSeconds(1));
-        answerFor(Duration.ofSeconds(1));
-        assertThat(calls.reachable(PEER)).isTrue();
-        assertThat(percentKept()).as("after a silence").isLessThan(3);
-    }
-
-    @Test
     void aReadThatTimedOutCountsAgainstItsPeerOnlyForAWhile() {
         ask(PEER, Duration.ofMillis(100));
         time.pass(Duration.ofMillis(150));
@@ -241,20 +225,12 @@ class PeerCallsTest {
         assertThat(percentKept()).isEqualTo(100);
     }
 
-    @Test
-    void theRampOfAPeerBeginsWhenItIsReady() {
+    @ParameterizedTest
+    @EnumSource(names = {"OVERLOADED", "NOT_READY"})
+    void aQuickRefusalSendsReadsElsewhereForAWhile(PeerReply.Refusal refusal) {
         answerFor(Duration.ofSeconds(30));
         ask(PEER, LONG);
-        calls.onReply(PEER, connection, last().id(), PeerReply.Refused.NOT_READY);
-        answerFor(Duration.ofSeconds(1));
-        assertThat(percentKept()).isLessThan(3);
-    }
-
-    @Test
-    void aQuickRefusalForOverloadSendsReadsElsewhereForAWhile() {
-        answerFor(Duration.ofSeconds(30));
-        ask(PEER, LONG);
-        calls.onReply(PEER, connection, last().id(), PeerReply.Refused.OVERLOADED);
+        calls.onReply(PEER, connection, last().id(), new PeerReply.Refused(refusal));
         assertThat(percentKept()).isZero();
         answerFor(Duration.ofSeconds(2));
         assertThat(percentKept()).isEqualTo(100);

@@ -65,7 +65,15 @@ final class LoopPeers implements PeerEvents, PeerGrpcService.Greetings {
                 addressBook::location);
         this.linkPort = new LinkPort(cluster, core, context.loop());
         this.service = new PeerGrpcService(
-                context, adapters.peerLimits, identity, requests, this, shard::load, Optional.of(linkPort));
+                context,
+                adapters.peerLimits,
+                identity,
+                requests,
+                this,
+                shard::load,
+                router::share,
+                Optional.of(linkPort));
+        shard.monitor().onShareChange(service::shareChanged);
     }
 
     PeerGrpcService service() {
@@ -139,6 +147,11 @@ final class LoopPeers implements PeerEvents, PeerGrpcService.Greetings {
         } catch (RuntimeException defect) {
             context.defects().note("loss of the connection to " + peer, defect);
         }
+    }
+
+    @Override
+    public void onShare(NodeId peer, int share) {
+        router.peers().onShare(peer, share);
     }
 
     @Override

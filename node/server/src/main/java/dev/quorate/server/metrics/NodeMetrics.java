@@ -14,6 +14,9 @@ public final class NodeMetrics {
     /** Gauges of which each loop has its own, and whose sum would mean nothing. */
     private static final Set<String> HIGHEST = Set.of(
             "client_queue_wait_nanos",
+            "delay_disk_micros",
+            "delay_network_micros",
+            "delay_pauses_micros",
             "hint_oldest_seconds",
             "hint_passes",
             "hint_senders",
@@ -27,7 +30,7 @@ public final class NodeMetrics {
             "tombstones_waiting_seconds",
             "transfers_paced");
 
-    private static final Set<String> LOWEST = Set.of("load_share_served_percent", "peers_reachable");
+    private static final Set<String> LOWEST = Set.of("load_share_served_percent", "peers_reachable", "share_percent");
 
     private final Loops loops;
     private final List<LoopMetrics> byLoop = new ArrayList<>();

@@ -2,6 +2,7 @@ package dev.quorate.simulation.world;
 
 import dev.quorate.core.Router;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.peer.OwnerOrder;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import java.time.Duration;
@@ -15,6 +16,14 @@ public interface Receiver {
 
     void onConnectionLost(NodeId peer, long connection);
 
+    /** The share that its answers carry. */
+    default int share() {
+        return OwnerOrder.FULL_SHARE;
+    }
+
+    /** An answer has brought the share of its sender. */
+    default void onShare(NodeId peer, int share) {}
+
     static Receiver of(Router router) {
         return new Receiver() {
             @Override
@@ -25,6 +34,16 @@ public interface Receiver {
             @Override
             public void onReply(NodeId peer, long connection, long operationId, PeerReply reply) {
                 router.peers().onReply(peer, connection, operationId, reply);
+            }
+
+            @Override
+            public int share() {
+                return router.share();
+            }
+
+            @Override
+            public void onShare(NodeId peer, int share) {
+                router.peers().onShare(peer, share);
             }
 
             @Override

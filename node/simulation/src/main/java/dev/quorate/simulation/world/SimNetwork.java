@@ -197,6 +197,7 @@ public final class SimNetwork {
         Connection connection = call.connection;
         PeerRequest request = call.request;
         NodeId peer = nameOf(connection.callee);
+        int share = connection.callee.receiver().share();
         return new SimMessage(peer, nameOf(connection.caller), request, reply, () -> {
             // Delivered even if the connection has broken meanwhile: core has to ignore the answer by its connection
             // number.
@@ -205,6 +206,7 @@ public final class SimNetwork {
                     if (!connection.up) {
                         situations.happened(Situation.ANSWER_ON_A_DEAD_LINK);
                     }
+                    connection.caller.receiver().onShare(peer, share);
                     connection.caller.receiver().onReply(peer, connection.number, call.operationId, reply);
                 });
             }

@@ -56,6 +56,9 @@ interface Counterpart {
     /** Another cluster has named the packed version of its ring, before the answers of the same message. */
     default void heardOfRing(long version) {}
 
+    /** The other node has named another share than in its message before, or its first one on this connection. */
+    default void heardOfShare(int share) {}
+
     /** The stream has begun or ceased to take requests, or the reason has changed. */
     default void changed() {}
 

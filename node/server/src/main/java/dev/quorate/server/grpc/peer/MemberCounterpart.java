@@ -70,6 +70,11 @@ record MemberCounterpart(NodeId peer, ClusterIdentity identity, PeerEvents event
     }
 
     @Override
+    public void heardOfShare(int share) {
+        events.onShare(peer, share);
+    }
+
+    @Override
     public void changed() {
         transport.publish(peer);
     }

@@ -91,7 +91,9 @@ final class PeerCodec {
         } else if (request instanceof PeerRequest.Inspect inspect) {
             operation.setInspect(Inspect.newBuilder().setKey(key(inspect.key())));
         } else if (request instanceof PeerRequest.ForwardGet forward) {
-            operation.setForwardGet(forwardGet(forward.command()).setRowEpoch(forward.rowEpoch()));
+            operation.setForwardGet(forwardGet(forward.command())
+                    .setRowEpoch(forward.rowEpoch())
+                    .setForLineage(forward.forLineage()));
         } else if (request instanceof PeerRequest.ForwardWrite forward) {
             operation.setForwardWrite(forwardWrite(forward.command()).setRowEpoch(forward.rowEpoch()));
         } else if (request instanceof PeerRequest.AskHintCredits asked) {
@@ -164,7 +166,8 @@ final class PeerCodec {
                                 get.getLocalQuorum(),
                                 notNegative(get.getTouchSeconds()),
                                 QuorumLevelCodec.level(get.getLevel())),
-                        get.getRowEpoch());
+                        get.getRowEpoch(),
+                        get.getForLineage());
             }
             case FORWARD_WRITE ->
                 new PeerRequest.ForwardWrite(
@@ -237,7 +240,8 @@ final class PeerCodec {
             inspected.hintedFor().forEach(owner -> message.addHintedFor(owner.number()));
             answer.setInspected(message);
         } else if (reply instanceof PeerReply.ForwardedGet get) {
-            Forwarded forwarded = get.result().match(PeerCodec::forwarded, failure -> forwarded(failure, false));
+            Forwarded forwarded =
+                    get.result().match(read -> forwarded(read, get.lineage()), failure -> forwarded(failure, false));
             answer.setForwarded(forwarded);
         } else if (reply instanceof PeerReply.ForwardedWrite write) {
             Forwarded forwarded = write.result().match(PeerCodec::forwarded, failure -> forwarded(failure, true));
@@ -248,8 +252,13 @@ final class PeerCodec {
                     .setBytes(credits.bytes())
                     .setExpiresAt(credits.expiresAtHybridTime())
                     .setRetryAfterMillis((int) credits.retryAfter().toMillis()));
-        } else if (reply instanceof PeerReply.Pong) {
-            answer.setPong(Pong.getDefaultInstance());
+        } else if (reply instanceof PeerReply.Pong pong) {
+            answer.setPong(
+                    pong.delayNanos() == PeerReply.Pong.NO_DELAY
+                            ? Pong.getDefaultInstance()
+                            : Pong.newBuilder()
+                                    .setDelayMicros((int) (pong.delayNanos() / 1000))
+                                    .build());
         } else if (reply instanceof PeerReply.LoadReported reported) {
             answer.setLoadReported(ProtoValues.wrap(reported.load()));
         } else if (reply instanceof PeerReply.Probed probed) {
@@ -310,7 +319,11 @@ final class PeerCodec {
                         credits.getExpiresAt(),
                         Duration.ofMillis(notNegative(credits.getRetryAfterMillis())));
             }
-            case PONG -> PeerReply.Pong.INSTANCE;
+            case PONG ->
+                answer.getPong().hasDelayMicros()
+                        ? new PeerReply.Pong(
+                                1000 * Integer.toUnsignedLong(answer.getPong().getDelayMicros()))
+                        : PeerReply.Pong.INSTANCE;
             case LOAD_REPORTED -> new PeerReply.LoadReported(ProtoValues.copyOf(answer.getLoadReported()));
             case PROBED -> new PeerReply.Probed(answer.getProbed().getAnswered());
             case GOSSIP_REPLY ->
@@ -523,8 +536,9 @@ final class PeerCodec {
         return sloppy ? Mode.SLOPPY : Mode.STRICT;
     }
 
-    private static Forwarded forwarded(GetAnswer answer) {
-        ForwardedGet.Builder get = ForwardedGet.newBuilder().setPartial(answer.partial());
+    private static Forwarded forwarded(GetAnswer answer, List<Long> lineage) {
+        ForwardedGet.Builder get =
+                ForwardedGet.newBuilder().setPartial(answer.partial()).addAllLineage(lineage);
         if (answer.object() != null) {
             get.setObject(ProtoValues.wrap(answer.object().encoded()));
         }
@@ -574,8 +588,10 @@ final class PeerCodec {
         return switch (message.getOutcomeCase()) {
             case GET -> {
                 ForwardedGet get = message.getGet();
-                yield new PeerReply.ForwardedGet(Result.of(new GetAnswer(
-                        get.hasObject() ? object(get.getObject()) : null, report(message), get.getPartial())));
+                yield new PeerReply.ForwardedGet(
+                        Result.of(new GetAnswer(
+                                get.hasObject() ? object(get.getObject()) : null, report(message), get.getPartial())),
+                        List.copyOf(get.getLineageList()));
             }
             case WRITE -> {
                 ForwardedWrite write = message.getWrite();

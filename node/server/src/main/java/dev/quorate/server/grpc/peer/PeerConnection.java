@@ -2,6 +2,7 @@ package dev.quorate.server.grpc.peer;
 
 import com.google.protobuf.ByteString;
 import dev.quorate.core.model.Check;
+import dev.quorate.core.peer.OwnerOrder;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.peer.PeerTransport;
@@ -103,6 +104,7 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
     private int largestOperation;
     private long peerBoot;
     private int peerLoad;
+    private int peerShare = -1;
     private long answeredAtNanos;
 
     PeerConnection(
@@ -331,15 +333,25 @@ final class PeerConnection implements ClientResponseObserver<ExchangeRequest, Ex
             peer.heardOfRing(response.getRingVersion());
         }
         peerLoad = response.getLoad();
+        heardOfShare(response.hasShare() ? response.getShare() : OwnerOrder.FULL_SHARE);
         answered(response.getAnswersList());
     }
 
     /** Answers that came with the peer's requests. They are dropped if they are for an earlier connection. */
-    void carried(long answeredStream, List<PeerAnswer> answers) {
-        if (answeredStream == streamId && established && !ended) {
+    void carried(ExchangeRequest message) {
+        if (message.getAnsweredStream() == streamId && established && !ended) {
             liveness.heard();
             stalled(false);
-            guarded(() -> answered(answers));
+            heardOfShare(message.hasShare() ? message.getShare() : OwnerOrder.FULL_SHARE);
+            guarded(() -> answered(message.getAnswersList()));
+        }
+    }
+
+    private void heardOfShare(int sent) {
+        int share = (int) Math.min(Integer.toUnsignedLong(sent), OwnerOrder.FULL_SHARE);
+        if (share != peerShare) {
+            peerShare = share;
+            peer.heardOfShare(share);
         }
     }
 

@@ -11,6 +11,9 @@ public interface PeerEvents {
 
     void onConnectionLost(NodeId peer, long connection);
 
+    /** The peer asks for this share of its keys, from 0 to 100. */
+    default void onShare(NodeId peer, int share) {}
+
     /** Whether gossip says that the peer stops in good order. Only the first loop knows. */
     default boolean isShuttingDown(NodeId peer) {
         return false;

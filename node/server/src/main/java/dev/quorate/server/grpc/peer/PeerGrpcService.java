@@ -49,6 +49,7 @@ public final class PeerGrpcService extends ReplicaServiceGrpc.ReplicaServiceImpl
     final Greetings greetings;
     final Optional<LinkPort> links;
     final IntSupplier load;
+    final IntSupplier share;
     final DeadlineWheel wheel;
     final LogRateLimits refusalLines;
     final LogRateLimits tooLargeLines;
@@ -77,6 +78,7 @@ public final class PeerGrpcService extends ReplicaServiceGrpc.ReplicaServiceImpl
             Requests requests,
             Greetings greetings,
             IntSupplier load,
+            IntSupplier share,
             Optional<LinkPort> links) {
         this.links = links;
         this.context = context;
@@ -85,12 +87,18 @@ public final class PeerGrpcService extends ReplicaServiceGrpc.ReplicaServiceImpl
         this.requests = requests;
         this.greetings = greetings;
         this.load = load;
+        this.share = share;
         this.wheel = new DeadlineWheel(context.clock(), context.loop());
         this.refusalLines = new LogRateLimits(context.clock());
         this.tooLargeLines = new LogRateLimits(context.clock());
         this.traffic = PeerTraffic.of(context.metrics());
         this.received = context.metrics().counter("peer_operations_received_total", "Requests received");
         this.malformed = context.metrics().counter("peer_operations_malformed_total", "Undecodable requests received");
+    }
+
+    /** Informs the members that have a stream to this loop. */
+    public void shareChanged() {
+        open.forEach(PeerStream::shareChanged);
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.quorate.core.model.Key;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.Loops;
 import dev.quorate.core.peer.ClusterGreeting;
+import dev.quorate.core.peer.OwnerOrder;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
 import dev.quorate.core.ring.NodeStatus;
@@ -133,7 +134,7 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
         }
         PeerConnection opposite = message.getAnswersCount() == 0 ? null : oppositeConnection();
         if (opposite != null) {
-            opposite.carried(message.getAnsweredStream(), message.getAnswersList());
+            opposite.carried(message);
         }
         mayReceive = true;
         receive();
@@ -155,6 +156,9 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
             message.addAnswers(answer);
         }
         message.setAnsweredStream(streamId);
+        if (service.share.getAsInt() < OwnerOrder.FULL_SHARE) {
+            message.setShare(service.share.getAsInt());
+        }
         heldBytes -= bytes;
         owe(-bytes);
         // There may be room for the peer's next message now.
@@ -245,13 +249,26 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
 
     private void answerGreeting(PeerGreeting own) {
         greetingAnswered = true;
-        observer.onNext(ExchangeResponse.newBuilder()
+        observer.onNext(response()
                 .setGreeting(service.limits.addTo(own).toBuilder()
                         .setLoops(context.loop().siblings().size())
                         .setLoop(context.loop().index()))
                 .setRingVersion(own.hasLink() ? service.identity.epoch() : 0)
-                .setLoad(service.load.getAsInt())
                 .build());
+    }
+
+    private ExchangeResponse.Builder response() {
+        ExchangeResponse.Builder message = ExchangeResponse.newBuilder().setLoad(service.load.getAsInt());
+        int share = service.share.getAsInt();
+        return share < OwnerOrder.FULL_SHARE ? message.setShare(share) : message;
+    }
+
+    /** Tells a member at once, even if it waits for no answer. */
+    void shareChanged() {
+        if (peer != null) {
+            signOfLifeDue = true;
+            scheduleDrain();
+        }
     }
 
     /** Bounds a number of a greeting. */
@@ -349,7 +366,7 @@ final class PeerStream implements StreamObserver<ExchangeRequest> {
     private void drain() {
         lookWhetherTaken();
         while (!closed && greetingAnswered && (signOfLifeDue || waiting() > 0) && observer.isReady()) {
-            ExchangeResponse.Builder message = ExchangeResponse.newBuilder().setLoad(service.load.getAsInt());
+            ExchangeResponse.Builder message = response();
             if (isOfAnotherCluster()) {
                 message.setRingVersion(service.identity.epoch());
             }

@@ -10,6 +10,7 @@ import dev.quorate.core.model.NodeId;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.runtime.Capacity;
 import dev.quorate.core.runtime.Clock;
+import dev.quorate.proto.peer.v1.ExchangeRequest;
 import dev.quorate.server.config.Address;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.TestContext;
@@ -63,6 +64,7 @@ class CarriedAnswersTest implements Clock {
                     (from, request, timeout, answer) -> asked.add(answer),
                     (from, ring) -> {},
                     () -> 0,
+                    () -> 100,
                     Optional.empty());
             server = Listening.builder(Port.PEER, new Address("127.0.0.1", 0), loop, context.security())
                     .addService(service)
@@ -134,7 +136,10 @@ class CarriedAnswersTest implements Clock {
     void answersForAnEarlierConnectionAreDropped() throws Exception {
         onLoop(() -> asker.transport
                 .connectionTo(N2)
-                .carried(2, List.of(PeerCodec.answer(7, PeerReply.Replicated.INSTANCE))));
+                .carried(ExchangeRequest.newBuilder()
+                        .setAnsweredStream(2)
+                        .addAnswers(PeerCodec.answer(7, PeerReply.Replicated.INSTANCE))
+                        .build()));
 
         assertThat(asker.told.events).isEmpty();
     }

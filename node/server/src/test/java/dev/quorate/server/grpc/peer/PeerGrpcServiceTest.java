@@ -104,6 +104,7 @@ class PeerGrpcServiceTest {
             },
             (from, version) -> ringVersions.add(from + " " + version),
             () -> 42,
+            () -> 100,
             Optional.empty());
     private Server server;
     private ManagedChannel channel;

@@ -1,0 +1,93 @@
+package dev.quorate.core.fitness;
+
+import dev.quorate.core.model.NodeId;
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.peer.PeerCalls;
+import dev.quorate.core.peer.PeerReply;
+import dev.quorate.core.ring.NodeEntry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.LongPredicate;
+
+/**
+ * The few peers with which a node compares itself, so that the cost of pings does not grow with the cluster. A majority is always one of the group
+ * with this node in it. Confined to the event loop.
+ */
+final class PeerGroup {
+    private static final int MOST_PEERS = 4;
+    private static final long CHOSEN_FOR_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private final NodeContext node;
+    private final PeerCalls peers;
+    private List<NodeId> members = List.of();
+    private long chosenAtNanos;
+
+    PeerGroup(NodeContext node) {
+        this.node = node;
+        this.peers = node.peers();
+    }
+
+    /** Living peers come first, then those on other hosts, which do not share this node's disk or processors, then the next ids. */
+    void choose(long nowNanos) {
+        if (!members.isEmpty() && nowNanos - chosenAtNanos < CHOSEN_FOR_NANOS) {
+            return;
+        }
+        chosenAtNanos = nowNanos;
+        NodeEntry own = node.ring().state().node(node.self());
+        String host = own == null ? "" : own.placement().host();
+        members = node.ring().state().active().stream()
+                .filter(entry -> !entry.id().equals(node.self()))
+                .sorted(Comparator.<NodeEntry, Boolean>comparing(entry -> isDead(entry.id()))
+                        .thenComparing(entry -> entry.placement().host().equals(host))
+                        .thenComparing(entry -> entry.id().compareTo(node.self()) < 0))
+                .limit(MOST_PEERS)
+                .map(NodeEntry::id)
+                .toList();
+    }
+
+    List<NodeId> members() {
+        return members;
+    }
+
+    /** The lag within which a majority answers; at least the cap if none does. */
+    long networkNanos() {
+        long[] lags = new long[members.size() + 1];
+        for (int i = 0; i < members.size(); i++) {
+            NodeId peer = members.get(i);
+            lags[i] = peers.answering(peer) ? peers.lagNanos(peer) : Delays.CAP_NANOS;
+        }
+        Arrays.sort(lags);
+        return lags[majority() - 1];
+    }
+
+    /**
+     * Returns the delay that a majority stays within, if each of them is that fast; otherwise -1. A silent peer counts with its last delay, since this
+     * node may be the one that is cut off. A dead peer, or one of an earlier release, has none.
+     */
+    long majorityDelayNanos(LongPredicate fast) {
+        List<Long> delays = new ArrayList<>(members.size());
+        for (NodeId peer : members) {
+            long delayNanos = peers.delayNanos(peer);
+            if (delayNanos != PeerReply.Pong.NO_DELAY && fast.test(delayNanos)) {
+                delays.add(delayNanos);
+            }
+        }
+        delays.sort(null);
+        return delays.size() < majority() ? -1 : delays.get(majority() - 1);
+    }
+
+    boolean hasFitPeer() {
+        return members.stream().anyMatch(peer -> !isDead(peer) && peers.share(peer) > 0);
+    }
+
+    private boolean isDead(NodeId peer) {
+        return !peers.connected(peer) && peers.delayNanos(peer) == PeerReply.Pong.NO_DELAY;
+    }
+
+    private int majority() {
+        return (members.size() + 1) / 2 + 1;
+    }
+}

@@ -1,0 +1,52 @@
+package dev.quorate.core.fitness;
+
+import dev.quorate.core.node.NodeContext;
+import dev.quorate.core.peer.AwakeClock;
+import dev.quorate.core.runtime.Watched;
+import dev.quorate.core.storage.Storage;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Measures how long the writes of one event loop wait for the log, with one barrier at a time. So the writes themselves pay nothing for it. Confined
+ * to the event loop.
+ */
+final class SyncTimer {
+    /** Without further writes, a sync counts for so many times its duration. Otherwise one slow sync would make an idle node limp for ever. */
+    private static final int AFTERMATH = 5;
+
+    private static final long LONGEST_AFTERMATH_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private final NodeContext node;
+    private final AwakeClock clock;
+    private boolean waiting;
+    private long begunNanos;
+    private long lastNanos;
+    private long endedNanos;
+
+    SyncTimer(NodeContext node) {
+        this.node = node;
+        this.clock = node.peers().awakeClock();
+    }
+
+    /** Returns the duration of the last sync, or the age of the one under way if that is longer. */
+    long sample() {
+        long nowNanos = clock.nanos();
+        if (!waiting) {
+            CompletableFuture<Storage.Durable> synced = node.storage().barrier().toCompletableFuture();
+            if (!synced.isDone()) {
+                waiting = true;
+                begunNanos = nowNanos;
+                Watched.whenComplete(synced, node.loop(), (durable, failure) -> ended());
+            }
+        }
+        boolean recent = nowNanos - endedNanos <= Math.min(LONGEST_AFTERMATH_NANOS, AFTERMATH * lastNanos);
+        return Math.max(recent ? lastNanos : 0, waiting ? nowNanos - begunNanos : 0);
+    }
+
+    private void ended() {
+        waiting = false;
+        endedNanos = clock.nanos();
+        lastNanos = endedNanos - begunNanos;
+    }
+}
