@@ -17,6 +17,7 @@ import {
   isUnreachable,
   isLocalRefusal,
   mayHaveApplied,
+  PATIENCE_MILLIS,
   remedy,
   type Repetition,
   stopsOrStarts,
@@ -214,7 +215,7 @@ export class Call<R extends Request> {
     else if (isNewest) this.retry(attempt.node, failure);
   }
 
-  /** Turns to a better node if the attempt's own is late or limps, and the rules allow it. */
+  /** Turns to a better node if there is one, and the rules allow it. */
   private review(attempt: NodeAttempt, waitedMillis: number): void {
     const { host, route } = this;
     const action = remedy({
@@ -227,9 +228,7 @@ export class Call<R extends Request> {
     });
     if (action === 'wait' || (action === 'restart-update' && !this.rules.restartable)) return;
 
-    // The same address has a new connection, which a load balancer may have led to a healthy node.
-    const reconnected = attempt.stranded && !attempt.node.ailing;
-    const better = reconnected ? attempt.node : route.betterThan(attempt.node, host.ring);
+    const better = this.alternativeTo(attempt, waitedMillis);
     if (!better || attempt.ended || this.waitsFor(better)) return;
     if (action === 'move') {
       release(attempt);
@@ -237,11 +236,20 @@ export class Call<R extends Request> {
       this.send(better);
     } else if (action === 'restart-update') {
       if (this.isRestartable()) attempt.end(unanswered(attempt.node));
-    } else if (reconnected || !route.hasTried(better)) {
+    } else if (better === attempt.node || !route.hasTried(better)) {
       this.hedged = true;
       this.spendBudget();
       this.send(better);
     }
+  }
+
+  private alternativeTo({ node, stranded }: NodeAttempt, waitedMillis: number): Node | undefined {
+    const { ring } = this.host;
+    // The same address has a new connection, which a load balancer may have led to a healthy node.
+    if (stranded && !node.ailing) return node;
+    // A healthy coordinator may wait for a replica that hangs, while another one would choose other replicas.
+    if (waitedMillis > PATIENCE_MILLIS && !isWrite(this.request)) return this.route.choose(ring);
+    return this.route.betterThan(node, ring);
   }
 
   private repetition(): Repetition {

@@ -8,8 +8,8 @@ import { NOTHING_WRITTEN, RETRYABLE } from './reasons.js';
 const MAX_FAILURES = 5;
 const FIRST_DELAY_MILLIS = 10;
 const MAX_DELAY_MILLIS = 500;
-/** A write that could undo its caller's next one is repeated only after it has had no answer for this long. */
-const PATIENCE_MILLIS = 500;
+/** An attempt without an answer is overdue after this time. No write that could do harm is repeated earlier. */
+export const PATIENCE_MILLIS = 500;
 
 export interface Failure {
   readonly reason: string;
@@ -88,7 +88,7 @@ export type Repetition =
   /** The other node can only confirm the first attempt. This holds for all other linearizable writes. */
   | 'only-confirms';
 
-/** The state of a call whose attempt waits for a node that is late or limps. */
+/** The state of a call whose attempt is overdue, or waits for a node that is late or limps. */
 export interface Wait {
   readonly sent: boolean;
   readonly waitedMillis: number;

@@ -59,7 +59,7 @@ void test('a waiting call causes a ping after 10 ms, and at most one in 100 ms',
   assert.equal(a.pings, 2);
   await pass(5);
   assert.equal(a.pings, 3);
-  await pass(1000);
+  await pass(300);
   answer();
   await get;
   assert.deepEqual(received(), [1, 0, 0], 'a node that answers pings is not late');

@@ -19,6 +19,6 @@ export interface Attempt {
   stranded: boolean;
   /** Delivers the result. Only the first one counts. */
   end(result: Response | QuorateError): void;
-  /** Is called now and then while the attempt waits for a node that lags or limps, so that its call can try another. */
+  /** Is called now and then while the attempt is overdue or its node ails, so that its call can try another. */
   review(waitedMillis: number): void;
 }

@@ -3,6 +3,7 @@ import { QuorateError } from '../errors.js';
 import type { PipelineResponse_Greeting } from '../generated/quorate/kv/v1/kv_service.js';
 import { FULL_SHARE, TOLERATED_LAG_MILLIS } from '../order.js';
 import { payloadBytes } from '../protocol.js';
+import { PATIENCE_MILLIS } from '../retry.js';
 import { warnOnce } from '../warnings.js';
 import type { Attempt } from './attempt.js';
 import type { Credentials } from './credentials.js';
@@ -126,7 +127,7 @@ export class Node implements PipelineOwner, Ticking {
     if (callsWait) {
       this.check();
       this.leaveIfAiling();
-      if (this.ailing || this.retired.size > 0) this.reviewWaiting();
+      this.reviewWaiting();
     }
     return this.waiting.size > 0 || (this.active?.lag.timing ?? false);
   }
@@ -189,8 +190,10 @@ export class Node implements PipelineOwner, Ticking {
   private reviewWaiting(): void {
     const { ailing } = this;
     for (const attempt of this.waiting) {
-      if (this.tickedMillis <= attempt.nextReviewAt || !(ailing || attempt.stranded)) continue;
       const waitedMillis = this.tickedMillis - attempt.waitingSince;
+      // The oldest attempts come first, so a healthy node costs one look.
+      if (!ailing && !attempt.stranded && waitedMillis <= PATIENCE_MILLIS) return;
+      if (this.tickedMillis <= attempt.nextReviewAt) continue;
       attempt.nextReviewAt = this.tickedMillis + waitedMillis / 4;
       attempt.review(waitedMillis);
     }
