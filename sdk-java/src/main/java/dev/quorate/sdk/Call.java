@@ -1,11 +1,14 @@
 package dev.quorate.sdk;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import dev.quorate.proto.kv.v1.ChangesResponse;
 import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.sdk.routing.BucketType;
+import dev.quorate.sdk.routing.OwnerOrder;
 import dev.quorate.sdk.routing.Ring;
 import dev.quorate.sdk.transport.Exchange;
 import dev.quorate.sdk.transport.Failure;
@@ -29,6 +32,8 @@ abstract class Call<A> extends Exchange implements Runnable {
         NEW,
         /** Earlier writes of the same key. */
         LANE,
+        /** The request that its {@link WriteGroup} shares. */
+        GROUP,
         /** The read that finds the expiry to keep. */
         EXPIRY,
         /** The first topology. */
@@ -37,6 +42,8 @@ abstract class Call<A> extends Exchange implements Runnable {
         REFRESH,
         /** A node's answer, or the connection to it. */
         NODE,
+        /** The answer to its {@link Hedge}, after the other attempt has failed. */
+        HEDGE,
         /** The coordinator's return, to see whether it is still at the same boot. */
         RECONNECT,
         /** The delay before another attempt. */
@@ -45,6 +52,8 @@ abstract class Call<A> extends Exchange implements Runnable {
         HARM,
         DONE
     }
+
+    private static final int MAX_ROUNDS = 8;
 
     final Engine engine;
     final CompletableFuture<A> result;
@@ -70,6 +79,10 @@ abstract class Call<A> extends Exchange implements Runnable {
     /** In the lane's line, while the call waits there. */
     long laneTicket;
 
+    /** Null unless it shares a request with other writes of its key. */
+    @Nullable
+    WriteGroup<?> group;
+
     /** Null for calls that use no lane. */
     final @Nullable LaneKey laneKey;
 
@@ -90,6 +103,16 @@ abstract class Call<A> extends Exchange implements Runnable {
 
     long attemptStartNanos;
 
+    /** Null unless a second attempt is open. */
+    @Nullable
+    Hedge hedge;
+
+    /** Whether it has ever had two attempts open. */
+    boolean hedged;
+
+    /** Whether it has had its one hedge. That does not count if an owner has redirected it. */
+    boolean hedgeSpent;
+
     /** Times that all nodes have been tried in vain. */
     int rounds;
 
@@ -109,7 +132,7 @@ abstract class Call<A> extends Exchange implements Runnable {
     /** Ended, perhaps applied, so that its update makes it anew. */
     boolean leftToUpdate;
 
-    /** What the call's fate is to be decided for, while the program is asked. */
+    /** What the call's fate is to be decided for, while the program is asked or the hedge is open. */
     @Nullable
     Failure undecided;
 
@@ -117,14 +140,19 @@ abstract class Call<A> extends Exchange implements Runnable {
     boolean resumesAtSameBoot;
     int attemptsMade;
     int answeredAttempts;
-    /** Whether it has had its free attempt after a node that stops or starts. */
+    /** Whether it has had a free attempt after a refusal. */
     boolean redirected;
 
     List<QuorateException.Attempt> attempts = List.of();
-    List<Node> tried = List.of();
 
-    /** The nodes that the call has left only because they were slow. */
-    private List<Node> slow = List.of();
+    /** The node of each attempt, except that at {@link #node}. */
+    private List<Node> tried = List.of();
+
+    /** The nodes that the call does not use for now, because they could not be reached or lost its attempt. */
+    List<Node> unreached = List.of();
+
+    /** Negative until it is needed. */
+    private int draw = -1;
 
     /** How often the call has connected to a gateway again. */
     int gatewayReconnects;
@@ -159,9 +187,23 @@ abstract class Call<A> extends Exchange implements Runnable {
         locate(engine.ring());
     }
 
+    @Override
+    protected abstract MessageLite request();
+
     abstract boolean isWrite();
 
     abstract boolean allowsDuplicates();
+
+    /** Whether a second attempt can do no harm while the first is still open, whichever is applied first. */
+    boolean mayBeHedged() {
+        return !isWrite();
+    }
+
+    /** The group that this call begins with writes that wait behind it in the lane; null if it goes alone. */
+    @Nullable
+    WriteGroup<?> gather(WriteLanes.Lane waitingIn) {
+        return null;
+    }
 
     /** Whether only nodes of the client's datacenter may coordinate it. */
     boolean isLocalQuorum() {
@@ -201,6 +243,10 @@ abstract class Call<A> extends Exchange implements Runnable {
     /** Whether this is the write of an update that had better read again than send, at another node, what may have been replaced since. */
     boolean isBetterMadeAnew() {
         return false;
+    }
+
+    final void doublePatience() {
+        rounds = Math.min(MAX_ROUNDS, rounds + 1);
     }
 
     /** As patient with nodes as an earlier call for the same purpose had become. */
@@ -249,6 +295,13 @@ abstract class Call<A> extends Exchange implements Runnable {
         return position;
     }
 
+    final int draw() {
+        if (draw < 0) {
+            draw = OwnerOrder.draw(keyBytes);
+        }
+        return draw;
+    }
+
     /** How many of the row at the position own the key. */
     final int owners() {
         return owners;
@@ -289,6 +342,11 @@ abstract class Call<A> extends Exchange implements Runnable {
         throw new IllegalStateException("a " + kind() + " was answered as a scan");
     }
 
+    @Override
+    protected void changed(NodeConnection from, ChangesResponse response) {
+        throw new IllegalStateException("a " + kind() + " was answered as a page of changes");
+    }
+
     final void addAttempt(QuorateException.Attempt attempt) {
         if (attempts.isEmpty()) {
             attempts = new ArrayList<>(2);
@@ -304,6 +362,22 @@ abstract class Call<A> extends Exchange implements Runnable {
             }
         }
         return count;
+    }
+
+    /** For a request that is about to leave: how many other attempts may have been applied, or still may be. */
+    final int attemptsInDoubt() {
+        boolean twoOpen = hedge != null && hedge.wasSent() && wasSent();
+        return possiblyAppliedAttempts() + (twoOpen ? 1 : 0);
+    }
+
+    /** Whether a node has an attempt that it has not answered. */
+    final boolean isUnanswered() {
+        return wasSent() || (hedge != null && hedge.wasSent());
+    }
+
+    /** Whether the outcome would be unknown if the call ended now. */
+    final boolean mayHaveBeenApplied() {
+        return isWrite() && (uncertain != null || isUnanswered() || (group != null && group.mayHaveBeenApplied()));
     }
 
     /** What a node said matters more than that another could not be reached. */
@@ -354,25 +428,27 @@ abstract class Call<A> extends Exchange implements Runnable {
         return new QuorateException(reason, text, false, uncertain != null, attempts, Map.of(), null);
     }
 
-    final void addTried(Node failed) {
+    final void addTried(Node at) {
         if (tried.isEmpty()) {
             tried = new ArrayList<>(3);
         }
-        tried.add(failed);
+        tried.add(at);
     }
 
-    final void addSlow(Node left) {
-        if (slow.isEmpty()) {
-            slow = new ArrayList<>(3);
+    /** The attempts that the call has made there, open ones included. */
+    final int triesAt(Node at) {
+        int count = at == node ? 1 : 0;
+        for (int i = 0; i < tried.size(); i++) {
+            count += tried.get(i) == at ? 1 : 0;
         }
-        slow.add(left);
+        return count;
     }
 
-    /** Lets the call try the slow nodes again, and returns whether there are any. */
-    final boolean readmitSlowNodes() {
-        boolean any = !slow.isEmpty() && tried.removeAll(slow);
-        slow = List.of();
-        return any;
+    final void addUnreached(Node failed) {
+        if (unreached.isEmpty()) {
+            unreached = new ArrayList<>(3);
+        }
+        unreached.add(failed);
     }
 
     RequestListener.Operation operation() {

@@ -1,5 +1,6 @@
 package dev.quorate.sdk;
 
+import dev.quorate.sdk.transport.Exchange;
 import dev.quorate.sdk.transport.Failure;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +19,15 @@ final class CallExpiry {
 
     /** Takes the call from where it waits, and returns its failure. */
     QuorateException expire(Call<?> call, long nowNanos) {
-        boolean sent = call.wasSent();
+        boolean unknown = call.mayHaveBeenApplied() || (call.group != null && call.group.mayStillApply(nowNanos));
+        Hedge hedge = call.hedge;
+        if (call.stage == Call.Stage.NODE && call.node != null) {
+            leave(call, call, call.node, call.attemptStartNanos, nowNanos);
+        }
+        if (hedge != null) {
+            leave(call, hedge, hedge.node, hedge.startNanos, nowNanos);
+        }
         switch (call.stage) {
-            case NODE -> leaveNode(call, sent, nowNanos);
             case TOPOLOGY -> noteSeeds(call);
             case RECONNECT -> {
                 if (call.pinnedNode != null) {
@@ -30,7 +37,7 @@ final class CallExpiry {
             default -> {}
         }
         Failure told = call.decisiveFailure();
-        boolean leavesMoreOpen = sent && call.isWrite() && call.uncertain == null;
+        boolean leavesMoreOpen = unknown && call.uncertain == null;
         if (told != null && told.kind() == Failure.Kind.ANSWERED && !leavesMoreOpen) {
             // What a node said about the call tells more than that the time ran out over trying again.
             return call.failure();
@@ -39,23 +46,17 @@ final class CallExpiry {
                 QuorateException.Reason.DEADLINE,
                 "no result within %s ms%s".formatted((nowNanos - call.startNanos) / 1_000_000, where(call.stage)),
                 true,
-                call.isWrite() && (sent || call.uncertain != null),
+                unknown,
                 call.attempts,
                 Map.of(),
                 null);
     }
 
-    private void leaveNode(Call<?> call, boolean sent, long nowNanos) {
-        Node node = call.node;
-        if (node == null) {
-            return;
-        }
-        node.connection.forget(call);
-        if (node.connection.lastReceivedNanos() - call.attemptStartNanos < 0) {
-            cluster.nodes().suspect(node);
-        }
+    private void leave(Call<?> call, Exchange attempt, Node node, long sinceNanos, long nowNanos) {
+        boolean sent = attempt.wasSent();
+        node.connection.forget(attempt);
         String text = (sent ? "no answer after %s ms" : "no connection after %s ms")
-                .formatted((nowNanos - call.attemptStartNanos) / 1_000_000);
+                .formatted((nowNanos - sinceNanos) / 1_000_000);
         observer.attemptFailed(
                 call,
                 new QuorateException.Attempt(
@@ -73,7 +74,7 @@ final class CallExpiry {
 
     private static String where(Call.Stage stage) {
         return switch (stage) {
-            case NODE -> "";
+            case NODE, HEDGE, GROUP -> "";
             case LANE -> ", spent waiting for earlier writes of this key";
             case TOPOLOGY -> ", and no seed has returned the topology yet";
             case EXPIRY -> ", spent reading the expiry to keep";

@@ -1,12 +1,12 @@
 package dev.quorate.sdk;
 
-import dev.quorate.sdk.routing.BucketType;
 import dev.quorate.sdk.routing.Ring;
 import dev.quorate.sdk.transport.ClientLoop;
 import dev.quorate.sdk.transport.Failure;
 import dev.quorate.sdk.transport.NodeConnection;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the client knows of the cluster: the ring and its members. Chooses the node for an attempt, and passes the events of connections on to {@link Nodes},
+ * What the client knows of the cluster: the ring and its members. Passes the events of connections on to {@link Nodes},
  * {@link RingFetcher} and the calls that wait. Confined to the client's loop, except for reading the ring.
  */
 final class Cluster implements NodeConnection.Watcher {
@@ -44,21 +44,12 @@ final class Cluster implements NodeConnection.Watcher {
     /** Behind a gateway the members may stay out of reach for good, so the client tries them less often. */
     private static final int UPKEEPS_PER_TRY_BEHIND_GATEWAY = 10;
 
-    // Costs are nanoseconds of latency times calls in flight, far below one tier: a better tier always wins.
-    private static final double TIER = 1e15;
-    private static final double FAR = TIER / 4;
-    private static final double OWNER_NOT_WARM = TIER / 2;
-    private static final double OWNER_TO_CONNECT = TIER;
-    private static final double OTHER_READY = 2 * TIER;
-    private static final double OTHER_TO_CONNECT = 3 * TIER;
-    private static final double OWNER_IN_TROUBLE = 4 * TIER;
-    private static final double OTHER_IN_TROUBLE = 5 * TIER;
-
     private final ClientSettings settings;
     private final ClientLoop loop;
     private final Listener listener;
     private final Nodes nodes;
     private final Gateways gateways;
+    private final NodeChoice choice;
     private final RingFetcher fetcher;
 
     private volatile @Nullable Ring ring;
@@ -69,7 +60,6 @@ final class Cluster implements NodeConnection.Watcher {
 
     private List<String> datacenters = List.of();
     private final Seeds seeds;
-    private @Nullable Node lastOwner;
     private long connectionsLost;
     private long upkeeps;
     private boolean closed;
@@ -79,8 +69,9 @@ final class Cluster implements NodeConnection.Watcher {
         this.loop = loop;
         this.listener = listener;
         this.clusterId = settings.destination().clusterId();
-        nodes = new Nodes(settings, loop, this, this::ring);
+        nodes = new Nodes(settings, loop, this);
         gateways = new Gateways(settings, nodes);
+        choice = new NodeChoice(gateways);
         fetcher = new RingFetcher(settings, loop, this, nodes);
         seeds = new Seeds(
                 settings,
@@ -132,6 +123,10 @@ final class Cluster implements NodeConnection.Watcher {
 
     Gateways gateways() {
         return gateways;
+    }
+
+    NodeChoice choice() {
+        return choice;
     }
 
     RingFetcher fetcher() {
@@ -188,75 +183,15 @@ final class Cluster implements NodeConnection.Watcher {
     /** A node that can be asked for the ring; null if there is none. */
     @Nullable
     Node readyNode() {
-        for (Node node : nodesInUse()) {
-            if (node.isConnected() && !node.suspect) {
-                return node;
-            }
-        }
-        return null;
+        long nowNanos = System.nanoTime();
+        return nodesInUse().stream()
+                .filter(Node::isConnected)
+                .min(Comparator.comparing(node -> node.seemsUnfit(nowNanos)))
+                .orElse(null);
     }
 
     boolean hasLostMember() {
         return Arrays.stream(members).anyMatch(Node::isLost);
-    }
-
-    // ---- Choosing ----
-
-    /**
-     * The cheapest owner that is up, rarely one that has just begun; else an owner not connected yet; else any node that is up, at the cost of a hop; else, as a
-     * last resort, any remaining node. While no member is connected, it may be one of the {@link Gateways}. Null when the call has tried all.
-     */
-    @Nullable
-    Node choose(Call<?> call, Ring known) {
-        Node best = null;
-        double bestCost = Double.MAX_VALUE;
-        long nowNanos = System.nanoTime();
-        if (call.locate(known)) {
-            Node first = call.type() == BucketType.LINEARIZABLE ? firstOwner(call, known) : null;
-            if (first != null) {
-                return first.isConnected() ? first : gateways.chooseOr(first, call);
-            }
-            for (int place = 0; place < call.owners(); place++) {
-                Node owner = members[known.owner(call.position(), place)];
-                if (owner.mayServe(call)) {
-                    double cost = tierOfOwner(owner, call, known, nowNanos) + cost(owner, nowNanos);
-                    if (cost < bestCost) {
-                        best = owner;
-                        bestCost = cost;
-                    }
-                }
-            }
-            if (bestCost < OWNER_TO_CONNECT) {
-                lastOwner = best;
-                return best;
-            }
-        }
-        for (Node member : members) {
-            if (member != best && member.mayServe(call)) {
-                double cost = tierOfOther(member) + cost(member, nowNanos);
-                if (cost < bestCost) {
-                    best = member;
-                    bestCost = cost;
-                }
-            }
-        }
-        return gateways.chooseOr(best, call);
-    }
-
-    /** The requests for a linearizable key queue at its first owner that is up, and any other node would forward them there. */
-    private @Nullable Node firstOwner(Call<?> call, Ring known) {
-        for (int place = 0; place < call.owners(); place++) {
-            Node owner = members[known.owner(call.position(), place)];
-            if (owner.mayServe(call) && !owner.isInTrouble()) {
-                return owner;
-            }
-        }
-        return null;
-    }
-
-    private double cost(Node node, long nowNanos) {
-        double ofConnection = node == lastOwner ? node.connection.costOfFollowing(nowNanos) : node.connection.cost();
-        return ofConnection + (node.far ? FAR : 0);
     }
 
     /** Null if it is clear which datacenter a local quorum means. Otherwise a read might miss the write before it. */
@@ -268,60 +203,6 @@ final class Cluster implements NodeConnection.Watcher {
         }
         return "LOCAL_QUORUM needs one of the datacenters " + datacenters + ", and this client has "
                 + (own == null ? "none" : "'" + own + "'") + ": set it with QuorateClient.Builder.datacenter";
-    }
-
-    private double tierOfOwner(Node owner, Call<?> call, Ring known, long nowNanos) {
-        NodeConnection.State state = owner.connection.state();
-        if (state == NodeConnection.State.IDLE) {
-            owner.connection.connect(); // so that it can take its share from now on
-        }
-        if (owner.isInTrouble()) {
-            return OWNER_IN_TROUBLE;
-        }
-        if (state != NodeConnection.State.READY) {
-            return OWNER_TO_CONNECT;
-        }
-        return owner.slowStart.share(nowNanos) == 1 || takesTurn(owner, call, known, nowNanos) ? 0 : OWNER_NOT_WARM;
-    }
-
-    private boolean takesTurn(Node ramping, Call<?> call, Ring known, long nowNanos) {
-        double largestShare = 0;
-        for (int place = 0; place < call.owners(); place++) {
-            Node owner = members[known.owner(call.position(), place)];
-            if (owner.far == ramping.far && !owner.isInTrouble()) {
-                largestShare = Math.max(largestShare, owner.slowStart.share(nowNanos));
-            }
-        }
-        return ramping.slowStart.takesTurn(nowNanos, largestShare);
-    }
-
-    private static double tierOfOther(Node node) {
-        if (node.isInTrouble()) {
-            return OTHER_IN_TROUBLE;
-        }
-        return node.connection.state() == NodeConnection.State.READY ? OTHER_READY : OTHER_TO_CONNECT;
-    }
-
-    boolean triedAll(Call<?> call) {
-        for (Node member : members) {
-            if (member.mayServe(call)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    boolean isOwner(Call<?> call, Node node) {
-        Ring known = ring;
-        if (known == null || !call.locate(known)) {
-            return false;
-        }
-        for (int place = 0; place < call.owners(); place++) {
-            if (members[known.owner(call.position(), place)] == node) {
-                return true;
-            }
-        }
-        return false;
     }
 
     // ---- Events of connections ----
@@ -348,9 +229,7 @@ final class Cluster implements NodeConnection.Watcher {
         if (node == null) {
             return;
         }
-        Nodes.cleared(node);
         node.objection = "";
-        node.greeted(connection.boot(), System.nanoTime());
         gateways.connectionChanged(node);
         if (node.far && isGateway(connection)) {
             listener.gatewayIsFar(node);
@@ -486,6 +365,7 @@ final class Cluster implements NodeConnection.Watcher {
         List<Node> before = List.of(members);
         members = next;
         ring = newer;
+        choice.ringChanged(newer, next);
         gateways.membersChanged(List.of(next));
         nodes.closeAllBut(nodesInUse());
         if (known == null) {

@@ -28,8 +28,6 @@ import org.slf4j.LoggerFactory;
  * except what stands under "any thread".
  */
 final class Engine implements Cluster.Listener {
-    private static final int MAX_ROUNDS = 8;
-
     private final ClientSettings settings;
     private final ClientLoop loop;
     private final Admission admission;
@@ -40,6 +38,7 @@ final class Engine implements Cluster.Listener {
     private final CallObserver observer;
     private final LiveCalls live;
     private final CallExpiry expiry;
+    private final SlowAttempts slowAttempts;
 
     private final long requestIdHigh;
     private final AtomicLong requestIdLow;
@@ -65,6 +64,8 @@ final class Engine implements Cluster.Listener {
         observer = new CallObserver(settings.listener());
         live = new LiveCalls(loop, this::tick);
         expiry = new CallExpiry(cluster, settings.seeds(), observer);
+        slowAttempts =
+                new SlowAttempts(this, cluster, budget, settings.timeouts().attempt());
         topologyCheck = new TopologyCheck(cluster.fetcher(), this::dispatch);
         // Waits, since this loads most of gRPC: in the first call, that would take time from its deadline.
         try {
@@ -168,7 +169,7 @@ final class Engine implements Cluster.Listener {
         closed = true;
         loop.execute(() -> {
             for (Call<?> call = live.last(); call != null; call = live.last()) {
-                boolean unknown = call.isWrite() && (call.uncertain != null || call.wasSent());
+                boolean unknown = call.mayHaveBeenApplied();
                 if (call.node != null) {
                     call.node.connection.forget(call);
                 }
@@ -228,18 +229,34 @@ final class Engine implements Cluster.Listener {
             call.stage = Call.Stage.LANE;
             WriteLanes.Lane lane = lanes.lane(call.laneKey);
             call.lane = lane;
-            call.laneTicket = lanes.enter(lane, () -> {
-                if (call.stage == Call.Stage.LANE) {
-                    // It waits no longer: if it fails at once, it has to leave the lane.
-                    call.stage = Call.Stage.NEW;
-                    call.proceed();
-                } else {
-                    lanes.leave(lane); // it ended while its turn was on its way
-                }
-            });
+            call.laneTicket = lanes.enter(lane, new LaneTurn(call, lane));
         } else {
             call.proceed();
         }
+    }
+
+    /** Starts the request of a {@link WriteGroup}, whose calls have been admitted and counted. */
+    void startShared(Call<?> shared) {
+        live.add(shared);
+        dispatch(shared);
+    }
+
+    /** The next writer of the key gets its turn. */
+    void leave(WriteLanes.Lane lane) {
+        lanes.leave(lane);
+    }
+
+    /** Runs the task after what the loop is doing now, unless the client is closed by then. */
+    void soon(Runnable task) {
+        loop.execute(() -> {
+            if (!closed) {
+                task.run();
+            }
+        });
+    }
+
+    CallObserver observer() {
+        return observer;
     }
 
     void dispatch(Call<?> call) {
@@ -259,11 +276,7 @@ final class Engine implements Cluster.Listener {
             fail(call, call.refusal(QuorateException.Reason.NOT_BUILT, missingLevel));
             return;
         }
-        Node node = cluster.choose(call, known);
-        if (node == null && call.readmitSlowNodes()) {
-            call.rounds = Math.min(MAX_ROUNDS, call.rounds + 1);
-            node = cluster.choose(call, known);
-        }
+        Node node = cluster.choice().next(call);
         TypeDemand unmet = call.unmetDemand();
         if (unmet != null && call.topologyRefreshed) {
             fail(call, unmet.refusal(call.bucket, call.type()));
@@ -280,20 +293,45 @@ final class Engine implements Cluster.Listener {
         }
     }
 
-    private void send(Call<?> call, Node node) {
+    /** Makes the call's next attempt. */
+    void send(Call<?> call, Node node) {
+        countAttempt(call);
+        if (call.node != null) {
+            call.addTried(call.node);
+        }
+        queue(call, node);
+    }
+
+    private void countAttempt(Call<?> call) {
         if (call.attemptsMade++ > 0) {
             retries++;
         }
+    }
+
+    /** Hands the present attempt to this node. */
+    void queue(Call<?> call, Node node) {
         call.stage = Call.Stage.NODE;
         call.node = node;
         call.attemptStartNanos = System.nanoTime();
-        long patienceNanos = attemptTimeoutNanos(call);
+        long patienceNanos = slowAttempts.patienceNanos(call);
         if (!node.isConnected()) {
             // An address that drops packets must not use up a short deadline.
             patienceNanos = Math.min(patienceNanos, (call.deadlineNanos - call.attemptStartNanos) / 2);
         }
         call.overdueAtNanos = call.attemptStartNanos + patienceNanos;
+        cluster.gateways().leaveIfUnfit(node, call.attemptStartNanos);
         node.connection.send(call);
+    }
+
+    /** Makes a second attempt beside the open one. */
+    void hedge(Call<?> call, Node node, long nowNanos) {
+        countAttempt(call);
+        call.addTried(node);
+        call.hedged = true;
+        call.hedgeSpent = true;
+        Hedge hedge = new Hedge(call, node, nowNanos);
+        call.hedge = hedge;
+        node.connection.send(hedge);
     }
 
     <A> void succeed(Call<A> call, A answer) {
@@ -318,6 +356,13 @@ final class Engine implements Cluster.Listener {
         if (!inLane && call.lane != null) {
             lanes.withdraw(call.lane, call.laneTicket);
         }
+        if (call.hedged) {
+            // The attempt that has lost is still open.
+            if (call.stage == Call.Stage.NODE && call.node != null) {
+                call.node.connection.forget(call);
+            }
+            withdrawHedge(call);
+        }
         call.stage = Call.Stage.DONE;
         live.remove(call);
         if (call.leavesLane && inLane && call.lane != null) {
@@ -325,6 +370,14 @@ final class Engine implements Cluster.Listener {
         }
         admission.release(call);
         return true;
+    }
+
+    private static void withdrawHedge(Call<?> call) {
+        Hedge hedge = call.hedge;
+        call.hedge = null;
+        if (hedge != null) {
+            hedge.node.connection.forget(hedge);
+        }
     }
 
     /** Gives the lane to a call that keeps it, with its admission, until {@link #release}. */
@@ -354,8 +407,40 @@ final class Engine implements Cluster.Listener {
         }
     }
 
+    // ---- Failures ----
+
     void attemptFailed(Call<?> call, Failure failure) {
-        Node node = call.node;
+        note(call, call.node, failure);
+        if (call.hedge != null && call.hedge.wasSent()) {
+            // The failure may be the hedge's doing: a compare-and-set is refused if its twin was applied.
+            call.stage = Call.Stage.HEDGE;
+            call.undecided = failure;
+        } else {
+            withdrawHedge(call);
+            goOnAfter(call, failure);
+        }
+    }
+
+    void hedgeFailed(Call<?> call, Node node, Failure failure) {
+        call.hedge = null;
+        call.hedgeSpent = !RetryPolicy.isRedirect(failure) || cluster.gateways().contains(node.connection);
+        boolean possiblyApplied = false;
+        if (RetryPolicy.isUnappliedRepetition(failure)) {
+            observer.attemptFailed(
+                    call, new QuorateException.Attempt(failure.node(), failure.address(), failure.text(), false));
+        } else {
+            possiblyApplied = note(call, node, failure);
+        }
+        Failure ofOther = call.undecided;
+        if (call.stage == Call.Stage.HEDGE && ofOther != null) {
+            Failure deciding = possiblyApplied ? failure : ofOther;
+            call.remember(deciding);
+            goOnAfter(call, deciding);
+        }
+    }
+
+    /** Records a failed attempt, and returns whether it may have been applied. */
+    private boolean note(Call<?> call, @Nullable Node node, Failure failure) {
         call.remember(failure);
         boolean possiblyApplied = call.isWrite() && RetryPolicy.possiblyApplied(failure);
         observer.attemptFailed(
@@ -365,26 +450,40 @@ final class Engine implements Cluster.Listener {
             call.pinnedBoot = failure.target().boot();
             // Only an owner coordinates what it is sent; from any other node the write went on to a coordinator
             // we do not know.
-            call.pinnedNode = node != null && cluster.isOwner(call, node) ? node : null;
+            call.pinnedNode = node != null && cluster.choice().isOwner(call, node) ? node : null;
         }
-        boolean redirect = !call.redirected && call.uncertain == null && RetryPolicy.isRedirect(failure);
-        if (failure.kind() == Failure.Kind.ANSWERED) {
-            call.answeredAttempts += redirect ? 0 : 1;
-            if (node != null) {
-                node.avoid(RetryPolicy.reason(failure), failure.retryAfterNanos());
-                cluster.gateways().refused(node, failure);
+        if (node != null && failure.kind() == Failure.Kind.ANSWERED) {
+            if (RetryPolicy.mayPass(RetryPolicy.reason(failure))) {
+                node.connection.cost().refused();
             }
+            cluster.gateways().refused(node, failure);
+        } else if (node != null && !cluster.gateways().grantRetry(call, node)) {
+            call.addUnreached(node);
         }
+        return possiblyApplied;
+    }
+
+    /** No attempt is open any more, and this failure decides what follows. */
+    private void goOnAfter(Call<?> call, Failure failure) {
         if (call.type() == BucketType.LINEARIZABLE
+                && !call.hedged
                 && call.possiblyAppliedAttempts() == 1
                 && RetryPolicy.reason(failure) == QuorateException.Reason.PRECONDITION_FAILED) {
             // A node refuses a retry only if it has refused an earlier attempt. Of several, another may have succeeded.
             call.uncertain = null;
         }
-        if (redirect) {
+        if (isRedirected(call, failure)) {
             call.redirected = true;
             carryOut(call, failure, RetryPolicy.Decision.REDIRECT);
-        } else if (dropsRefusedContext(call, failure)) {
+            return;
+        }
+        if (failure.kind() == Failure.Kind.ANSWERED) {
+            call.answeredAttempts++;
+            if (cluster.choice().triedAll(call)) {
+                call.unreached = List.of(); // the next round asks all nodes again, after the delay
+            }
+        }
+        if (dropsRefusedContext(call, failure)) {
             dispatch(call);
         } else if (call.uncertain != null && call.awaitsWordOnDuplicates()) {
             call.stage = Call.Stage.HARM;
@@ -392,6 +491,22 @@ final class Engine implements Cluster.Listener {
         } else {
             decide(call, failure);
         }
+    }
+
+    /** Whether the next attempt is immediate and free. That is bounded: once for each owner, or else once in the call. */
+    private boolean isRedirected(Call<?> call, Failure failure) {
+        if (!RetryPolicy.isRedirect(failure)
+                || (call.uncertain != null && (call.awaitsWordOnDuplicates() || !call.allowsDuplicates()))) {
+            return false;
+        }
+        Node next = cluster.choice().next(call);
+        if (next == null) {
+            return false;
+        }
+        if (cluster.gateways().contains(next.connection)) {
+            return !call.redirected;
+        }
+        return call.triesAt(next) == 0 && (!call.redirected || cluster.choice().isOwner(call, next));
     }
 
     private void decide(Call<?> call, Failure failure) {
@@ -407,21 +522,12 @@ final class Engine implements Cluster.Listener {
     }
 
     private void carryOut(Call<?> call, Failure failure, RetryPolicy.Decision decision) {
-        Node node = call.node;
         long nowNanos = System.nanoTime();
         long delayNanos = Math.max(decision.delayNanos(), cluster.gateways().pauseNanos(call, failure));
         boolean inTime = nowNanos + delayNanos < call.deadlineNanos;
         if (decision.next() == RetryPolicy.Next.FAIL || !inTime || (decision.costsBudget() && !budget.tryRetry())) {
             fail(call, call.failure());
             return;
-        }
-        if (decision.next() == RetryPolicy.Next.OTHER_NODE
-                && node != null
-                && !cluster.gateways().grantRetry(call, node, failure)) {
-            call.addTried(node);
-            if (failure.kind() == Failure.Kind.ANSWERED && cluster.triedAll(call)) {
-                call.tried.clear(); // everybody answered: the same nodes again, after the delay
-            }
         }
         call.resumesAtSameBoot = decision.next() == RetryPolicy.Next.SAME_BOOT;
         if (delayNanos > 0) {
@@ -441,11 +547,11 @@ final class Engine implements Cluster.Listener {
     }
 
     /** Whether the call has ended instead of going to another node. */
-    private boolean leaveToUpdate(Call<?> call) {
+    boolean leaveToUpdate(Call<?> call) {
         if (call.uncertain == null || !call.isBetterMadeAnew()) {
             return false;
         }
-        call.rounds = Math.min(MAX_ROUNDS, call.rounds + 1);
+        call.doublePatience();
         call.leftToUpdate = true;
         fail(call, call.failure());
         return true;
@@ -494,80 +600,13 @@ final class Engine implements Cluster.Listener {
             fail(call, expiry.expire(call, nowNanos));
         } else if (call.stage == Call.Stage.DELAY && nowNanos - call.resumeAtNanos >= 0) {
             resume(call);
-        } else if (call.stage == Call.Stage.NODE && nowNanos - call.overdueAtNanos >= 0) {
-            overdue(call, nowNanos);
+        } else if (call.stage == Call.Stage.NODE || call.stage == Call.Stage.HEDGE) {
+            slowAttempts.look(call, nowNanos);
         } else if (call.stage == Call.Stage.TOPOLOGY && nowNanos - call.startNanos >= call.deadlineNanos - nowNanos) {
             cluster.makeDoWithSeeds();
         } else if (call.stage == Call.Stage.HARM && call.undecided != null && !call.awaitsWordOnDuplicates()) {
             decide(call, call.undecided);
         }
-    }
-
-    /** The attempt takes longer than it should: ask another node if that is safe. */
-    private void overdue(Call<?> call, long nowNanos) {
-        Node node = call.node;
-        Ring known = cluster.ring();
-        if (node == null || known == null) {
-            return;
-        }
-        if (node.connection.lastReceivedNanos() - call.attemptStartNanos < 0) {
-            cluster.nodes().suspect(node);
-        }
-        boolean sent = call.wasSent();
-        if (sent && call.isWrite() && (call.awaitsWordOnDuplicates() || !call.allowsDuplicates())) {
-            return; // TCP delivers it or breaks; sending it again on the same stream would change nothing
-        }
-        Node other = betterThan(node, call, known);
-        boolean answers = nowNanos - node.connection.lastReceivedNanos()
-                < settings.timeouts().attempt().toNanos();
-        // If both nodes are merely overloaded, the call would only lose its place in the queue.
-        // A linearizable call would be forwarded back to the node that it has left.
-        if (other == null
-                || (answers && (other.connection.isBackedUp() || call.type() == BucketType.LINEARIZABLE))
-                || (sent && !budget.tryRetry())) {
-            call.overdueAtNanos = nowNanos + attemptTimeoutNanos(call);
-            return;
-        }
-        node.connection.giveUp(call, nowNanos);
-        call.addSlow(node);
-        String text = (sent ? "no answer within %s ms" : "no connection within %s ms")
-                .formatted((nowNanos - call.attemptStartNanos) / 1_000_000);
-        if (sent && call.isWrite() && call.uncertain == null) {
-            call.uncertain = Failure.local(
-                    Failure.Kind.SILENT,
-                    node.idOrGreeted(),
-                    node.connection.address(),
-                    node.connection.boot(),
-                    text,
-                    null);
-        }
-        observer.attemptFailed(
-                call,
-                new QuorateException.Attempt(
-                        node.idOrGreeted(), node.connection.address(), text, sent && call.isWrite()));
-        if (!leaveToUpdate(call)) {
-            send(call, other);
-        }
-    }
-
-    /**
-     * A node worth leaving this one for: one in trouble is not. When all have been tried, the call goes round again with twice the patience,
-     * since a node that has not answered may be stuck, or merely slower than the patience was long.
-     */
-    private @Nullable Node betterThan(Node node, Call<?> call, Ring known) {
-        call.addTried(node);
-        Node other = cluster.choose(call, known);
-        if (other == null || other.isInTrouble()) {
-            call.tried.clear();
-            call.addTried(node);
-            call.rounds = Math.min(MAX_ROUNDS, call.rounds + 1);
-            other = cluster.choose(call, known);
-        }
-        return other == null || other.isInTrouble() ? null : other;
-    }
-
-    private long attemptTimeoutNanos(Call<?> call) {
-        return settings.timeouts().attempt().toNanos() << call.rounds;
     }
 
     // ---- News of the cluster ----
@@ -599,6 +638,9 @@ final class Engine implements Cluster.Listener {
     @Override
     public void gatewayIsFar(Node gateway) {
         for (Call<?> call : live.copy()) {
+            if (call.isLocalQuorum() && call.hedge != null && call.hedge.node == gateway && !call.hedge.wasSent()) {
+                withdrawHedge(call);
+            }
             if (call.stage == Call.Stage.NODE && call.node == gateway && call.isLocalQuorum() && !call.wasSent()) {
                 gateway.connection.forget(call);
                 dispatch(call);

@@ -4,7 +4,9 @@ import dev.quorate.sdk.transport.Failure;
 import dev.quorate.sdk.transport.NodeConnection;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -16,14 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class Gateways {
     private static final int MAX_RECONNECTS_PER_CALL = 2;
 
-    private static final Comparator<Node> BEST_FIRST = Comparator.comparing(Node::isLost)
-            .thenComparing(Node::isToBeAvoided)
-            .thenComparing(gateway -> !gateway.hasAnswered())
-            .thenComparing(gateway -> gateway.far)
-            .thenComparingDouble(gateway -> gateway.connection.cost());
-
     private final ClientSettings settings;
     private final Nodes nodes;
+
+    private final Map<String, ReconnectPace> paces = new HashMap<>();
 
     private List<Node> members = List.of();
     private List<String> addresses = List.of();
@@ -81,15 +79,18 @@ final class Gateways {
      * @return null if nothing is left to try
      */
     @Nullable
-    Node chooseOr(@Nullable Node member, Call<?> call) {
+    Node chooseOr(@Nullable Node member, Call<?> call, @Nullable Node except, long nowNanos) {
         if (addresses.isEmpty() || hasConnectedMember(call)) {
             return member;
         }
-        Node gateway = best(call);
-        if (member != null && !member.isInTrouble()) {
+        Node gateway = best(call, except, nowNanos);
+        if (member != null && !member.isInTrouble(nowNanos)) {
             // One failed member is enough: where a network drops the packets, each further one would cost a timeout.
-            boolean doubtful = !call.tried.isEmpty() || members.stream().anyMatch(Node::isInTrouble);
-            return doubtful && gateway != null && gateway.hasAnswered() && !gateway.isInTrouble() ? gateway : member;
+            boolean doubtful = call.node != null
+                    || !call.unreached.isEmpty()
+                    || members.stream().anyMatch(each -> each.isInTrouble(nowNanos));
+            // A gateway whose node is silent will do, since the client connects to it anew.
+            return doubtful && gateway != null && gateway.hasAnswered() && !gateway.isLost() ? gateway : member;
         }
         return gateway != null || (member != null && member.isLost() && areTheOnlyWay()) ? gateway : member;
     }
@@ -103,22 +104,61 @@ final class Gateways {
         return false;
     }
 
-    private @Nullable Node best(Call<?> call) {
+    private @Nullable Node best(Call<?> call, @Nullable Node except, long nowNanos) {
         Node best = null;
         for (String address : addresses) {
             Node gateway = nodes.at(address);
-            boolean worthTrying = !gateway.isLost() || (!memberReached && gateway.hasAnswered());
-            if (worthTrying && gateway.mayServe(call) && (best == null || BEST_FIRST.compare(gateway, best) < 0)) {
+            boolean worthTrying = gateway != except && (!gateway.isLost() || (!memberReached && gateway.hasAnswered()));
+            if (worthTrying
+                    && gateway.mayServe(call)
+                    && (best == null || bestFirst(call, nowNanos).compare(gateway, best) < 0)) {
                 best = gateway;
             }
         }
         return best;
     }
 
-    /** Whether a call that may go to another node can use this address for it, since a new connection to a load balancer leads to one. */
-    boolean grantRetry(Call<?> call, Node failed, Failure failure) {
-        return contains(failed.connection)
-                && (failure.kind() == Failure.Kind.ANSWERED || call.gatewayReconnects++ < MAX_RECONNECTS_PER_CALL);
+    private static Comparator<Node> bestFirst(Call<?> call, long nowNanos) {
+        return Comparator.comparing(Node::isLost)
+                .thenComparing(gateway -> gateway.seemsUnfit(nowNanos))
+                .thenComparing(gateway -> !gateway.hasAnswered())
+                .thenComparingInt(call::triesAt)
+                .thenComparing(gateway -> gateway.far)
+                .thenComparingDouble(gateway -> gateway.connection.cost().ofCall());
+    }
+
+    /** Whether a call that has lost this connection can use the address again, since a new connection to a load balancer leads to another node. */
+    boolean grantRetry(Call<?> call, Node failed) {
+        return contains(failed.connection) && call.gatewayReconnects++ < MAX_RECONNECTS_PER_CALL;
+    }
+
+    /** Opens a new connection to a gateway whose node lags or asks for no keys. Does nothing for a member. */
+    void leaveIfUnfit(Node node, long nowNanos) {
+        NodeConnection connection = node.connection;
+        if (addresses.isEmpty() || !contains(connection) || !node.isConnected() || !node.seemsUnfit(nowNanos)) {
+            return;
+        }
+        ReconnectPace pace = paces.computeIfAbsent(connection.address(), address -> new ReconnectPace());
+        if (pace.allows(connection.node(), nowNanos) && connection.reconnect()) {
+            pace.reconnected(connection.node(), nowNanos);
+        }
+    }
+
+    /** A gateway that leads to a fit node, if the call waits at an unfit one behind a gateway; else null. It may be the call's own, after a new connection. */
+    @Nullable
+    Node betterFor(Call<?> call, Node present, long nowNanos) {
+        if (!present.connection.hasLeft(call) && !present.seemsUnfit(nowNanos)) {
+            return null;
+        }
+        for (Node gateway : open()) {
+            if (gateway.isConnected()
+                    && gateway.mayServe(call)
+                    && !gateway.seemsUnfit(nowNanos)
+                    && !gateway.connection.isBackedUp()) {
+                return gateway;
+            }
+        }
+        return null;
     }
 
     /** A draining node keeps its connections until its last operation is complete, which can take seconds. */

@@ -8,11 +8,11 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls that have started and not ended. One sweep over all of them every 10 ms costs less than a timer per call, which would be set and cancelled
+ * The calls that have started and not ended. One sweep over all of them every 5 ms costs less than a timer per call, which would be set and cancelled
  * hundreds of thousands of times a second. Confined to the client's loop.
  */
 final class LiveCalls {
-    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final ClientLoop loop;
     private final ObjLongConsumer<Call<?>> onTick;
@@ -52,6 +52,7 @@ final class LiveCalls {
     private void keepTicking() {
         if (!ticking && !calls.isEmpty()) {
             ticking = true;
+            loop.awakeClock().expectBy(System.nanoTime() + nextTickNanos);
             var unused = loop.schedule(this::sweep, nextTickNanos);
         }
     }
@@ -59,6 +60,7 @@ final class LiveCalls {
     private void sweep() {
         ticking = false;
         long nowNanos = System.nanoTime();
+        loop.awakeClock().woke(nowNanos);
         try {
             for (int i = calls.size() - 1; i >= 0; i--) {
                 if (i < calls.size()) { // ending one call may end others

@@ -2,11 +2,22 @@ package dev.quorate.sdk;
 
 /** A write whose result the coordinator computes from what the key holds. It has no context. */
 abstract class MutationCall<A> extends Call<A> {
-    private final WriteOptions options;
+    final WriteOptions options;
     private final dev.quorate.proto.kv.v1.WriteOptions.Builder wireOptions;
 
     MutationCall(Engine engine, String bucket, byte[] key, WriteOptions options, boolean usesLane, long startNanos) {
-        super(engine, bucket, key, usesLane, startNanos, engine.deadlineNanos(startNanos, options.timeout()));
+        this(engine, bucket, key, options, usesLane, startNanos, engine.deadlineNanos(startNanos, options.timeout()));
+    }
+
+    MutationCall(
+            Engine engine,
+            String bucket,
+            byte[] key,
+            WriteOptions options,
+            boolean usesLane,
+            long startNanos,
+            long deadlineNanos) {
+        super(engine, bucket, key, usesLane, startNanos, deadlineNanos);
         Sizes.checkKey(key);
         this.options = options;
         this.wireOptions = Options.toWire(options).clearReturnSiblings().setRequestId(engine.newRequestId());

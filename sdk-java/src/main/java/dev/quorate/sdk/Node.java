@@ -1,10 +1,10 @@
 package dev.quorate.sdk;
 
+import dev.quorate.sdk.routing.OwnerOrder;
 import dev.quorate.sdk.transport.NodeConnection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /** One address that the client knows, and what it thinks of it. Confined to the client's loop. */
 final class Node {
@@ -14,19 +14,6 @@ final class Node {
     String id = "";
     /** Whether the client has named a datacenter, and this node stands in another. */
     boolean far;
-
-    /** Requests went unanswered while nothing else came: others are asked first until it answers a probe. */
-    boolean suspect;
-
-    boolean probing;
-
-    /** It has asked to be left alone until then; 0 when it has not. */
-    private long avoidUntilNanos;
-
-    final SlowStart slowStart = new SlowStart();
-
-    /** As last greeted; 0 before. */
-    private long boot;
 
     /** Why it is not used, which has been logged: it belongs to another cluster. Empty while it may be. */
     String objection = "";
@@ -39,33 +26,6 @@ final class Node {
 
     Node(NodeConnection connection) {
         this.connection = connection;
-    }
-
-    /** Takes a hint for the calls to come: without it each would first be refused here, at the expense of the retry budget. */
-    void avoid(QuorateException.Reason reason, long retryAfterNanos) {
-        long pauseNanos = switch (reason) {
-            case NODE_DRAINING, NODE_STARTING -> Math.max(retryAfterNanos, TimeUnit.SECONDS.toNanos(1));
-            case OVERLOADED -> Math.max(retryAfterNanos, TimeUnit.MILLISECONDS.toNanos(50));
-            default -> 0;
-        };
-        if (pauseNanos > 0) {
-            avoidUntilNanos = System.nanoTime() + pauseNanos;
-        }
-    }
-
-    /** Its process may be another one than before the connection was lost. At a first greeting its age is unknown. */
-    void greeted(long greetedBoot, long nowNanos) {
-        if (boot != 0 && boot != greetedBoot) {
-            slowStart.begin(nowNanos);
-        }
-        boot = greetedBoot;
-    }
-
-    boolean isToBeAvoided() {
-        if (avoidUntilNanos != 0 && System.nanoTime() - avoidUntilNanos >= 0) {
-            avoidUntilNanos = 0;
-        }
-        return suspect || avoidUntilNanos != 0;
     }
 
     boolean isConnected() {
@@ -82,12 +42,17 @@ final class Node {
     }
 
     boolean mayServe(Call<?> call) {
-        return !call.tried.contains(this) && !isTooFarFor(call);
+        return !call.unreached.contains(this) && !isTooFarFor(call);
     }
 
-    /** Neither up nor likely to be soon. */
-    boolean isInTrouble() {
-        return isToBeAvoided() || isLost();
+    /** Neither answering nor likely to do so soon. */
+    boolean isInTrouble(long nowNanos) {
+        return isLost() || connection.lag().isSilent(nowNanos);
+    }
+
+    /** Whether it lags or asks for no keys. Only a comparison with other nodes shows whether calls should leave it. */
+    boolean seemsUnfit(long nowNanos) {
+        return connection.lag().check(nowNanos) > OwnerOrder.HARMLESS_LAG_NANOS || connection.share() == 0;
     }
 
     /** The last try to reach it failed; one that is under way may fare no better. */

@@ -1,6 +1,5 @@
 package dev.quorate.sdk;
 
-import dev.quorate.sdk.routing.Ring;
 import dev.quorate.sdk.transport.ClientLoop;
 import dev.quorate.sdk.transport.ConnectionSettings;
 import dev.quorate.sdk.transport.Failure;
@@ -12,12 +11,11 @@ import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The client's connections, one for each address that a seed or a ring has named. Probes nodes that are silent. Confined to the client's loop. */
+/** The client's connections, one for each address that a seed or a ring has named. Confined to the client's loop. */
 final class Nodes {
     private static final Logger LOG = LoggerFactory.getLogger(QuorateClient.class);
 
@@ -32,21 +30,19 @@ final class Nodes {
 
     private final ClientLoop loop;
     private final NodeConnection.Watcher watcher;
-    private final Supplier<@Nullable Ring> ring;
     private final ConnectionSettings connectionSettings;
     private final ThreadPoolExecutor nameLookups;
     private final Map<String, Node> nodes = new LinkedHashMap<>();
-    private boolean closed;
 
-    Nodes(ClientSettings settings, ClientLoop loop, NodeConnection.Watcher watcher, Supplier<@Nullable Ring> ring) {
+    Nodes(ClientSettings settings, ClientLoop loop, NodeConnection.Watcher watcher) {
         this.loop = loop;
         this.watcher = watcher;
-        this.ring = ring;
         connectionSettings = new ConnectionSettings(
                 settings.transport() == Transport.PIPELINE,
                 settings.timeouts().request().compareTo(CONNECT_TIMEOUT) < 0
                         ? settings.timeouts().request()
                         : CONNECT_TIMEOUT,
+                settings.timeouts().attempt(),
                 KEEP_ALIVE,
                 "quorate-sdk-java",
                 settings.systemProxy(),
@@ -84,47 +80,6 @@ final class Nodes {
         return nodes.computeIfAbsent(
                 address,
                 unknown -> new Node(new NodeConnection(loop, nameLookups, connectionSettings, unknown, watcher)));
-    }
-
-    /** Requests go unanswered and nothing else comes either: others are asked first until the node answers a probe. */
-    void suspect(Node node) {
-        if (!node.suspect) {
-            node.suspect = true;
-            LOG.info("{} does not answer; asking others first", node);
-            probe(node);
-        }
-    }
-
-    private void probe(Node node) {
-        if (node.probing || closed) {
-            return;
-        }
-        node.probing = true;
-        Ring known = ring.get();
-        node.connection.fetchTopology(
-                known == null ? 0 : known.epoch(), Cluster.UPKEEP_NANOS, new NodeConnection.TopologyReceiver() {
-                    @Override
-                    public void received(NodeConnection from, @Nullable Ring newer) {
-                        node.probing = false;
-                        cleared(node);
-                    }
-
-                    @Override
-                    public void failed(NodeConnection from, Failure failure) {
-                        node.probing = false;
-                        // A lost node needs no probes: its next greeting clears it.
-                        if (node.suspect && !node.isLost() && !closed) {
-                            var unused = loop.schedule(() -> probe(node), Cluster.UPKEEP_NANOS);
-                        }
-                    }
-                });
-    }
-
-    static void cleared(Node node) {
-        if (node.suspect) {
-            node.suspect = false;
-            LOG.info("{} answers again", node);
-        }
     }
 
     static void refuse(Node stranger, String objection) {
@@ -170,7 +125,6 @@ final class Nodes {
     }
 
     void close() {
-        closed = true;
         nodes.values().forEach(node -> node.connection.close());
     }
 

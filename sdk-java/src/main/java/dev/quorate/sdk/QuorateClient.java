@@ -222,7 +222,10 @@ public final class QuorateClient implements AutoCloseable {
             return this;
         }
 
-        /** How long one node may keep a call waiting before another is asked, where that is safe; 500 ms. */
+        /**
+         * How long one node may keep a call waiting before the client gives that attempt up and asks another, where that is safe; 500 ms. A read or a linearizable
+         * compare-and-set is hedged earlier if its node answers pings late or reports that it limps.
+         */
         public Builder attemptTimeout(Duration timeout) {
             Options.checkTimeout(requireNonNull(timeout, "timeout"));
             attemptTimeout = timeout;
@@ -260,7 +263,7 @@ public final class QuorateClient implements AutoCloseable {
             return this;
         }
 
-        /** Retries that may be made at once, beyond the tenth of the requests that may be retries at any time; 100. */
+        /** Retries and hedges that may be made at once, beyond the tenth of the requests that may be retries at any time; 100. */
         public Builder retryReserve(int retries) {
             retryReserve = checkPositive("retryReserve", retries);
             return this;

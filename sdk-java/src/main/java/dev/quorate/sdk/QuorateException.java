@@ -143,6 +143,20 @@ public final class QuorateException extends RuntimeException {
         this.details = Map.copyOf(details);
     }
 
+    private QuorateException(QuorateException original) {
+        super(original.getMessage(), original.getCause());
+        this.reason = original.reason;
+        this.retryable = original.retryable;
+        this.outcomeUnknown = original.outcomeUnknown;
+        this.attempts = original.attempts;
+        this.details = original.details;
+    }
+
+    /** For another call with the same outcome, whose thread gives it a stack trace of its own. */
+    QuorateException copy() {
+        return new QuorateException(this);
+    }
+
     static QuorateException local(Reason reason, String summary, @Nullable Throwable cause) {
         return new QuorateException(reason, summary, false, false, List.of(), Map.of(), cause);
     }

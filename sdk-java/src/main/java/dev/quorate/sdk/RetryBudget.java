@@ -1,7 +1,7 @@
 package dev.quorate.sdk;
 
 /**
- * Lets retries be a tenth of the requests, with a small reserve for the moment a node dies with many requests on it. Without it, clients
+ * Lets retries and hedges be a tenth of the requests, with a small reserve for the moment a node dies with many requests on it. Without it, clients
  * multiply the load of a cluster exactly when it has too much. Confined to the client's loop.
  */
 final class RetryBudget {
@@ -21,8 +21,14 @@ final class RetryBudget {
     }
 
     boolean tryRetry() {
+        boolean granted = tryHedge();
+        refused += granted ? 0 : 1;
+        return granted;
+    }
+
+    /** A refusal is not counted, since the call loses nothing and asks again at each sweep. */
+    boolean tryHedge() {
         if (tokens < 1) {
-            refused++;
             return false;
         }
         tokens--;

@@ -70,13 +70,24 @@ final class RetryPolicy {
     }
 
     /**
-     * Whether a node that stops or starts has refused the call. That says nothing about the load of the others, so once in a call the next attempt is
-     * immediate and free. Otherwise a restart would fail the calls in flight that exceed the budget.
+     * Whether a node has refused the call because it stops, starts or is cut off from its peers. That says nothing about the load of the others, so an untried
+     * owner is asked at once and for free. Otherwise one such node would fail all calls that exceed the budget.
      */
     static boolean isRedirect(Failure failure) {
         QuorateException.Reason reason = reason(failure);
         return failure.kind() == Failure.Kind.ANSWERED
-                && (reason == QuorateException.Reason.NODE_DRAINING || reason == QuorateException.Reason.NODE_STARTING);
+                && (reason == QuorateException.Reason.NODE_DRAINING
+                        || reason == QuorateException.Reason.NODE_STARTING
+                        || reason == QuorateException.Reason.NOT_ENOUGH_REPLICAS_ALIVE);
+    }
+
+    /**
+     * Whether the owners have left a repeated linearizable write unapplied, because the key has another version and they cannot tell whether an earlier attempt
+     * made it. For a hedge the client finds that out itself, from the answer to the other attempt. Any other unknown outcome may hide a write of this attempt.
+     */
+    static boolean isUnappliedRepetition(Failure failure) {
+        return reason(failure) == QuorateException.Reason.OUTCOME_UNKNOWN
+                && failure.details().getOrDefault("cause", "").startsWith("this is a retry,");
     }
 
     /** Whether a node has refused the client's credentials. All nodes have the same users, so no other one is asked. */
@@ -91,12 +102,7 @@ final class RetryPolicy {
         if (!mayPass(reason) || enough) {
             return Decision.FAIL;
         }
-        long delayNanos = Math.max(
-                failure.retryAfterNanos(),
-                switch (reason) {
-                    case NODE_DRAINING, NODE_STARTING -> pinned ? backoffNanos(situation.answeredAttempts()) : 0;
-                    default -> backoffNanos(situation.answeredAttempts());
-                });
+        long delayNanos = Math.max(failure.retryAfterNanos(), backoffNanos(situation.answeredAttempts()));
         return new Decision(pinned ? Next.SAME_BOOT : Next.OTHER_NODE, delayNanos, true);
     }
 

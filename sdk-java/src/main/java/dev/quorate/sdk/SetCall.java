@@ -9,6 +9,7 @@ import dev.quorate.proto.kv.v1.UpdateSetResponse;
 import dev.quorate.sdk.transport.NodeConnection;
 import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A change of a set. It waits in the key's lane, so that a removal does not overtake the add before it. */
 final class SetCall<T> extends MutationCall<Report> {
@@ -28,6 +29,31 @@ final class SetCall<T> extends MutationCall<Report> {
                 .addAllRemove(encoded(shape, remove))
                 .build();
         Sizes.checkWrite(key, itemBytes(), null);
+    }
+
+    private SetCall(SetCall<?> like, UpdateSetRequest items, long deadlineNanos) {
+        super(like.engine, like.bucket, like.keyBytes, like.options, false, like.startNanos, deadlineNanos);
+        this.items = items;
+    }
+
+    /** A new call that adds these items with the same options, for a caller that holds the key's lane. */
+    SetCall<T> adding(Collection<ByteString> added, long deadlineNanos) {
+        return new SetCall<>(
+                this, UpdateSetRequest.newBuilder().addAllAdd(added).build(), deadlineNanos);
+    }
+
+    List<ByteString> added() {
+        return items.getAddList();
+    }
+
+    boolean onlyAdds() {
+        return items.getRemoveCount() == 0;
+    }
+
+    @Override
+    @Nullable
+    WriteGroup<?> gather(WriteLanes.Lane waitingIn) {
+        return AddGroup.gather(this, waitingIn);
     }
 
     private static <T> List<ByteString> encoded(ValueShape<T> shape, Collection<T> items) {

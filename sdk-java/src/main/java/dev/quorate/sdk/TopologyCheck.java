@@ -61,7 +61,7 @@ final class TopologyCheck {
                 call.topologyRefreshed = true;
             } else {
                 call.addFailure(failure);
-                call.addTried(node);
+                call.addUnreached(node);
             }
             dispatch.accept(call);
         }

@@ -78,6 +78,13 @@ public final class Versioned<T> {
         return new Versioned<>(shape, key, List.of(), siblings, context, report, false, version);
     }
 
+    /** Of a put that the client has left out, because the next one replaced it. */
+    static <T> Versioned<T> skipped(
+            ValueShape<T> shape, ByteString key, @Nullable T value, Context before, Versioned<?> replacing) {
+        List<Sibling<T>> siblings = value == null ? List.of() : List.of(unwritten(value));
+        return new Versioned<>(shape, key, List.of(), siblings, before, replacing.report, false, 0);
+    }
+
     static <T> Versioned<T> listed(ValueShape<T> shape, ScanResponse.Entry entry) {
         return answered(
                 shape,

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A put, or a delete when there is no value. */
 final class WriteCall<T> extends Call<Versioned<T>> {
+    /** What nodes take by default. A larger put is always sent, so that none succeeds that a node would refuse. */
+    private static final int MAX_SKIPPED_BYTES = 10 << 10;
+
     private final ValueShape<T> shape;
     private final @Nullable T value;
     private final @Nullable ByteString encoded;
@@ -85,6 +88,33 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     /** A new write of the same bytes with the same deadline, for a caller that holds the key's lane. */
     WriteCall<T> againAfter(long pauseNanos) {
         return new WriteCall<>(this, pauseNanos);
+    }
+
+    /** Whether this and the next write are puts with equal options, whose only effect is the value that they leave. */
+    boolean isReplacedBy(WriteCall<?> next) {
+        return keyBytes.length + valueBytes() <= MAX_SKIPPED_BYTES
+                && isPlainPut()
+                && next.isPlainPut()
+                && options.equals(next.options);
+    }
+
+    private boolean isPlainPut() {
+        return encoded != null
+                && explicitContext == null
+                && !options.ifAbsent()
+                && !options.returnSiblings()
+                && !options.keepTtl();
+    }
+
+    /** Ends a put that was never sent, because the write of this report has replaced it. */
+    void skipped(Context before, Versioned<?> replacing) {
+        engine.succeed(this, Versioned.skipped(shape, key, value, before, replacing));
+    }
+
+    @Override
+    @Nullable
+    WriteGroup<?> gather(WriteLanes.Lane waitingIn) {
+        return PutGroup.gather(this, waitingIn);
     }
 
     /** Takes over the expiry that this read showed, if the options ask for it. */
@@ -161,6 +191,12 @@ final class WriteCall<T> extends Call<Versioned<T>> {
                 || (repetition != null && (encoded == null || repetition.isHarmless()));
     }
 
+    // A version never returns, so at most one attempt finds the one that the context names. An absence can return.
+    @Override
+    boolean mayBeHedged() {
+        return type() == BucketType.LINEARIZABLE && explicitContext != null && !requiresAbsence(0);
+    }
+
     @Override
     boolean awaitsWordOnDuplicates() {
         return repetition != null && encoded != null && repetition.isAwaited(encoded);
@@ -197,7 +233,7 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     // this one must not.
     @Override
     protected MessageLite request() {
-        int possiblyApplied = possiblyAppliedAttempts();
+        int possiblyApplied = attemptsInDoubt();
         boolean ifAbsent = requiresAbsence(possiblyApplied);
         ByteString context = ifAbsent ? ByteString.EMPTY : context();
         boolean seenNothing =

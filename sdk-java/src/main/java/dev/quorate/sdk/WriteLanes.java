@@ -5,6 +5,7 @@ import dev.quorate.sdk.transport.Line;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One lane per key: a client's writes of a key go one after the other, each with the context that the one before it was answered. So a
@@ -32,6 +33,17 @@ final class WriteLanes {
         /** Remembers what the last write was answered. */
         void answered(ByteString answeredContext) {
             context = answeredContext;
+        }
+
+        /** The call whose turn is next; null if none waits. */
+        @Nullable
+        Call<?> nextCall() {
+            return waiting.peek() instanceof LaneTurn turn ? turn.call() : null;
+        }
+
+        /** The next call needs no turn of its own, because it goes with the present one. */
+        void skipNext() {
+            waiting.next();
         }
 
         /** The node no longer takes the remembered context. */

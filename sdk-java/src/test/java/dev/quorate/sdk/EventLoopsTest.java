@@ -98,6 +98,34 @@ class EventLoopsTest {
         await().ignoreExceptions().until(() -> readAll() && node.openStreams() == 2);
     }
 
+    @Test
+    void eachLoopIsPingedOnItsOwnStreamAndOneThatIsFrozenMakesTheNodeLate() throws IOException {
+        try (FakeCluster two = new FakeCluster(2)) {
+            two.west = List.of("n2");
+            FakeNode near = withLoops(two.node("n1"));
+            near.offersPings = true;
+            try (QuorateClient patient = two.builder()
+                    .datacenter("east")
+                    .attemptTimeout(Duration.ofSeconds(30))
+                    .build()) {
+                Bucket<byte[]> ofTwo = patient.bucket("default");
+                await().until(() -> {
+                    KEYS.stream().map(ofTwo::getAsync).toList().forEach(CompletableFuture::join);
+                    return near.readAtLoop.size() == LOOPS;
+                });
+                String key = KEYS.stream()
+                        .filter(each -> loopOf(each) == 1)
+                        .findFirst()
+                        .orElseThrow();
+                near.frozenLoop = 1;
+                near.withholdPongs();
+                near.reaction = request -> new FakeNode.Reaction.Silence();
+
+                assertThat(ofTwo.get(key).report().coordinator()).isEqualTo("n2");
+            }
+        }
+    }
+
     private void reachAllLoops() {
         await().until(() -> {
             node.readAtLoop.clear();

@@ -1,6 +1,7 @@
 package dev.quorate.sdk;
 
 import com.google.protobuf.ByteString;
+import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.Topology;
 import dev.quorate.sdk.routing.KeySlots;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -45,6 +46,9 @@ final class FakeCluster implements AutoCloseable {
     volatile int rowWidth;
     /** Of the bucket, in a row that may be wider. */
     volatile int bucketReplicas = 3;
+
+    /** Of the bucket {@code default}. The nodes store siblings whatever it is. */
+    volatile BucketType type = BucketType.BUCKET_TYPE_SIBLINGS;
 
     volatile long epoch = 1;
 
@@ -145,6 +149,7 @@ final class FakeCluster implements AutoCloseable {
                 .addBuckets(Topology.Bucket.newBuilder()
                         .setName("default")
                         .setId(1)
+                        .setType(type)
                         .setN(bucketReplicas)
                         .setR(2)
                         .setW(2));

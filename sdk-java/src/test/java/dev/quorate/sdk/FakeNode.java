@@ -6,6 +6,7 @@ import com.google.protobuf.Timestamp;
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
 import com.google.rpc.Status;
+import dev.quorate.proto.kv.v1.BucketType;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetRequest;
@@ -22,6 +23,7 @@ import dev.quorate.proto.kv.v1.ScanRequest;
 import dev.quorate.proto.kv.v1.ScanResponse;
 import dev.quorate.proto.kv.v1.Sibling;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
+import dev.quorate.proto.kv.v1.UpdateSetResponse;
 import dev.quorate.proto.kv.v1.WriteOptions;
 import dev.quorate.sdk.routing.KeySlots;
 import io.grpc.Contexts;
@@ -60,6 +62,7 @@ import org.awaitility.Awaitility;
 /** One node: a real server on the loopback that can be told to misbehave. */
 final class FakeNode {
     private static final io.grpc.Context.Key<Integer> SOURCE_PORT = io.grpc.Context.key("source port");
+    private static final io.grpc.Context.Key<String> ROUTING = io.grpc.Context.key("routing");
 
     /** What a node makes of a request. */
     sealed interface Reaction {
@@ -89,7 +92,11 @@ final class FakeNode {
         }
 
         /** Refuses. */
-        record Refuse(Status status) implements Reaction {}
+        record Refuse(Status status, CompletableFuture<?> until) implements Reaction {
+            Refuse(Status status) {
+                this(status, CompletableFuture.completedFuture(null));
+            }
+        }
     }
 
     /** A request as it came. */
@@ -113,6 +120,21 @@ final class FakeNode {
     volatile String greetsAsNode;
 
     volatile boolean greets = true;
+    volatile CompletableFuture<?> greetsAfter = CompletableFuture.completedFuture(null);
+
+    /** False as in release 1.0.0, so that the pauses of a busy machine make no node late unless a test is about that. */
+    volatile boolean offersPings;
+
+    final AtomicInteger pings = new AtomicInteger();
+    /** Of each stream, its metadata {@code quorate-routing}. */
+    final Collection<String> routings = new ConcurrentLinkedQueue<>();
+
+    private volatile boolean withholdsPongs;
+    /** The loop that withholds them; negative for all. */
+    volatile int frozenLoop = -1;
+    /** Null as in release 1.0.0. */
+    private volatile Integer share;
+
     volatile boolean readsRequests = true;
     /** Of more siblings a read gives as many and calls its answer partial. */
     volatile int siblingsPerAnswer = Integer.MAX_VALUE;
@@ -176,7 +198,15 @@ final class FakeNode {
                         var from = (InetSocketAddress)
                                 Objects.requireNonNull(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
                         return Contexts.interceptCall(
-                                io.grpc.Context.current().withValue(SOURCE_PORT, from.getPort()), call, headers, next);
+                                io.grpc.Context.current()
+                                        .withValue(SOURCE_PORT, from.getPort())
+                                        .withValue(
+                                                ROUTING,
+                                                headers.get(Metadata.Key.of(
+                                                        "quorate-routing", Metadata.ASCII_STRING_MARSHALLER))),
+                                call,
+                                headers,
+                                next);
                     }
                 })
                 .addService(new Kv())
@@ -249,8 +279,27 @@ final class FakeNode {
 
     /** As a node does whose ring has changed. */
     void tellEpoch() {
-        streams.forEach(stream -> send(
-                stream, PipelineResponse.newBuilder().setEpoch(cluster.epoch).build()));
+        streams.forEach(stream -> send(stream, message().build()));
+    }
+
+    void announceShare(int announced) {
+        share = announced;
+        tellEpoch();
+    }
+
+    void withholdPongs() {
+        withholdsPongs = true;
+    }
+
+    void resumePongs() {
+        withholdsPongs = false;
+        streams.forEach(stream -> send(stream, message().setPong(true).build()));
+    }
+
+    private PipelineResponse.Builder message() {
+        PipelineResponse.Builder message = PipelineResponse.newBuilder().setEpoch(cluster.epoch);
+        Integer announced = share;
+        return announced == null ? message : message.setShare(announced);
     }
 
     int streamsOpened() {
@@ -411,7 +460,19 @@ final class FakeNode {
                         operation.getDelete().getKey(),
                         operation.getDelete().getContext(),
                         operation.getDelete().getOptions());
-            case INCREMENT, UPDATE_SET, OP_NOT_SET -> throw new IllegalArgumentException("not faked");
+            case UPDATE_SET ->
+                received(
+                        "set",
+                        operation.getUpdateSet().getKey(),
+                        ByteString.EMPTY,
+                        operation.getUpdateSet().getOptions());
+            case INCREMENT ->
+                received(
+                        "increment",
+                        operation.getIncrement().getKey(),
+                        ByteString.EMPTY,
+                        operation.getIncrement().getOptions());
+            case OP_NOT_SET -> throw new IllegalArgumentException("not faked");
         };
         received.add(request);
         operations.add(operation);
@@ -438,7 +499,11 @@ final class FakeNode {
             case GET -> outcome.setGet(get(operation.getGet()));
             case PUT -> put(operation.getPut(), outcome);
             case DELETE -> delete(operation.getDelete(), outcome);
-            case INCREMENT, UPDATE_SET, OP_NOT_SET -> throw new IllegalArgumentException("not faked");
+            case UPDATE_SET ->
+                outcome.setUpdateSet(UpdateSetResponse.newBuilder().setReport(report()));
+            case INCREMENT ->
+                outcome.getIncrementBuilder().setValue(operation.getIncrement().getAmount());
+            case OP_NOT_SET -> throw new IllegalArgumentException("not faked");
         }
         if (chosen instanceof Reaction.ServeInSilence) {
             return Optional.empty();
@@ -457,6 +522,9 @@ final class FakeNode {
                             PutResponse.Builder response = PutResponse.newBuilder()
                                     .setContext(written.context())
                                     .setReport(report());
+                            if (cluster.type == BucketType.BUCKET_TYPE_LINEARIZABLE) {
+                                response.setVersion(sequence.get());
+                            }
                             if (put.getOptions().getIfAbsent()
                                     || put.getOptions().getIfCurrent()) {
                                 judge(key(put.getBucket(), put.getKey()), response.getReportBuilder());
@@ -535,30 +603,41 @@ final class FakeNode {
             }
             int loop = loops == 0 || ignoresSourcePorts ? 0 : SOURCE_PORT.get() / 2 % loops;
             loopOfStream.put(responses, loop);
+            routings.add(String.valueOf(ROUTING.get()));
             streamsOpened.incrementAndGet();
             streams.add(responses);
             if (starting) {
                 responses.onError(StatusProto.toStatusException(STARTING));
             } else if (greets) {
-                send(
+                var unused = greetsAfter.thenRun(() -> send(
                         responses,
-                        PipelineResponse.newBuilder()
+                        message()
+                                .clearEpoch()
                                 .setGreeting(PipelineResponse.Greeting.newBuilder()
                                         .setNode(greetsAsNode == null ? id : greetsAsNode)
                                         .setBoot(boot)
                                         .setLoops(loops)
                                         .setLoop(loop)
+                                        .setPings(offersPings)
                                         .setClusterId(greetsAsCluster)
                                         .setEpoch(cluster.epoch))
-                                .build());
+                                .build()));
             }
             return new StreamObserver<>() {
+                private CompletableFuture<?> answered = CompletableFuture.completedFuture(null);
+
                 @Override
                 public void onNext(PipelineRequest batch) {
+                    if (batch.getOperationsCount() == 0) {
+                        pings.incrementAndGet();
+                        if (!withholdsPongs || (frozenLoop >= 0 && frozenLoop != loop)) {
+                            send(responses, message().setPong(true).build());
+                        }
+                        return;
+                    }
                     messages.incrementAndGet();
                     largestMessage.accumulateAndGet(batch.getSerializedSize(), Math::max);
-                    PipelineResponse.Builder answer =
-                            PipelineResponse.newBuilder().setEpoch(cluster.epoch);
+                    PipelineResponse.Builder answer = message();
                     CompletableFuture<?> due = CompletableFuture.completedFuture(null);
                     for (PipelineRequest.Operation operation : batch.getOperationsList()) {
                         if (loops > 0 && operation.hasGet()) {
@@ -570,11 +649,14 @@ final class FakeNode {
                         perform(operation).ifPresent(answer::addOutcomes);
                         if (lastReaction != before && lastReaction instanceof Reaction.Delay late) {
                             due = late.until();
+                        } else if (lastReaction instanceof Reaction.Refuse refusal
+                                && !refusal.until().isDone()) {
+                            due = refusal.until();
                         }
                     }
                     if (!due.isDone()) {
                         PipelineResponse late = answer.build();
-                        var unused = due.thenRun(() -> send(responses, late));
+                        answered = CompletableFuture.allOf(answered, due.thenRun(() -> send(responses, late)));
                         return;
                     }
                     if (answer.getOutcomesCount() > 0 && streams.contains(responses)) {
@@ -591,7 +673,7 @@ final class FakeNode {
                 public void onCompleted() {
                     streams.remove(responses);
                     if (!frozen.contains(responses)) {
-                        responses.onCompleted();
+                        var unused = answered.thenRun(responses::onCompleted);
                     }
                 }
             };

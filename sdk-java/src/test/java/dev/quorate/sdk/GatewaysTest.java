@@ -192,7 +192,7 @@ class GatewaysTest {
     }
 
     @Test
-    void aFrozenStreamIsReplacedAlthoughProbesAreAnswered() {
+    void aFrozenStreamIsReplacedAlthoughOtherCallsAreAnswered() {
         builder.requestTimeout(Duration.ofSeconds(2));
         Bucket<String> bucket = connect();
         await().ignoreException(QuorateException.class).untilAsserted(() -> bucket.put("k", "v"));
@@ -252,6 +252,64 @@ class GatewaysTest {
 
         assertThat(first.count("put")).isEqualTo(1);
         assertThat(cluster.node("n2").count("put")).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theClientLeavesANodeWithoutAShare(Transport transport) {
+        builder.transport(transport);
+        Bucket<String> bucket = connect();
+        assertThat(bucket.put("k", "v").report().coordinator()).isEqualTo("n1");
+
+        first.announceShare(0);
+
+        await().until(() -> bucket.put("k", "w").report().coordinator().equals("n2"));
+        assertThat(client.counters().connectionsLost()).isZero();
+    }
+
+    @Test
+    void callsUnderWayFinishOnTheConnectionThatTheClientHasLeft() {
+        Bucket<String> bucket = connect();
+        CompletableFuture<Void> synced = new CompletableFuture<>();
+        first.reaction = request -> new Reaction.Delay(synced);
+        CompletableFuture<Versioned<String>> write = bucket.putAsync("k", "v");
+        await().until(() -> first.count("put") == 1);
+
+        first.announceShare(0);
+        await().until(() -> cluster.node("n2").streamsOpened() == 1);
+        synced.complete(null);
+
+        assertThat(write.join().report().coordinator()).isEqualTo("n1");
+        assertThat(count("put")).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aReadAtALateNodeIsHedgedOnTheNewConnection(Transport transport) {
+        builder.transport(transport).attemptTimeout(Duration.ofSeconds(30));
+        first.offersPings = true;
+        first.reaction = request -> {
+            first.withholdPongs();
+            return new Reaction.Silence();
+        };
+
+        assertThat(connect().get("k").report().coordinator()).isNotEqualTo("n1");
+        assertThat(client.counters().connectionsLost()).isZero();
+    }
+
+    @Test
+    void theClientReconnectsAtMostOnceASecondWhenNoNodeHasAShare() {
+        cluster.nodes.forEach(node -> node.announceShare(0));
+        long startNanos = System.nanoTime();
+        Bucket<String> bucket = connect();
+
+        for (int i = 0; i < 100; i++) {
+            bucket.put("k", "v");
+        }
+
+        long seconds = Duration.ofNanos(System.nanoTime() - startNanos).toSeconds();
+        assertThat(cluster.nodes.stream().mapToLong(FakeNode::streamsOpened).sum())
+                .isBetween(2L, 2 + seconds);
     }
 
     @Test

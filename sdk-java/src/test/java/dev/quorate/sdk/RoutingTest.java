@@ -1,10 +1,14 @@
 package dev.quorate.sdk;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.rpc.Code;
+import dev.quorate.proto.kv.v1.BucketType;
+import dev.quorate.sdk.routing.OwnerOrder;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -12,7 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RoutingTest {
-    private static final int READS = 200;
+    private static final List<String> KEYS =
+            IntStream.range(0, 50).mapToObj(number -> "k" + number).toList();
 
     @ParameterizedTest(name = "rows of {0}, {1} replicas of the bucket")
     @CsvSource({"1, 3", "3, 1"})
@@ -128,81 +133,64 @@ class RoutingTest {
         }
     }
 
-    @Test
-    void aNodeThatBeganAnewIsGivenFewCallsAtFirst() throws Exception {
-        try (FakeCluster cluster = new FakeCluster(3);
-                QuorateClient client = cluster.client()) {
-            Bucket<String> bucket = client.bucket("default", Codec.utf8());
-            bucket.put("k", "v");
-            awaitConnected(cluster, bucket);
-            long before = System.nanoTime();
-            cluster.nodes.get(0).restart(true);
-            // Until somebody else is there it is the only one left to ask, however cold.
-            awaitConnected(cluster, bucket);
-            assertThat(shareOfFirst(cluster, bucket)).isLessThanOrEqualTo(slowShare(before));
+    @ParameterizedTest
+    @CsvSource({"0, PIPELINE", "40, PIPELINE", "100, PIPELINE", "0, UNARY", "40, UNARY"})
+    void aNodeGetsTheKeysWhoseDrawIsBelowItsShare(int share, Transport transport) throws Exception {
+        try (FakeCluster cluster = new FakeCluster(2)) {
+            cluster.west = List.of("n2");
+            try (QuorateClient client =
+                    cluster.builder().datacenter("east").transport(transport).build()) {
+                Bucket<byte[]> bucket = client.bucket("default");
+                FakeNode near = cluster.node("n1");
+                await().until(() -> keysServedBy(near, bucket).equals(KEYS));
+
+                near.announceShare(share);
+
+                List<String> wanted = KEYS.stream()
+                        .filter(key -> OwnerOrder.draw(key.getBytes(UTF_8)) < share)
+                        .toList();
+                await().untilAsserted(
+                                () -> assertThat(keysServedBy(near, bucket)).isEqualTo(wanted));
+                assertThat(near.routings).containsOnly("share");
+            }
         }
     }
 
     @Test
-    void aNodeWhoseConnectionBrokeIsTheSameAsBefore() throws Exception {
-        try (FakeCluster cluster = new FakeCluster(3);
-                QuorateClient client = cluster.client()) {
-            Bucket<String> bucket = client.bucket("default", Codec.utf8());
-            bucket.put("k", "v");
-            awaitConnected(cluster, bucket);
-            long before = System.nanoTime();
-            cluster.nodes.get(0).restart(false);
-            // Beyond half of the time a slow start would allow as much as the others get.
-            await().atMost(Duration.ofNanos(SlowStart.RAMP_NANOS / 2)).untilAsserted(() -> {
-                // Fewer calls at a time could all stay with another node.
-                nodesAskedByBurst(cluster, bucket, READS);
-                assertThat(cluster.nodes.get(0).received).hasSizeGreaterThan(slowShare(before));
-            });
+    void linearizableKeysStayWithTheirFirstOwnerWhenAllSharesAreEqual() throws Exception {
+        try (FakeCluster cluster = new FakeCluster(3)) {
+            cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
+            cluster.west = List.of("n1");
+            cluster.nodes.forEach(node -> node.announceShare(0));
+            try (QuorateClient client = cluster.builder().datacenter("east").build()) {
+                FakeNode far = cluster.node("n1");
+                List<String> its =
+                        KEYS.stream().filter(key -> cluster.owner(key) == far).toList();
+
+                await().untilAsserted(() ->
+                        assertThat(keysServedBy(far, client.bucket("default"))).isEqualTo(its));
+            }
         }
     }
 
+    private static List<String> keysServedBy(FakeNode node, Bucket<?> bucket) {
+        return KEYS.stream()
+                .filter(key -> bucket.get(key).report().coordinator().equals(node.id))
+                .toList();
+    }
+
     @Test
-    void aNodeThatBeganAnewIsAskedWhenNobodyElseIsThere() throws Exception {
+    void aNodeWithoutAShareIsAskedWhenNoOtherIsThere() throws Exception {
         try (FakeCluster cluster = new FakeCluster(3);
                 QuorateClient client = cluster.client()) {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
             bucket.put("k", "v");
-            FakeNode first = cluster.nodes.get(0);
-            first.restart(true);
-            awaitConnected(cluster, bucket);
+            cluster.nodes.get(0).announceShare(0);
             cluster.nodes.get(1).kill();
             cluster.nodes.get(2).kill();
             for (int i = 0; i < 20; i++) {
                 assertThat(bucket.get("k").value()).isEqualTo("v");
             }
         }
-    }
-
-    /** The first node is asked by the client as soon as it may be: soon, unless its first answer was a slow one. */
-    private static void awaitConnected(FakeCluster cluster, Bucket<String> bucket) {
-        FakeNode first = cluster.nodes.get(0);
-        first.received.clear();
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
-            for (int i = 0; i < READS; i++) {
-                bucket.get("k");
-            }
-            assertThat(first.received).isNotEmpty();
-        });
-    }
-
-    /** The most of {@link #READS} that a node gets which began anew then: of each call it is asked once at most, and takes this part of its turns. */
-    private static int slowShare(long sinceNanos) {
-        double passed = Math.min(1, (double) (System.nanoTime() - sinceNanos) / SlowStart.RAMP_NANOS);
-        return (int) (READS * passed * passed) + 1;
-    }
-
-    /** Of {@link #READS}, 10 at a time, how many the first node got. */
-    private static int shareOfFirst(FakeCluster cluster, Bucket<String> bucket) {
-        FakeNode first = cluster.nodes.get(0);
-        first.received.clear();
-        for (int read = 0; read < READS; read += 10) {
-            IntStream.range(0, 10).mapToObj(i -> bucket.getAsync("k")).toList().forEach(CompletableFuture::join);
-        }
-        return first.received.size();
     }
 }

@@ -22,6 +22,7 @@ public final class ClientLoop implements Executor {
 
     private final EventLoopGroup group;
     private final EventLoop loop;
+    private final AwakeClock awakeClock = new AwakeClock();
 
     @SuppressWarnings("deprecation") // Its successor needs Netty 4.2, which older versions of gRPC do not bundle.
     public ClientLoop(String name) {
@@ -31,6 +32,10 @@ public final class ClientLoop implements Executor {
 
     EventLoop eventLoop() {
         return loop;
+    }
+
+    public AwakeClock awakeClock() {
+        return awakeClock;
     }
 
     public boolean isCurrentThread() {

@@ -7,12 +7,14 @@ import java.time.Duration;
  *
  * @param pipelined operations travel in batches over the stream, not as one call each
  * @param connectTimeout for each address that the host has
+ * @param patience how long one node may keep a call waiting
  * @param keepAlive servers permit 5 s; a shorter time than that ends in GOAWAY
  * @param systemProxy whether the JVM's configured proxy is used
  */
 public record ConnectionSettings(
         boolean pipelined,
         Duration connectTimeout,
+        Duration patience,
         Duration keepAlive,
         String userAgent,
         boolean systemProxy,

@@ -27,7 +27,7 @@ public abstract class Exchange {
         CHANGES;
 
         /** A page is always a call of its own: the pipeline has no such operation. */
-        boolean isPage() {
+        public boolean isPage() {
             return this == SCAN || this == CHANGES;
         }
     }
@@ -70,9 +70,7 @@ public abstract class Exchange {
 
     protected abstract void scanned(NodeConnection from, ScanResponse response);
 
-    protected void changed(NodeConnection from, ChangesResponse response) {
-        throw new IllegalStateException("a " + kind() + " was answered as a page of changes");
-    }
+    protected abstract void changed(NodeConnection from, ChangesResponse response);
 
     protected void incremented(NodeConnection from, IncrementResponse response) {
         throw new IllegalStateException("a " + kind() + " was answered as an increment");

@@ -16,6 +16,13 @@ final class ExpectedLatency {
         nanos = nanos == 0 ? sampleNanos : nanos + NEW_SAMPLE_WEIGHT * (sampleNanos - nanos);
     }
 
+    /** Counts only against the node, and only once a served call has shown what is usual there. */
+    void failedAfter(double sampleNanos) {
+        if (nanos != 0 && sampleNanos > nanos) {
+            answeredAfter(sampleNanos);
+        }
+    }
+
     /** There was no answer in this time. */
     void waitedInVain(double waitedNanos) {
         nanos = Math.max(nanos, nanos + TIMEOUT_SAMPLE_WEIGHT * (waitedNanos - nanos));

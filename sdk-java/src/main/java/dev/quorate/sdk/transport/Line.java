@@ -54,6 +54,12 @@ public final class Line<E> {
         return turn;
     }
 
+    /** As {@link #next}, but the entry stays. */
+    @SuppressWarnings("unchecked")
+    public @Nullable E peek() {
+        return size == 0 ? null : (E) places[(int) first & places.length - 1];
+    }
+
     public int size() {
         return size;
     }

@@ -100,6 +100,11 @@ final class LoopStreams {
         }
     }
 
+    /** Empty unless these streams are in use or on their way. */
+    PipelineStream[] inUse() {
+        return byLoop;
+    }
+
     boolean has(PipelineStream stream) {
         return open.containsKey(stream);
     }
@@ -112,7 +117,10 @@ final class LoopStreams {
         }
         if (!connection.isFromSameProcess(greeting) || greeting.getLoop() != wanted.loop) {
             giveUp(nowNanos);
-        } else if (--ungreeted == 0) {
+            return;
+        }
+        stream.lag.greeted(greeting.getPings(), nowNanos);
+        if (--ungreeted == 0) {
             pauseNanos = PAUSE_NANOS;
         }
     }

@@ -2,6 +2,7 @@ package dev.quorate.sdk.transport;
 
 import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PipelineResponse;
+import dev.quorate.sdk.routing.OwnerOrder;
 import dev.quorate.sdk.routing.Ring;
 import io.grpc.CallOptions;
 import io.grpc.ConnectivityState;
@@ -57,7 +58,7 @@ public final class NodeConnection {
         CONNECTING,
         /** Greeted: operations go out. */
         READY,
-        /** The last try failed; the next use or probe tries again. */
+        /** The last try failed; the next use or upkeep tries again. */
         DOWN,
         CLOSED
     }
@@ -68,15 +69,11 @@ public final class NodeConnection {
     private static final Logger LOG = LoggerFactory.getLogger("dev.quorate.sdk.QuorateClient");
     private static final long KNOCK_NANOS = SECOND_TRY_NANOS / 5;
 
-    /** With so many calls in flight, batches are large enough, and the queue is about as long as a sync. */
-    private static final int MOST_TOGETHER = 64;
-
-    /** The node with the calls always seems slower than an idle one. */
-    private static final int TOLERATED_SLOWNESS = 3;
-
     private static final int GREETING_SECONDS = 20;
     /** Shorter, because operations wait meanwhile that the present stream could carry. */
     private static final int SUCCESSOR_GREETING_SECONDS = 5;
+    /** Shorter still, because the new connection may lead to the frozen node that the client wants to leave. */
+    private static final int RECONNECT_GREETING_SECONDS = 1;
 
     private final ClientLoop loop;
     private final ConnectionSettings settings;
@@ -105,9 +102,12 @@ public final class NodeConnection {
     private boolean flushScheduled;
     private boolean backedUp;
 
-    private final ExpectedLatency latency = new ExpectedLatency();
+    private final NodeCost cost = new NodeCost(outbox, outstanding);
+    private final NodeLag lag;
     private long lastReceivedNanos;
-    private int load;
+
+    /** When a successor last led to another process. */
+    private long movedAtNanos = System.nanoTime();
 
     public NodeConnection(
             ClientLoop loop, Executor nameLookups, ConnectionSettings settings, String address, Watcher watcher) {
@@ -123,6 +123,7 @@ public final class NodeConnection {
                 (wanted, loops) -> Channels.builder(loop, nameLookups, settings, names)
                         .localSocketPicker(new SourcePort(wanted, loops))
                         .build());
+        lag = new NodeLag(this, loopStreams, settings.patience().toNanos());
         topologyCalls = new TopologyCalls(this, channel);
     }
 
@@ -164,40 +165,44 @@ public final class NodeConnection {
         return backedUp && !outbox.isEmpty();
     }
 
-    /** What one more operation here will cost: low is better. */
-    public double cost() {
-        return latency.nanos(inFlight()) * (1 + inFlight()) * loadFactor();
+    public NodeCost cost() {
+        return cost;
     }
 
-    /**
-     * The same for the node that got the call before. Calls that travel together share their messages to the node and its peers, and the syncs there. That
-     * saves more than a short queue costs, so only a node that is busy, much slower than another or pausing loses the next call.
-     */
-    public double costOfFollowing(long nowNanos) {
-        int inFlight = inFlight();
-        if (inFlight == 0 || inFlight >= MOST_TOGETHER) {
-            return cost();
-        }
-        long silentNanos = outstanding.count() == 0 ? 0 : nowNanos - lastReceivedNanos;
-        return Math.min(cost(), Math.max(latency.nanos(inFlight), silentNanos) * loadFactor() / TOLERATED_SLOWNESS);
+    public NodeLag lag() {
+        return lag;
     }
 
-    private double loadFactor() {
-        return 1 + load / 50.0;
+    /** The percentage of its keys that the node asks for. */
+    public int share() {
+        return stream == null ? OwnerOrder.FULL_SHARE : stream.share();
     }
 
-    /** Called about once a second. A node that was slow long ago must get another chance. */
+    /** Whether the exchange was sent to a process that {@link #reconnect} has left since. */
+    public boolean hasLeft(Exchange exchange) {
+        return exchange.wasSent() && exchange.sentAtNanos - movedAtNanos < 0;
+    }
+
+    /** Null unless READY. */
+    @Nullable
+    PipelineStream greetedStream() {
+        return state == State.READY ? stream : null;
+    }
+
+    StreamLag newStreamLag(Runnable sendPing) {
+        return new StreamLag(loop.awakeClock(), settings.patience().toNanos(), sendPing);
+    }
+
+    /** Called twice a second. */
     public void upkeep(long nowNanos) {
         loopStreams.retireIfIdle(nowNanos);
-        if (nowNanos - lastReceivedNanos > TimeUnit.SECONDS.toNanos(1)) {
-            latency.fade();
-        }
+        cost.upkeep(nowNanos);
         if (watcher.isGateway(this)) {
             endStalledStreams(nowNanos);
         }
     }
 
-    /** A proxy answers pings itself and passes probes to any node, so only a stream's own silence shows that its node has frozen. */
+    /** A proxy answers the keep-alive pings of HTTP/2 itself, so only a stream's own silence shows that its node has frozen. */
     private void endStalledStreams(long nowNanos) {
         String text = "the node behind this address has stopped answering";
         loopStreams.stalled(nowNanos).forEach(stalled -> stalled.cancel(text));
@@ -220,6 +225,7 @@ public final class NodeConnection {
             return;
         }
         state = State.CONNECTING;
+        lag.connecting(System.nanoTime());
         boolean failedBefore = hasFailed();
         channel.resetConnectBackoff();
         PipelineStream opened = newStream(failedBefore ? CallOptions.DEFAULT.withWaitForReady() : CallOptions.DEFAULT);
@@ -236,6 +242,7 @@ public final class NodeConnection {
                 () -> {
                     String text = "no greeting within " + seconds + " s";
                     if (state == State.READY && opened == successor) {
+                        channel.enterIdle(); // calls of their own must not follow it to a frozen node
                         opened.cancel(text);
                     } else if (state == State.CONNECTING && opened == stream) {
                         channel.enterIdle();
@@ -268,26 +275,32 @@ public final class NodeConnection {
     /** Opens a second stream if the present one has an earlier token. It takes over at its greeting, so that no operation fails. */
     public void presentToken() {
         if (mayOpenSuccessor() && stream != null && stream.token != token()) {
-            openSuccessor();
+            openSuccessor(SUCCESSOR_GREETING_SECONDS);
         }
     }
 
-    /** Moves to a new connection, which a load balancer may pass to another node. What was sent is still answered on the old one. */
-    public void reconnect() {
-        if (mayOpenSuccessor()) {
-            channel.enterIdle();
-            openSuccessor();
+    /**
+     * Moves to a new connection, which a load balancer may pass to another node. What was sent is still answered on the old one.
+     *
+     * @return false if an earlier move is not complete
+     */
+    public boolean reconnect() {
+        if (!mayOpenSuccessor()) {
+            return false;
         }
+        channel.enterIdle();
+        openSuccessor(RECONNECT_GREETING_SECONDS);
+        return true;
     }
 
     private boolean mayOpenSuccessor() {
         return state == State.READY && successor == null && predecessor == null;
     }
 
-    private void openSuccessor() {
+    private void openSuccessor(int greetingSeconds) {
         PipelineStream opened = newStream(CallOptions.DEFAULT);
         successor = opened;
-        limitGreeting(opened, SUCCESSOR_GREETING_SECONDS);
+        limitGreeting(opened, greetingSeconds);
         opened.start();
     }
 
@@ -306,7 +319,11 @@ public final class NodeConnection {
         greeting = message;
         loopStreams.retire();
         old.finish();
+        long nowNanos = System.nanoTime();
+        greeted.lag.greeted(message.getPings(), nowNanos);
         if (!sameProcess) {
+            movedAtNanos = nowNanos;
+            cost.connected(nowNanos);
             watcher.ready(this);
         }
         scheduleFlush();
@@ -358,7 +375,7 @@ public final class NodeConnection {
     /** As {@link #forget}, of an exchange that took too long: what comes next goes to nodes that answer. */
     public void giveUp(Exchange exchange, long nowNanos) {
         if (exchange.wasSent()) {
-            latency.waitedInVain(nowNanos - exchange.sentAtNanos);
+            cost.waitedInVain(nowNanos - exchange.sentAtNanos);
         }
         forget(exchange);
     }
@@ -420,7 +437,9 @@ public final class NodeConnection {
             sendBatches(loopStreams.toUse(stream, greeting, nowNanos), nowNanos);
             backedUp = !outbox.isEmpty();
         } else {
-            for (Exchange next : outbox.takeAll()) {
+            for (Exchange next = outbox.next(nowNanos, nowNanos);
+                    next != null;
+                    next = outbox.next(nowNanos, nowNanos)) {
                 sendAsCall(next, nowNanos);
             }
         }
@@ -428,13 +447,13 @@ public final class NodeConnection {
 
     /** Sends what gRPC takes now. A stream that takes no more holds the others up too, so the node's pace reaches the caller. */
     private void sendBatches(PipelineStream[] byLoop, long nowNanos) {
-        long answeredByNanos = nowNanos + latency.safeNanos();
+        long answeredByNanos = nowNanos + cost.safeLatencyNanos();
         boolean ready = true;
         for (PipelineStream each : byLoop) {
             ready &= each.isReady();
         }
         while (ready) {
-            Exchange exchange = outbox.next(answeredByNanos);
+            Exchange exchange = outbox.next(nowNanos, answeredByNanos);
             if (exchange == null) {
                 break;
             }
@@ -470,13 +489,13 @@ public final class NodeConnection {
         }
         greeting = message;
         state = State.READY;
+        lastReceivedNanos = System.nanoTime();
         if (stream != null) {
             answeringAddress.answered(stream.remoteAddress());
+            stream.lag.greeted(message.getPings(), lastReceivedNanos);
         }
         lastFailure = null;
-        latency.forget();
-        load = 0;
-        lastReceivedNanos = System.nanoTime();
+        cost.connected(lastReceivedNanos);
         watcher.ready(this);
         if (!outbox.isEmpty()) {
             scheduleFlush();
@@ -535,15 +554,12 @@ public final class NodeConnection {
         }
     }
 
-    /** A word of the node at that time: it is there. */
+    /** A call of its own was answered at that time: the node is there. */
     void heard(long nowNanos) {
         lastReceivedNanos = nowNanos;
-    }
-
-    /** The exchange's answer has come, at that time. */
-    void answered(Exchange exchange, long nowNanos) {
-        heard(nowNanos);
-        latency.answeredAfter(nowNanos - exchange.sentAtNanos);
+        if (stream != null) {
+            stream.lag.heard(nowNanos);
+        }
     }
 
     /** An operation that was a call of its own has come to its end. */
@@ -579,15 +595,19 @@ public final class NodeConnection {
             return;
         }
         long nowNanos = System.nanoTime();
-        heard(nowNanos);
-        load = message.getLoad();
+        lastReceivedNanos = nowNanos;
+        cost.loadReported(message.getLoad());
         watcher.epochReported(this, message.getEpoch());
         List<PipelineResponse.Outcome> outcomes = message.getOutcomesList();
         for (int i = 0; i < outcomes.size() && isInUse(from); i++) {
             PipelineResponse.Outcome outcome = outcomes.get(i);
             Exchange exchange = outstanding.tenant(outcome.getId());
             if (exchange != null) {
-                answered(exchange, nowNanos);
+                if (outcome.hasError()) {
+                    cost.failed(nowNanos - exchange.sentAtNanos, nowNanos);
+                } else {
+                    cost.served(nowNanos - exchange.sentAtNanos, nowNanos);
+                }
                 outstanding.release(exchange);
                 settle(exchange, outcome);
             }

@@ -30,12 +30,21 @@ final class Outbox {
     }
 
     /**
-     * Null if none waits.
+     * Null if none waits. Drops the exchanges whose deadline has passed, without a callback: their calls are about to expire as unsent.
      *
      * @param answeredByNanos when the answer can be expected to an exchange that leaves now
      */
     @Nullable
-    Exchange next(long answeredByNanos) {
+    Exchange next(long nowNanos, long answeredByNanos) {
+        Exchange next = oldest(answeredByNanos);
+        while (next != null && nowNanos - next.deadlineNanos() >= 0) {
+            next.clearMarks();
+            next = oldest(answeredByNanos);
+        }
+        return next;
+    }
+
+    private @Nullable Exchange oldest(long answeredByNanos) {
         for (Exchange next = timely.next(); next != null; next = timely.next()) {
             if (next.deadlineNanos() - answeredByNanos >= 0) {
                 return next;

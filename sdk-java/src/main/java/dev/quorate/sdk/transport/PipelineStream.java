@@ -9,6 +9,7 @@ import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.UpdateSetRequest;
+import dev.quorate.sdk.routing.OwnerOrder;
 import io.grpc.ClientCall;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -26,10 +27,17 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     /** A node answers each operation by its deadline. This much is added for a slow node or network. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** Tells the node that this client follows its share, and need not be sent away by refusals. */
+    private static final Metadata.Key<String> ROUTING =
+            Metadata.Key.of("quorate-routing", Metadata.ASCII_STRING_MARSHALLER);
+
     private final NodeConnection connection;
     private final ClientCall<PipelineRequest, PipelineResponse> call;
     /** The token that the stream was opened with, which holds for all its operations. */
     final @Nullable Token token;
+
+    final StreamLag lag;
+    private int share = OwnerOrder.FULL_SHARE;
 
     private PipelineRequest.@Nullable Builder batch;
     private int batchBytes;
@@ -49,11 +57,19 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
         this.connection = connection;
         this.call = call;
         this.token = token;
+        lag = connection.newStreamLag(() -> call.sendMessage(PipelineRequest.getDefaultInstance()));
     }
 
     void start() {
-        call.start(this, NodeConnection.headers(token));
+        Metadata headers = NodeConnection.headers(token);
+        headers.put(ROUTING, "share");
+        call.start(this, headers);
         call.request(16);
+    }
+
+    /** As the last message gave it. */
+    int share() {
+        return share;
     }
 
     /** Of the node, once the stream has got as far as that. */
@@ -66,6 +82,7 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     void finish() {
         finished = true;
         expectMessageBy(System.nanoTime());
+        lag.end();
         call.halfClose();
     }
 
@@ -91,6 +108,7 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     }
 
     void cancel(String reason) {
+        lag.end();
         call.cancel(reason, null);
     }
 
@@ -152,13 +170,21 @@ final class PipelineStream extends ClientCall.Listener<PipelineResponse> {
     @Override
     public void onMessage(PipelineResponse message) {
         call.request(1);
-        sentSinceLastMessage = false;
         lastMessageNanos = System.nanoTime();
+        sentSinceLastMessage = false;
+        lag.heard(lastMessageNanos);
+        if (message.getPong()) {
+            lag.ponged(lastMessageNanos);
+        }
+        share = message.hasShare()
+                ? (int) Math.min(OwnerOrder.FULL_SHARE, Integer.toUnsignedLong(message.getShare()))
+                : OwnerOrder.FULL_SHARE;
         connection.received(this, message);
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
+        lag.end();
         connection.streamEnded(this, status, trailers);
     }
 }

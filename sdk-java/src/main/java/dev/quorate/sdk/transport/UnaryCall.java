@@ -83,16 +83,24 @@ final class UnaryCall {
 
     private void ended(Status status, Metadata trailers, @Nullable Object response) {
         connection.callEnded();
+        long nowNanos = System.nanoTime();
+        // The time of a page would make the node look slow to gets and puts.
+        boolean timed = !exchange.kind().isPage();
         if (!status.isOk() || response == null) {
+            Failure failure = Failures.ofCall(status, trailers, connection.node(), connection.address(), boot);
+            if (failure.kind() == Failure.Kind.ANSWERED) {
+                connection.heard(nowNanos);
+                if (timed) {
+                    connection.cost().failed(nowNanos - exchange.sentAtNanos, nowNanos);
+                }
+            }
             exchange.clearMarks();
-            exchange.failed(
-                    connection, Failures.ofCall(status, trailers, connection.node(), connection.address(), boot));
+            exchange.failed(connection, failure);
             return;
         }
-        if (exchange.kind().isPage()) {
-            connection.heard(System.nanoTime()); // the time of a page would make the node look slow to gets and puts
-        } else {
-            connection.answered(exchange, System.nanoTime());
+        connection.heard(nowNanos);
+        if (timed) {
+            connection.cost().served(nowNanos - exchange.sentAtNanos, nowNanos);
         }
         exchange.clearMarks();
         switch (exchange.kind()) {

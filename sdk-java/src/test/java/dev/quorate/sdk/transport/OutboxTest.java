@@ -3,6 +3,7 @@ package dev.quorate.sdk.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.MessageLite;
+import dev.quorate.proto.kv.v1.ChangesResponse;
 import dev.quorate.proto.kv.v1.DeleteResponse;
 import dev.quorate.proto.kv.v1.GetRequest;
 import dev.quorate.proto.kv.v1.GetResponse;
@@ -36,11 +37,20 @@ class OutboxTest {
         Exchange sent = waiting(20);
         Exchange timely = waiting(20);
         Exchange last = waiting(20);
-        assertThat(outbox.next(10)).isSameAs(sent);
+        assertThat(outbox.next(0, 10)).isSameAs(sent);
         outbox.remove(late);
         outbox.remove(timely);
         assertThat(outbox.takeAll()).containsExactly(kept, last);
         assertThat(outbox.isEmpty()).isTrue();
+    }
+
+    @Test
+    void anExchangeIsNotSentAfterItsDeadline() {
+        Exchange expired = waiting(10);
+        Exchange hurried = waiting(11);
+        assertThat(outbox.next(10, 20)).isSameAs(hurried);
+        assertThat(outbox.next(10, 20)).isNull();
+        assertThat(expired.wasSent()).isFalse();
     }
 
     /** Ten exchanges arrive for each one that the node takes. */
@@ -52,14 +62,14 @@ class OutboxTest {
             for (int i = 0; i < 10; i++) {
                 waiting(now + timeout);
             }
-            assertThat(outbox.next(now + latency).deadlineNanos()).isGreaterThanOrEqualTo(now + latency);
+            assertThat(outbox.next(now, now + latency).deadlineNanos()).isGreaterThanOrEqualTo(now + latency);
         }
     }
 
     private List<Exchange> sentWithAnswersBy(long nanos) {
         List<Exchange> sent = new ArrayList<>();
         while (!outbox.isEmpty()) {
-            sent.add(outbox.next(nanos));
+            sent.add(outbox.next(0, nanos));
         }
         return sent;
     }
@@ -97,6 +107,9 @@ class OutboxTest {
 
             @Override
             protected void scanned(NodeConnection from, ScanResponse response) {}
+
+            @Override
+            protected void changed(NodeConnection from, ChangesResponse response) {}
 
             @Override
             protected void failed(NodeConnection from, Failure failure) {}

@@ -1,0 +1,64 @@
+package dev.quorate.sdk.transport;
+
+import dev.quorate.sdk.routing.OwnerOrder;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The lag of one node: the highest of its streams, since each event loop answers its own pings. While the client connects, it is the time that this has taken.
+ * Confined to the client's loop.
+ */
+public final class NodeLag {
+    /** A call that has waited so long, with nothing from its node for as long, causes a ping. */
+    public static final long PING_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private static final long GREETING_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final NodeConnection connection;
+    private final LoopStreams loopStreams;
+    private final long patienceNanos;
+    private long connectingSinceNanos;
+
+    NodeLag(NodeConnection connection, LoopStreams loopStreams, long patienceNanos) {
+        this.connection = connection;
+        this.loopStreams = loopStreams;
+        this.patienceNanos = patienceNanos;
+    }
+
+    void connecting(long nowNanos) {
+        connectingSinceNanos = nowNanos;
+    }
+
+    /** Returns the lag, and pings the streams that lag, so that the node can recover. */
+    public long check(long nowNanos) {
+        PipelineStream first = connection.greetedStream();
+        if (first == null) {
+            return connection.state() == NodeConnection.State.CONNECTING
+                    ? Math.max(0, nowNanos - connectingSinceNanos)
+                    : 0;
+        }
+        long lagNanos = first.lag.check(nowNanos);
+        for (PipelineStream ofLoop : loopStreams.inUse()) {
+            lagNanos = Math.max(lagNanos, ofLoop.lag.check(nowNanos));
+        }
+        return lagNanos;
+    }
+
+    /** Whether the node lags by more than a call waits for one attempt. Unlike lateness, this holds whatever the other nodes do. */
+    public boolean isSilent(long nowNanos) {
+        long limitNanos = connection.state() == NodeConnection.State.CONNECTING
+                ? Math.min(patienceNanos, GREETING_PATIENCE_NANOS)
+                : patienceNanos;
+        long lagNanos = check(nowNanos);
+        return lagNanos > OwnerOrder.HARMLESS_LAG_NANOS && lagNanos >= limitNanos;
+    }
+
+    /** The exchange has waited at this node since then. Pings the node if it has been quiet too. */
+    public void waits(Exchange exchange, long sinceNanos, long nowNanos) {
+        PipelineStream first = connection.greetedStream();
+        if (exchange.stream != null) {
+            exchange.stream.lag.callWaits(sinceNanos, true, nowNanos);
+        } else if (first != null) {
+            first.lag.callWaits(sinceNanos, false, nowNanos);
+        }
+    }
+}

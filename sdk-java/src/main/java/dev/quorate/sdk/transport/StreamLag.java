@@ -1,0 +1,135 @@
+package dev.quorate.sdk.transport;
+
+import dev.quorate.sdk.routing.OwnerOrder;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * How much later than at its best the node answers on one stream, and when to ping it. It has no timer: calls that wait and routing drive it, so an idle client
+ * sends no pings. Confined to the client's loop.
+ */
+final class StreamLag {
+    private static final long BETWEEN_PINGS_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** The least lag of a silent node without pings, so that it is late however short the patience is. */
+    private static final long SILENT_LAG_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** An abandoned call of its own is never answered, so only a later call can show that a node without pings has recovered. */
+    private static final int PATIENCES_UNTIL_NEXT_CHANCE = 10;
+
+    private final AwakeClock clock;
+    private final long patienceNanos;
+    private final Runnable sendPing;
+
+    private boolean greeted;
+    private boolean offersPings;
+    private boolean ended;
+    private long heardAtNanos;
+
+    private boolean pingOpen;
+    private long pingedAtNanos;
+    private long pingedAtAwakeNanos;
+    /** The shortest time of a ping, which is the distance to the node; negative before the first pong. */
+    private long lowestNanos = -1;
+
+    private long lastLagNanos;
+
+    /** Without pings: a call has waited, and nothing has come since {@link #silentSinceNanos}. */
+    private boolean silent;
+
+    private long silentSinceNanos;
+    private boolean answerOwed;
+
+    /** @param patienceNanos the silence that makes a node late if it offers no pings */
+    StreamLag(AwakeClock clock, long patienceNanos, Runnable sendPing) {
+        this.clock = clock;
+        this.patienceNanos = patienceNanos;
+        this.sendPing = sendPing;
+    }
+
+    void greeted(boolean pings, long nowNanos) {
+        greeted = true;
+        offersPings = pings;
+        heard(nowNanos);
+        if (pings && !ended) {
+            ping(nowNanos);
+        }
+    }
+
+    /** The stream takes no more messages. */
+    void end() {
+        ended = true;
+    }
+
+    /** Answers do not end a ping: they may have left the node long before it. */
+    void heard(long nowNanos) {
+        heardAtNanos = nowNanos;
+        silent = false;
+        answerOwed = false;
+    }
+
+    void ponged(long nowNanos) {
+        if (pingOpen) {
+            pingOpen = false;
+            long tookNanos = nowNanos - pingedAtNanos;
+            lowestNanos = lowestNanos < 0 ? tookNanos : Math.min(lowestNanos, tookNanos);
+            lastLagNanos = lagOfPing(nowNanos);
+        }
+    }
+
+    /** @param onStream whether the node will answer the call on this stream, even if the client gives it up */
+    void callWaits(long sinceNanos, boolean onStream, long nowNanos) {
+        long quietSinceNanos = heardAtNanos - sinceNanos > 0 ? heardAtNanos : sinceNanos;
+        if (!greeted || nowNanos - quietSinceNanos < NodeLag.PING_AFTER_NANOS) {
+            return;
+        }
+        if (offersPings) {
+            pingIfAllowed(nowNanos);
+            return;
+        }
+        if (!isSilent(nowNanos) || quietSinceNanos - silentSinceNanos < 0) {
+            silentSinceNanos = quietSinceNanos;
+        }
+        silent = true;
+        answerOwed |= onStream;
+    }
+
+    /** As {@link #nanos}, and pings a node that lags, so that it can recover although it gets no calls. */
+    long check(long nowNanos) {
+        long lagNanos = nanos(nowNanos);
+        if (lagNanos > OwnerOrder.HARMLESS_LAG_NANOS && offersPings) {
+            pingIfAllowed(nowNanos);
+        }
+        return lagNanos;
+    }
+
+    long nanos(long nowNanos) {
+        if (pingOpen) {
+            return Math.max(lastLagNanos, lagOfPing(nowNanos));
+        }
+        if (isSilent(nowNanos) && nowNanos - silentSinceNanos >= patienceNanos) {
+            return Math.max(SILENT_LAG_NANOS, nowNanos - silentSinceNanos);
+        }
+        return lastLagNanos;
+    }
+
+    private boolean isSilent(long nowNanos) {
+        return silent && (answerOwed || nowNanos - silentSinceNanos < PATIENCES_UNTIL_NEXT_CHANCE * patienceNanos);
+    }
+
+    private long lagOfPing(long nowNanos) {
+        return Math.max(0, clock.nanos(nowNanos) - pingedAtAwakeNanos - Math.max(0, lowestNanos));
+    }
+
+    private void pingIfAllowed(long nowNanos) {
+        if (!pingOpen && !ended && nowNanos - pingedAtNanos >= BETWEEN_PINGS_NANOS) {
+            ping(nowNanos);
+        }
+    }
+
+    private void ping(long nowNanos) {
+        pingOpen = true;
+        pingedAtNanos = nowNanos;
+        pingedAtAwakeNanos = clock.nanos(nowNanos);
+        sendPing.run();
+    }
+}

@@ -1,0 +1,344 @@
+package dev.quorate.sdk;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.rpc.Code;
+import dev.quorate.proto.kv.v1.BucketType;
+import dev.quorate.sdk.FakeNode.Reaction;
+import dev.quorate.sdk.QuorateException.Reason;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * The preferred one of two owners answers neither calls nor pings. The other greets only when the test's calls have reached the first, so that they begin there
+ * however busy the machine is. No attempt times out unless a test says so.
+ */
+class LateNodeTest {
+    private static final Versioned<String> SWAP = Versioned.of("new", Context.of("n1.1.000001".getBytes(UTF_8)));
+
+    private final FakeCluster cluster = new FakeCluster(2);
+    private final FakeNode sick = cluster.owner("k");
+    private final FakeNode fit = cluster.nodes.get(1 - cluster.nodes.indexOf(sick));
+    private final CompletableFuture<Void> resumed = new CompletableFuture<>();
+    private final List<QuorateException.Attempt> failedAttempts = new CopyOnWriteArrayList<>();
+    private final QuorateClient.Builder builder = cluster.builder()
+            .datacenter("east")
+            .attemptTimeout(Duration.ofSeconds(30))
+            .listener(new RequestListener() {
+                @Override
+                public void attemptFailed(Request request, QuorateException.Attempt attempt) {
+                    failedAttempts.add(attempt);
+                }
+            });
+
+    private QuorateClient client;
+    private Bucket<String> bucket;
+
+    LateNodeTest() {
+        cluster.level = 7;
+        cluster.west = List.of(fit.id);
+        sick.offersPings = true;
+        sick.withholdPongs();
+        sick.reaction = request -> new Reaction.Delay(resumed);
+        fit.greetsAfter = new CompletableFuture<>();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        client.close();
+        cluster.close();
+    }
+
+    private void connect() {
+        client = builder.build();
+        bucket = client.bucket("default", Codec.utf8());
+    }
+
+    private <A> A sentToSickNode(int operations, Supplier<A> calls) {
+        connect();
+        A started = calls.get();
+        await().until(() -> sick.received.size() == operations);
+        fit.greetsAfter.complete(null);
+        return started;
+    }
+
+    private CompletableFuture<Versioned<String>> compareAndSet() {
+        cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
+        return sentToSickNode(1, () -> bucket.putAsync("k", SWAP));
+    }
+
+    private static QuorateException failureOf(CompletableFuture<?> call) {
+        Throwable failure = call.handle((answer, thrown) -> thrown).join();
+        assertThat(failure).isInstanceOf(QuorateException.class);
+        return (QuorateException) failure;
+    }
+
+    private Reaction refusalOnResuming(String reason) {
+        return new Reaction.Refuse(FakeNode.status(Code.UNKNOWN, reason, reason, Map.of()), resumed);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aReadIsHedgedAndLaterCallsAvoidTheNodeUntilItAnswersAPing(Transport transport) {
+        builder.transport(transport);
+        sick.reaction = request -> new Reaction.Silence();
+
+        assertThat(sentToSickNode(1, () -> bucket.getAsync("k")).join().report().coordinator())
+                .isEqualTo(fit.id);
+        assertThat(bucket.put("k", "v").report().coordinator()).isEqualTo(fit.id);
+        assertThat(sick.received).hasSize(1);
+        assertThat(sick.pings).hasValue(1);
+        assertThat(client.counters().retries()).isEqualTo(1);
+
+        sick.reaction = request -> new Reaction.Serve();
+        sick.resumePongs();
+        await().until(() -> bucket.get("k").report().coordinator().equals(sick.id));
+    }
+
+    @Test
+    void aReadIsHedgedWhenItsNodeAnswersPingsButAsksForNoKeys() {
+        sick.offersPings = false;
+        CompletableFuture<Versioned<String>> read = sentToSickNode(1, () -> bucket.getAsync("k"));
+
+        sick.announceShare(0);
+
+        assertThat(read.join().report().coordinator()).isEqualTo(fit.id);
+    }
+
+    @Test
+    void theFirstAttemptStaysOpenAndMayStillWin() {
+        fit.reaction = request -> new Reaction.Silence();
+        CompletableFuture<Versioned<String>> read = sentToSickNode(1, () -> bucket.getAsync("k"));
+        await().until(() -> fit.count("get") == 1);
+
+        resumed.complete(null);
+
+        assertThat(read.join().report().coordinator()).isEqualTo(sick.id);
+        assertThat(fit.received).hasSize(1);
+    }
+
+    @Test
+    void aHedgeThatIsRedirectedGoesToTheNextUntriedOwner() {
+        FakeNode third = cluster.add("n3");
+        third.greetsAfter = new CompletableFuture<>();
+        cluster.rowWidth = 3;
+        cluster.west = List.of(fit.id, third.id);
+        fit.reaction = request -> FakeNode.refuse(Code.UNAVAILABLE, "NOT_ENOUGH_REPLICAS_ALIVE");
+        CompletableFuture<Versioned<String>> read = sentToSickNode(1, () -> bucket.getAsync("k"));
+        await().until(() -> failedAttempts.size() == 1);
+
+        third.greetsAfter.complete(null);
+
+        assertThat(read.join().report().coordinator()).isEqualTo("n3");
+        assertThat(fit.received).hasSize(1);
+    }
+
+    @Test
+    void hedgesComeFromTheRetryBudget() {
+        builder.retryReserve(3);
+        List<CompletableFuture<Versioned<String>>> reads = sentToSickNode(
+                20,
+                () -> IntStream.range(0, 20).mapToObj(i -> bucket.getAsync("k")).toList());
+        await().until(() -> reads.stream().filter(CompletableFuture::isDone).count() >= 3);
+        bucket.get("after the hedges");
+
+        resumed.complete(null);
+
+        reads.forEach(CompletableFuture::join);
+        assertThat(fit.count("get")).isEqualTo(3 + 1);
+    }
+
+    @Test
+    void aCompareAndSetIsHedgedAsTheSecondAttemptOfTheSameRequest() {
+        assertThat(compareAndSet().join().report().coordinator()).isEqualTo(fit.id);
+
+        FakeNode.Received first = sick.received.iterator().next();
+        assertThat(first.attempt()).isEqualTo(1);
+        assertThat(fit.received)
+                .containsExactly(new FakeNode.Received("put", "k", first.context(), first.requestId(), 2, false));
+    }
+
+    @Test
+    void aLeaseIsRenewedAlthoughItsFirstOwnerHasFrozen() {
+        cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
+        sick.reaction = request -> request.ifAbsent() ? new Reaction.Serve() : new Reaction.Silence();
+        connect();
+        Lease lease = bucket.lease("k", Duration.ofHours(1));
+        CompletableFuture<Void> renewal = CompletableFuture.runAsync(lease::renew);
+        await().until(() -> sick.count("put") == 2);
+
+        fit.greetsAfter.complete(null);
+
+        renewal.join();
+        assertThat(lease.isHeld()).isTrue();
+        assertThat(fit.received).extracting(FakeNode.Received::attempt).containsExactly(2);
+    }
+
+    @Test
+    void aRefusalOfTheHedgeIsNotReportedWhileTheFirstAttemptMaySucceed() {
+        fit.reaction = request -> FakeNode.refuse(Code.FAILED_PRECONDITION, "PRECONDITION_FAILED");
+        CompletableFuture<Versioned<String>> write = compareAndSet();
+        await().until(() -> failedAttempts.size() == 1);
+
+        resumed.complete(null);
+
+        assertThat(write.join().report().coordinator()).isEqualTo(sick.id);
+    }
+
+    @Test
+    void aRefusalOfTheFirstAttemptIsNotReportedWhileTheHedgeMaySucceed() {
+        CompletableFuture<Void> voted = new CompletableFuture<>();
+        sick.reaction = request -> refusalOnResuming("PRECONDITION_FAILED");
+        fit.reaction = request -> new Reaction.Delay(voted);
+        CompletableFuture<Versioned<String>> write = compareAndSet();
+        await().until(() -> fit.count("put") == 1);
+        resumed.complete(null);
+        await().until(() -> failedAttempts.size() == 1);
+
+        voted.complete(null);
+
+        assertThat(write.join().report().coordinator()).isEqualTo(fit.id);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PRECONDITION_FAILED, PRECONDITION_FAILED, '', false",
+        "PRECONDITION_FAILED, OVERLOADED, '', false",
+        "PRECONDITION_FAILED, OUTCOME_UNKNOWN, 'this is a retry, and n2 cannot tell', false",
+        "PRECONDITION_FAILED, OUTCOME_UNKNOWN, 'the lineage is too short', true",
+        "PRECONDITION_FAILED, QUORUM_NOT_MET, '', true",
+        "OUTCOME_UNKNOWN, PRECONDITION_FAILED, '', true"
+    })
+    void theOutcomeIsUnknownIfEitherAttemptMayHaveBeenApplied(
+            String ofFirst, String ofHedge, String cause, boolean unknown) {
+        sick.reaction = request -> refusalOnResuming(ofFirst);
+        fit.reaction =
+                request -> new Reaction.Refuse(FakeNode.status(Code.UNKNOWN, ofHedge, ofHedge, Map.of("cause", cause)));
+        CompletableFuture<Versioned<String>> write = compareAndSet();
+        await().until(() -> failedAttempts.size() == 1);
+
+        resumed.complete(null);
+
+        QuorateException failure = failureOf(write);
+        assertThat(failure.outcomeUnknown()).isEqualTo(unknown);
+        assertThat(failure.reason() == Reason.PRECONDITION_FAILED).isEqualTo(!unknown);
+    }
+
+    @Test
+    void closingLeavesTheOutcomeUnknownWhileOnlyTheHedgeIsOpen() {
+        sick.reaction = request -> refusalOnResuming("PRECONDITION_FAILED");
+        fit.reaction = request -> new Reaction.Silence();
+        CompletableFuture<Versioned<String>> write = compareAndSet();
+        await().until(() -> fit.count("put") == 1);
+        resumed.complete(null);
+        await().until(() -> failedAttempts.size() == 1);
+
+        client.close();
+
+        assertThat(failureOf(write).outcomeUnknown()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SIBLINGS, put",
+        "SIBLINGS, put with a context",
+        "LATEST, put",
+        "LATEST, put with a context",
+        "SET, add",
+        "COUNTER, increment",
+        "LINEARIZABLE, put",
+        "LINEARIZABLE, put if absent",
+        "LINEARIZABLE, increment"
+    })
+    void otherWritesAreNotHedged(String type, String kind) {
+        cluster.type = BucketType.valueOf("BUCKET_TYPE_" + type);
+        List<CompletableFuture<?>> calls = sentToSickNode(2, () -> List.of(write(kind), bucket.getAsync("k")));
+        calls.get(1).join();
+        bucket.get("after the hedge");
+
+        resumed.complete(null);
+
+        calls.get(0).join();
+        assertThat(fit.received).extracting(FakeNode.Received::kind).containsOnly("get");
+    }
+
+    private CompletableFuture<?> write(String kind) {
+        byte[] key = "k".getBytes(UTF_8);
+        return switch (kind) {
+            case "put" -> bucket.putAsync(key, "v");
+            case "put with a context" -> bucket.putAsync("k", SWAP);
+            case "put if absent" -> bucket.putAsync(key, SWAP, WriteOptions.DEFAULT.withIfAbsent(true));
+            case "add" -> bucket.updateSetAsync(key, List.of("v"), List.of(), WriteOptions.DEFAULT);
+            default -> bucket.incrementAsync(key, 1, WriteOptions.DEFAULT);
+        };
+    }
+
+    @Test
+    void aLatestValueGoesToAnotherNodeAfterTheAttemptTimeout() {
+        cluster.type = BucketType.BUCKET_TYPE_LATEST;
+        builder.attemptTimeout(Duration.ofMillis(500));
+
+        sentToSickNode(1, () -> bucket.putAsync("k", "v")).join();
+
+        assertThat(fit.received).extracting(FakeNode.Received::attempt).containsExactly(2);
+    }
+
+    @Test
+    void aLinearizableWriteWithoutAVersionWaitsForItsNodeBeyondTheAttemptTimeout() {
+        cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
+        builder.attemptTimeout(Duration.ofMillis(500));
+        WriteOptions threeSeconds = WriteOptions.DEFAULT.withTimeout(Duration.ofSeconds(3));
+
+        QuorateException failure =
+                failureOf(sentToSickNode(1, () -> bucket.putAsync("k".getBytes(UTF_8), "v", threeSeconds)));
+
+        assertThat(failure.outcomeUnknown()).isTrue();
+        assertThat(fit.received).isEmpty();
+    }
+
+    @Test
+    void aWriteThatWaitsForAConnectionMovesAsItsFirstAttempt() {
+        sick.greetsAfter = new CompletableFuture<>();
+        connect();
+        CompletableFuture<Versioned<String>> write = bucket.putAsync("k", "v");
+        await().until(() -> sick.streamsOpened() == 1);
+
+        fit.greetsAfter.complete(null);
+
+        assertThat(write.join().report().coordinator()).isEqualTo(fit.id);
+        assertThat(fit.received).extracting(FakeNode.Received::attempt).containsExactly(1);
+        assertThat(client.counters().retries()).isZero();
+    }
+
+    @Test
+    void writesInTheOutboxMoveWithoutTheBudget() {
+        sick.readsRequests = false;
+        builder.retryReserve(1);
+        connect();
+        List<CompletableFuture<?>> writes = new ArrayList<>();
+        for (int i = 0; i < 600; i++) {
+            writes.add(bucket.putAsync("k" + i, "v".repeat(9000)));
+        }
+        await().until(() -> sick.streamsOpened() == 1 && client.counters().requests() == 600);
+
+        fit.greetsAfter.complete(null);
+
+        writes.get(599).join();
+        assertThat(fit.received).extracting(FakeNode.Received::attempt).containsOnly(1);
+        assertThat(client.counters().retries()).isZero();
+    }
+}

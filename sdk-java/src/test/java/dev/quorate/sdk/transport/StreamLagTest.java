@@ -1,0 +1,117 @@
+package dev.quorate.sdk.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class StreamLagTest {
+    private static final long MS = 1_000_000;
+
+    private final AwakeClock clock = new AwakeClock();
+    private int pings;
+    private final StreamLag lag = new StreamLag(clock, 500 * MS, () -> pings++);
+
+    /** The node is 80 ms away. */
+    private void connect() {
+        lag.greeted(true, 0);
+        pong(80);
+    }
+
+    private void pong(long atMillis) {
+        lag.heard(atMillis * MS);
+        lag.ponged(atMillis * MS);
+    }
+
+    private void waits(long sinceMillis, long nowMillis) {
+        lag.callWaits(sinceMillis * MS, true, nowMillis * MS);
+    }
+
+    @Test
+    void theFirstPingMeasuresTheDistanceWhichIsNoLag() {
+        connect();
+        assertThat(lag.check(60_000 * MS)).isZero();
+        assertThat(pings).isEqualTo(1);
+    }
+
+    @Test
+    void aPingNeedsACallAndANodeThatHaveBothBeenQuietForTenMilliseconds() {
+        connect();
+        waits(1000, 1009);
+        lag.heard(1009 * MS);
+        waits(1000, 1018);
+        assertThat(pings).isEqualTo(1);
+        waits(1000, 1019);
+        assertThat(pings).isEqualTo(2);
+    }
+
+    @Test
+    void onlyAPongEndsAPingAndNoSecondOneIsSentMeanwhile() {
+        connect();
+        waits(1000, 1010);
+        lag.heard(1200 * MS);
+        waits(1000, 1300);
+        assertThat(lag.check(1310 * MS)).isEqualTo((300 - 80) * MS);
+        assertThat(pings).isEqualTo(2);
+    }
+
+    @Test
+    void aNodeThatLagsIsPingedEveryTenthOfASecondUntilItRecovers() {
+        lag.greeted(true, 0);
+        pong(1);
+        waits(1000, 1010);
+        pong(1061);
+        assertThat(lag.check(1109 * MS)).isEqualTo(50 * MS);
+        assertThat(pings).isEqualTo(2);
+        assertThat(lag.check(1110 * MS)).isEqualTo(50 * MS);
+        assertThat(pings).isEqualTo(3);
+        pong(1131);
+        assertThat(lag.check(2000 * MS)).isEqualTo(20 * MS);
+        assertThat(pings).isEqualTo(3);
+    }
+
+    @Test
+    void aPauseOfTheClientIsNoLagOfTheNode() {
+        connect();
+        waits(1000, 1010);
+        clock.expectBy(1015 * MS);
+        assertThat(lag.nanos(1400 * MS)).isZero();
+        pong(1400);
+        clock.woke(1401 * MS);
+        assertThat(lag.nanos(1402 * MS)).isZero();
+
+        waits(2000, 2010);
+        assertThat(lag.nanos(2110 * MS)).isEqualTo(20 * MS);
+    }
+
+    @Test
+    void aStreamThatHasEndedIsNotPinged() {
+        connect();
+        lag.end();
+        waits(1000, 1010);
+        assertThat(pings).isEqualTo(1);
+    }
+
+    @Test
+    void aNodeWithoutPingsLagsFromHalfASecondOfSilenceUntilAnythingComes() {
+        lag.greeted(false, 0);
+        waits(1000, 1010);
+        waits(1400, 1410);
+        assertThat(lag.check(1499 * MS)).isZero();
+        assertThat(lag.check(1500 * MS)).isEqualTo(500 * MS);
+        assertThat(lag.check(61_000 * MS)).isEqualTo(60_000 * MS);
+        lag.heard(61_000 * MS);
+        assertThat(lag.check(62_000 * MS)).isZero();
+        assertThat(pings).isZero();
+    }
+
+    @Test
+    void aNodeWithoutPingsThatOwesNoAnswerGetsAnotherChance() {
+        lag.greeted(false, 0);
+        lag.callWaits(1000 * MS, false, 1010 * MS);
+        assertThat(lag.check(5999 * MS)).isPositive();
+        assertThat(lag.check(6000 * MS)).isZero();
+        lag.callWaits(7000 * MS, false, 7010 * MS);
+        assertThat(lag.check(7499 * MS)).isZero();
+        assertThat(lag.check(7500 * MS)).isPositive();
+    }
+}
