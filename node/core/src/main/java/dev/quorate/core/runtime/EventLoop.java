@@ -13,11 +13,6 @@ public interface EventLoop extends Executor {
         return true;
     }
 
-    /** Whether no other task is known to wait. Call on the loop. */
-    default boolean isIdle() {
-        return false;
-    }
-
     /** A task that has not run yet. */
     interface Timer {
         /** Has no effect once the task has run. */

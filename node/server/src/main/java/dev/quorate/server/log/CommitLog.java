@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  * The write-ahead log with group commit: a batch is durable once the group it went into is synced.
  *
  * <p>Each event loop appends through its {@link LogAppender}. One log thread takes everything that has arrived, writes it as one frame, syncs once,
- * and completes the batches with one task on each loop. There is no artificial wait: a group forms while the sync before it runs. Layout on disk: {@link Frames};
+ * and completes the batches with one task on each loop. There is no artificial wait: a group forms while the sync before it runs. No event loop
+ * ever syncs, or a stalled disk would freeze the node. Layout on disk: {@link Frames};
  * reading it back: {@link LogRecovery}; files: {@link Segments}.
  *
  * <p>Any thread may call.
@@ -34,11 +35,6 @@ public final class CommitLog {
 
     /** What a group may hold at most, so that one sync stays short; a larger batch goes alone. */
     private static final long GROUP_BYTES = 4 << 20;
-
-    /** After so many groups of one batch in a row, a writer counts as alone. */
-    static final int SINGLE_GROUPS = 16;
-
-    private static final long QUICK_SYNC_NANOS = 400_000;
 
     /** Queue and accounting weigh a batch as its bytes plus a share of its frame. */
     static final int BATCH_SHARE_BYTES = Frames.HEADER_BYTES + Frames.ALIGNMENT;
@@ -82,12 +78,11 @@ public final class CommitLog {
     private final Thread thread;
     private final List<LogAppender> appenders = new CopyOnWriteArrayList<>();
 
-    /** Used by the thread that has set {@link #writing}. */
+    /** Used by the log thread. */
     private final GroupWriter writer;
 
     // Guarded by this. No thread holds the lock over a write.
     private final Deque<Pending> queue = new ArrayDeque<>();
-    private boolean writing;
     private boolean stopping;
     private boolean halted;
     private long appendedLsn;
@@ -95,8 +90,6 @@ public final class CommitLog {
     private volatile boolean parked;
     private volatile long queuedBytes;
     private volatile long syncedLsn;
-    private volatile int singleGroups;
-    private volatile long usualSyncNanos;
 
     private CommitLog(Recovery recovery, long run, FatalErrors fatalErrors) throws IOException {
         this.files = recovery.files;
@@ -305,42 +298,9 @@ public final class CommitLog {
         }
     }
 
-    /**
-     * Writes and syncs the one waiting batch on the calling loop, which saves its writer two changes of thread. Only while batches come one by
-     * one and the disk is quick, since the loop serves nothing meanwhile. Returns false if it has left the batch to the log's thread.
-     */
-    boolean writeAlone(LogAppender appender) {
-        if (singleGroups < SINGLE_GROUPS || usualSyncNanos >= QUICK_SYNC_NANOS) {
-            return false;
-        }
-        List<Pending> group;
-        synchronized (this) {
-            if (writing || halted || queue.size() != 1 || queue.getFirst().appender != appender) {
-                return false;
-            }
-            group = takeGroup();
-        }
-        boolean done = write(group, false);
-        synchronized (this) {
-            writing = false;
-            if (!done) {
-                singleGroups = 0;
-                queue.addFirst(group.get(0));
-            }
-            if (queue.isEmpty() && !stopping && !halted) {
-                return true;
-            }
-        }
-        LockSupport.unpark(thread);
-        return done;
-    }
-
     private void run() {
         for (List<Pending> group = awaitGroup(); !group.isEmpty(); group = awaitGroup()) {
-            write(group, true);
-            synchronized (this) {
-                writing = false;
-            }
+            write(group);
         }
     }
 
@@ -348,10 +308,10 @@ public final class CommitLog {
     private List<Pending> awaitGroup() {
         while (true) {
             synchronized (this) {
-                if (!writing && (halted || stopping && queue.isEmpty())) {
+                if (halted || stopping && queue.isEmpty()) {
                     return List.of();
                 }
-                if (!writing && !queue.isEmpty()) {
+                if (!queue.isEmpty()) {
                     return takeGroup();
                 }
                 parked = true;
@@ -361,9 +321,8 @@ public final class CommitLog {
         }
     }
 
-    /** Call with the lock. The caller must {@link #write} the group, and then end {@link #writing}. */
+    /** Call with the lock. */
     private List<Pending> takeGroup() {
-        writing = true;
         List<Pending> group = new ArrayList<>(queue.size());
         long bytes = 0;
         while (!queue.isEmpty() && (group.isEmpty() || bytes + queue.getFirst().bytes <= GROUP_BYTES)) {
@@ -373,8 +332,7 @@ public final class CommitLog {
         return group;
     }
 
-    /** Returns false if it may not wait, and the disk has refused the write. */
-    private boolean write(List<Pending> group, boolean mayWait) {
+    private void write(List<Pending> group) {
         try {
             writer.begin();
             List<LogAppender> waiting = new ArrayList<>();
@@ -385,22 +343,15 @@ public final class CommitLog {
                 }
             }
             long startNanos = System.nanoTime();
-            if (mayWait) {
-                writer.write();
-            } else if (!writer.tryWrite()) {
-                return false;
-            }
+            writer.write();
             long synced = writer.force();
             long nanos = System.nanoTime() - startNanos;
             syncedLsn = synced;
-            singleGroups = group.size() == 1 ? Math.min(SINGLE_GROUPS, singleGroups + 1) : 0;
-            usualSyncNanos = (7 * usualSyncNanos + nanos) / 8;
             LogAppender.SyncedGroup done = new LogAppender.SyncedGroup(synced, group.size(), nanos, waiting.get(0));
             waiting.forEach(appender -> appender.synced(done));
         } catch (IOException | RuntimeException | Error cause) {
             fail(cause);
         }
-        return true;
     }
 
     private void fail(Throwable cause) {

@@ -226,16 +226,6 @@ public final class DiskLogFiles implements LogFiles {
         }
 
         @Override
-        public boolean tryWrite(ByteBuffer source, long position) {
-            try {
-                writeAll(channel, source, position);
-                return true;
-            } catch (IOException refused) {
-                return false;
-            }
-        }
-
-        @Override
         public void force() throws IOException {
             channel.force(false);
         }

@@ -107,11 +107,6 @@ public final class FaultyLogFiles implements LogFiles {
         }
 
         @Override
-        public boolean tryWrite(ByteBuffer source, long position) {
-            return file.tryWrite(source, position);
-        }
-
-        @Override
         public void force() throws IOException {
             awaitDisk();
             file.force();

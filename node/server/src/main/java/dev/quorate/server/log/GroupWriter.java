@@ -79,16 +79,6 @@ final class GroupWriter {
         return advance(bytes);
     }
 
-    /** As {@link #write}, but does not wait for room on the disk. After false, the group must be begun again. */
-    boolean tryWrite() throws IOException {
-        int bytes = seal();
-        if (!segment.file().tryWrite(blocks, position - written())) {
-            return false;
-        }
-        advance(bytes);
-        return true;
-    }
-
     /** Leaves the blocks to write in {@link #blocks}, and returns the size of the frame. */
     private int seal() throws IOException {
         int bytes = Frames.aligned(frame.position());

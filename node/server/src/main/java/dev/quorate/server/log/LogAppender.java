@@ -42,7 +42,6 @@ public final class LogAppender {
     private final Metrics.Histogram syncNanos;
     private final Metrics.Histogram groupBatches;
     private final Metrics.Counter bytesSynced;
-    private final Metrics.Counter syncsOnLoop;
     private final Deque<Pending> unsynced = new ArrayDeque<>();
     private final Deque<Barrier> barriers = new ArrayDeque<>();
     private long appendedLsn;
@@ -60,7 +59,8 @@ public final class LogAppender {
         this.syncNanos = metrics.histogram("log_sync_nanos", "Duration of one write and sync");
         this.groupBatches = metrics.histogram("log_group_batches", "Batches in one sync");
         this.bytesSynced = metrics.counter("log_bytes_total", "Bytes synced");
-        this.syncsOnLoop = metrics.counter("log_loop_syncs_total", "Lone writes synced by the event loop");
+        // Dashboards of earlier releases may ask for it.
+        metrics.counter("log_loop_syncs_total", "Always 0: only the log's thread syncs");
         metrics.gauge("log_queue_bytes", "Bytes not yet synced", () -> queuedBytes);
     }
 
@@ -95,11 +95,7 @@ public final class LogAppender {
     private void passEnded() {
         wakeScheduled = false;
         unannounced = 0;
-        if (loop.isIdle() && log.writeAlone(this)) {
-            syncsOnLoop.increment();
-        } else {
-            log.wake();
-        }
+        log.wake();
     }
 
     /** Completes when everything that this loop has appended so far is durable. */

@@ -41,9 +41,6 @@ public interface LogFiles {
          */
         void write(ByteBuffer source, long position) throws IOException;
 
-        /** As {@link #write}, but returns false where that would wait or fail. Then some of the blocks may be written. */
-        boolean tryWrite(ByteBuffer source, long position);
-
         /** Returns once everything written is on the disk (fdatasync). */
         void force() throws IOException;
 

@@ -172,11 +172,6 @@ public final class NettyEventLoop implements EventLoop {
     }
 
     @Override
-    public boolean isIdle() {
-        return loop.pendingTasks() == 0;
-    }
-
-    @Override
     public Timer after(Duration delay, Runnable task) {
         Future<?> scheduled = loop.schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
         return () -> scheduled.cancel(false);

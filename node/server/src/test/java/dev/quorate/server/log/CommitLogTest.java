@@ -2,7 +2,6 @@ package dev.quorate.server.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.runtime.EventLoop;
@@ -32,7 +31,6 @@ class CommitLogTest {
     private final CompletableFuture<Throwable> fatal = new CompletableFuture<>();
 
     private final LoopMetrics metrics = new LoopMetrics();
-    private volatile boolean idle;
     private volatile Runnable segmentTaken = () -> {};
     private LogAppender appender;
 
@@ -60,91 +58,6 @@ class CommitLogTest {
         assertThat(groups).isLessThan(20);
         assertThat(tasks.get()).as("and one that wakes the thread, if it slept").isBetween(groups, groups + 1);
         assertThat(log.close(10_000)).isTrue();
-    }
-
-    @Test
-    void aLoopWithNothingElseToDoSyncsALoneWriterItself() throws IOException, InterruptedException {
-        CommitLog log = start();
-        for (int i = 0; i < 2 * CommitLog.SINGLE_GROUPS; i++) {
-            appendOne(log);
-        }
-        assertThat(syncsOnTheLoop()).as("of a busy loop").isZero();
-
-        long lastLsn = appendUntilTheLoopSyncs(log);
-
-        assertThat(log.close(10_000)).isTrue();
-        assertThat(files.forces()).isGreaterThanOrEqualTo((int) lastLsn);
-        assertThat(log.syncedLsn()).isEqualTo(lastLsn);
-    }
-
-    @Test
-    void theLoopLeavesSyncsToTheThreadOnceBatchesComeTogether() throws IOException, InterruptedException {
-        CommitLog log = start();
-        appendUntilTheLoopSyncs(log);
-        await().until(log::sleeps);
-        loop.await(loop.<CompletionStage<Durable>>call(() -> {
-            ignoringOutcome(appender.append(batch(10)));
-            return appender.append(batch(10));
-        }));
-        long before = syncsOnTheLoop();
-
-        for (int i = 0; i < CommitLog.SINGLE_GROUPS; i++) {
-            appendOne(log);
-        }
-
-        assertThat(syncsOnTheLoop()).isEqualTo(before);
-        assertThat(log.close(10_000)).isTrue();
-    }
-
-    @Test
-    void theLoopNeverWaitsForRoomOnTheDisk() throws IOException, InterruptedException {
-        CommitLog log = start();
-        long before = appendUntilTheLoopSyncs(log);
-        files.refuseWritesThatCannotWait();
-
-        assertThat(appendOne(log)).isEqualTo(before + 1);
-
-        assertThat(syncsOnTheLoop()).isEqualTo(1);
-        assertThat(log.close(10_000)).isTrue();
-        assertThat(ManualLog.open(files, LIMITS.segmentBytes(), before - 1, 2, (lsn, batch) -> {})
-                        .recoveredLsn())
-                .isEqualTo(before + 1);
-    }
-
-    @Test
-    void aFailedSyncOnTheLoopEndsTheProcessToo() throws IOException, InterruptedException {
-        CommitLog log = start();
-        appendUntilTheLoopSyncs(log);
-        files.failForce(new IOException("Input/output error"));
-
-        assertThatThrownBy(() -> appendOne(log)).isInstanceOf(StorageFailedException.class);
-
-        assertThat(loop.await(fatal)).hasRootCauseMessage("Input/output error");
-        assertThat(log.close(10_000)).isTrue();
-    }
-
-    private long appendUntilTheLoopSyncs(CommitLog log) throws IOException {
-        idle = true;
-        long lsn = 0;
-        while (syncsOnTheLoop() == 0) {
-            lsn = appendOne(log);
-            assertThat(lsn).isLessThan(10_000);
-        }
-        return lsn;
-    }
-
-    private long appendOne(CommitLog log) throws IOException {
-        log.checkpointed(log.syncedLsn());
-        log.prepareSegments();
-        while (!log.sleeps()) {
-            Thread.onSpinWait();
-        }
-        return loop.await(loop.<CompletionStage<Durable>>call(() -> appender.append(batch(10))))
-                .lsn();
-    }
-
-    private long syncsOnTheLoop() {
-        return loop.call(() -> metrics.value("log_loop_syncs_total"));
     }
 
     @Test
@@ -262,11 +175,6 @@ class CommitLogTest {
             @Override
             public Timer after(Duration delay, Runnable task) {
                 return loop.after(delay, task);
-            }
-
-            @Override
-            public boolean isIdle() {
-                return idle;
             }
         };
         CommitLog log = CommitLog.recover(files, LIMITS, 0, false, false, () -> segmentTaken.run(), (lsn, batch) -> {})

@@ -33,7 +33,6 @@ public final class RecordingLogFiles implements LogFiles {
     private final NavigableMap<String, Content> entries = new TreeMap<>();
     private final NavigableMap<String, Content> durableEntries = new TreeMap<>();
     private final List<Consumer<NavigableMap<String, Content>>> unsyncedChanges = new ArrayList<>();
-    private volatile boolean refusesAtFirst;
     private final Object monitor = new Object();
     private boolean forceDoesNothing;
     private @Nullable IOException forceFailure;
@@ -49,11 +48,6 @@ public final class RecordingLogFiles implements LogFiles {
         synchronized (monitor) {
             return forces;
         }
-    }
-
-    /** From now on a write succeeds only if it may wait, as under a quota that is raised later. */
-    public void refuseWritesThatCannotWait() {
-        refusesAtFirst = true;
     }
 
     /** From now on every sync fails. */
@@ -189,18 +183,6 @@ public final class RecordingLogFiles implements LogFiles {
 
         RecordingLogFile(Content content) {
             this.content = content;
-        }
-
-        @Override
-        public boolean tryWrite(ByteBuffer source, long position) {
-            try {
-                if (!refusesAtFirst) {
-                    write(source, position);
-                }
-                return !refusesAtFirst;
-            } catch (IOException refused) {
-                return false;
-            }
         }
 
         @Override
