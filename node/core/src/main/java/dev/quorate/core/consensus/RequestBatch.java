@@ -110,7 +110,10 @@ final class RequestBatch {
         for (SentChange change : changes) {
             if (rules.provesChosen(get.lineage(), change.ballot)) {
                 registers.metrics.provenByRead.increment();
-                give(change.answers, read.answer().report());
+                Report votes = read.answer().report();
+                give(
+                        change.answers,
+                        new Report(node.self(), votes.acknowledged(), votes.required(), votes.primaries(), List.of()));
                 abandonIfAnswered();
                 return;
             }
