@@ -382,6 +382,13 @@ public final class StatusMapping {
         return status(new Form(Code.UNAVAILABLE, 1, "", why), "NODE_DRAINING", Map.of());
     }
 
+    /** To a client that ignores shares. Released SDKs ask the next owner at once after this reason, and then avoid the node for a while. */
+    public static Status sentAway() {
+        String why =
+                "The node is much slower than its peers. Nothing was done: ask another node, or this one again if there is no other.";
+        return status(new Form(Code.UNAVAILABLE, 1, "", why), "NODE_DRAINING", Map.of("cause", "it limps"));
+    }
+
     /** Not {@link #streamEnded}, whose reason tells clients that operations without an outcome were not begun. */
     public static Status streamFailed(String why) {
         return status(new Form(Code.INTERNAL, why), "INTERNAL", Map.of());

@@ -83,7 +83,12 @@ class RestartTest {
                         }
                     });
             requests.onNext(PipelineRequest.getDefaultInstance());
-            assertThat(events.poll(20, TimeUnit.SECONDS)).isInstanceOf(PipelineResponse.class);
+            assertThat(((PipelineResponse) events.poll(20, TimeUnit.SECONDS))
+                            .getGreeting()
+                            .getPings())
+                    .isTrue();
+            assertThat(((PipelineResponse) events.poll(20, TimeUnit.SECONDS)).getPong())
+                    .isTrue();
 
             nodes.stop(1);
 

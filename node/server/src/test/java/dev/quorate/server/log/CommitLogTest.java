@@ -164,6 +164,12 @@ class CommitLogTest {
         assertThat(log.close(10_000)).isTrue();
     }
 
+    private void appendOne(CommitLog log) throws IOException {
+        log.checkpointed(log.syncedLsn());
+        log.prepareSegments();
+        loop.await(loop.<CompletionStage<Durable>>call(() -> appender.append(batch(10))));
+    }
+
     private CommitLog start() throws IOException {
         EventLoop counting = new EventLoop() {
             @Override

@@ -46,6 +46,9 @@ public final class Admission implements ServerInterceptor {
     private static final Metadata.Key<String> EARLIER_ATTEMPTS =
             Metadata.Key.of("grpc-previous-rpc-attempts", Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final Metadata.Key<String> ROUTING =
+            Metadata.Key.of("quorate-routing", Metadata.ASCII_STRING_MARSHALLER);
+
     private static final Metadata.Key<String> TRACEPARENT =
             Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -215,7 +218,8 @@ public final class Admission implements ServerInterceptor {
                 Objects.requireNonNull(served.credential, "the listener checks access"),
                 headers.containsKey(EARLIER_ATTEMPTS),
                 headers.get(TRACEPARENT),
-                served.staysOpen());
+                served.staysOpen(),
+                "share".equals(headers.get(ROUTING)));
         Context context = Context.current().withValue(CallContext.KEY, caller);
         if (served.isStream()) {
             served.mayBeIdle();

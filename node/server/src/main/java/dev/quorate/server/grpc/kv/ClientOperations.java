@@ -4,6 +4,7 @@ import com.google.rpc.Status;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.Router;
 import dev.quorate.core.Shard;
+import dev.quorate.core.fitness.FitnessMonitor;
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.operation.ClientAnswer;
 import dev.quorate.core.operation.ClientChanges;
@@ -15,7 +16,9 @@ import dev.quorate.core.operation.Mutation;
 import dev.quorate.core.operation.Permissions;
 import dev.quorate.core.operation.Result;
 import dev.quorate.core.runtime.Metrics;
+import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.server.access.Denial;
+import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.calls.Admission;
@@ -74,6 +77,7 @@ public final class ClientOperations {
     private final SlowRequests slowRequests;
     private final ServerContext context;
     private final Admission admission;
+    private final Redirects redirects;
     private final Metrics.Histogram getNanos;
     private final Metrics.Histogram writeNanos;
     private final Metrics.Histogram scanNanos;
@@ -81,6 +85,7 @@ public final class ClientOperations {
     private final Metrics.Counter failures;
     private final Metrics.Counter unavailable;
     private final Metrics.Counter overloaded;
+    private final Metrics.Counter sentAway;
 
     public ClientOperations(
             ServerContext context, NodeCore core, Admission admission, HotKeys hotKeys, SlowRequests slowRequests) {
@@ -91,6 +96,8 @@ public final class ClientOperations {
         this.shard = core.shards().get(context.loop().index());
         this.context = context;
         this.admission = admission;
+        this.redirects = new Redirects(
+                (bucket, key) -> shard.sendsAway(bucket, ProtoValues.copyOf(key)), context.clock()::nanos);
         this.getNanos = metrics.histogram("client_get_nanos", "Duration of clients' reads");
         this.writeNanos = metrics.histogram("client_write_nanos", "Duration of clients' writes");
         this.scanNanos = metrics.histogram("client_scan_nanos", "Duration of pages of scans");
@@ -99,6 +106,8 @@ public final class ClientOperations {
         this.failures = metrics.counter("client_failures_total", "Failed client operations");
         this.unavailable =
                 metrics.counter("client_unavailable_total", "Operations failed: too few replicas answered in time");
+        this.sentAway = metrics.counter(
+                "client_redirects_total", "Operations of earlier SDKs and stubs refused: the node limps");
         this.overloaded = Admission.overloaded(metrics);
     }
 
@@ -212,6 +221,19 @@ public final class ClientOperations {
     /** 0 to 100. */
     int load() {
         return shard.load();
+    }
+
+    FitnessMonitor monitor() {
+        return shard.monitor();
+    }
+
+    /** Whether to refuse the operation of a client that ignores shares. That is no failure, since the client goes on at once. */
+    boolean sendsAway(PipelineRequest.Operation operation) {
+        boolean refuses = shard.monitor().limps() && redirects.refuses(operation);
+        if (refuses) {
+            sentAway.increment();
+        }
+        return refuses;
     }
 
     private boolean passes(@Nullable Denial denial, Recipient<?> recipient) {

@@ -80,6 +80,7 @@ public final class KvGrpcService extends KvServiceGrpc.KvServiceImplBase {
         this.identity = identity;
         this.pipelineOperations = pipelineOperations;
         this.longest = longest;
+        operations.monitor().onShareChange(() -> pipelines.forEach(PipelineStream::shareChanged));
     }
 
     @Override

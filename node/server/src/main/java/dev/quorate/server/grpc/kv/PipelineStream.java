@@ -2,6 +2,7 @@ package dev.quorate.server.grpc.kv;
 
 import com.google.rpc.Status;
 import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.peer.OwnerOrder;
 import dev.quorate.core.runtime.ClientQueue;
 import dev.quorate.core.runtime.WaitingCall;
 import dev.quorate.proto.kv.v1.PipelineRequest;
@@ -9,6 +10,7 @@ import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.StatusMapping;
 import dev.quorate.server.grpc.calls.CallContext;
+import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -41,6 +43,8 @@ final class PipelineStream implements StreamObserver<PipelineRequest>, WaitingCa
 
     /** With more outcomes than this waiting for the client, the node starts none of its operations. */
     private static final long UNTAKEN_BYTES = 4 << 20;
+
+    private static final Status SENT_AWAY = StatusMapping.sentAway();
 
     /** A message with operations that have not started. */
     private record Message(PipelineRequest request, long arrivedNanos) {
@@ -84,7 +88,10 @@ final class PipelineStream implements StreamObserver<PipelineRequest>, WaitingCa
     /** For a refused message; sent after the outcomes of earlier messages. */
     private @Nullable Status refusal;
 
-    private boolean epochDue;
+    /** Whether a limping node sends this client to other owners. A stream with a deadline is one batch, as those of kvctl are, and cannot follow. */
+    private boolean redirectable;
+
+    private boolean newsDue;
     private boolean pongDue;
     private boolean closed;
 
@@ -108,21 +115,36 @@ final class PipelineStream implements StreamObserver<PipelineRequest>, WaitingCa
 
     /** Call from the service method, while handlers may still be set. */
     void open(PipelineResponse.Greeting greeting) {
+        redirectable = !call.routesByShare() && Context.current().getDeadline() == null;
         observer.disableAutoRequest();
         observer.setOnReadyHandler(this::drain);
         observer.setOnCancelHandler(this::close);
-        observer.onNext(PipelineResponse.newBuilder()
-                .setGreeting(greeting)
-                .setLoad(operations.load())
-                .build());
+        observer.onNext(response().setGreeting(greeting).build());
         mayReceive = true;
         receive();
     }
 
+    private PipelineResponse.Builder response() {
+        PipelineResponse.Builder message = PipelineResponse.newBuilder().setLoad(operations.load());
+        int share = operations.monitor().share();
+        return share < OwnerOrder.FULL_SHARE ? message.setShare(share) : message;
+    }
+
     /** Informs the client, even if it sends no operations. */
     void ringChanged() {
+        sendNews();
+    }
+
+    /** Other clients have no use for it, and may not expect a hundred messages without outcomes after each start. */
+    void shareChanged() {
+        if (call.routesByShare()) {
+            sendNews();
+        }
+    }
+
+    private void sendNews() {
         if (!closed) {
-            epochDue = true;
+            newsDue = true;
             scheduleDrain();
         }
     }
@@ -289,6 +311,10 @@ final class PipelineStream implements StreamObserver<PipelineRequest>, WaitingCa
 
     private void begin(PipelineRequest.Operation operation, @Nullable Duration timeout) {
         StreamedOperation recipient = new StreamedOperation(operation);
+        if (redirectable && operations.sendsAway(operation)) {
+            recipient.failed(SENT_AWAY);
+            return;
+        }
         int size = operation.getSerializedSize();
         switch (operation.getOpCase()) {
             case GET -> operations.get(call, KvCodec.get(operation.getGet()), timeout, size, recipient);
@@ -337,12 +363,10 @@ final class PipelineStream implements StreamObserver<PipelineRequest>, WaitingCa
 
     /** Sends outcomes while the client reads them, and continues when it reads more. */
     private void drain() {
-        while (!closed && (epochDue || pongDue || !outcomes.isEmpty()) && observer.isReady()) {
-            PipelineResponse.Builder message = PipelineResponse.newBuilder()
-                    .setLoad(operations.load())
-                    .setEpoch(epoch.getAsLong())
-                    .setPong(pongDue);
-            epochDue = false;
+        while (!closed && (newsDue || pongDue || !outcomes.isEmpty()) && observer.isReady()) {
+            PipelineResponse.Builder message =
+                    response().setEpoch(epoch.getAsLong()).setPong(pongDue);
+            newsDue = false;
             pongDue = false;
             long bytes = 0;
             while (!outcomes.isEmpty()

@@ -201,7 +201,12 @@ final class ShortcutListener extends Http2FrameListenerDecorator {
             this.streamId = streamId;
             this.method = call.plain.method();
             this.caller = new CallContext(
-                    client, call.credential, /* repeated= */ false, call.plain.traceparent(), /* streamed= */ false);
+                    client,
+                    call.credential,
+                    /* repeated= */ false,
+                    call.plain.traceparent(),
+                    /* streamed= */ false,
+                    /* routesByShare= */ false);
             this.request = request;
             this.size = size;
             this.arrivedNanos = client.queue().arrivalNanos();

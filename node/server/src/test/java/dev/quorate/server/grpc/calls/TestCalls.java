@@ -37,7 +37,7 @@ public final class TestCalls {
     /** A stream of an admin, without a socket. */
     public static CallContext stream(Capacity capacity, ClientTurns turns) {
         return new CallContext(
-                new ClientConnection(capacity, turns.newQueue(), null, 1024), admin(), false, null, true);
+                new ClientConnection(capacity, turns.newQueue(), null, 1024), admin(), false, null, true, true);
     }
 
     /** Takes the place of the check of rights, and makes every caller an admin. */
