@@ -172,6 +172,13 @@ class LinearizableTest {
     }
 
     @Test
+    void aWriteWhoseVotesAreOnlyLateReportsOverload() {
+        world.park(ConsensusWorld.rounds(A, B).or(ConsensusWorld.rounds(A, C)));
+
+        assertThat(failure(write(A, put("v"))).kind()).isEqualTo(Failure.Kind.OVERLOADED);
+    }
+
+    @Test
     void aNodeThatReachesNoOwnerSaysThatAMajorityIsRequired() {
         world.isolate(D, E);
 

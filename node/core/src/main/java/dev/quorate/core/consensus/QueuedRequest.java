@@ -16,6 +16,7 @@ final class QueuedRequest {
     private final DeadlineWheel.Handle timer;
     private final long staysUntilNanos;
     private boolean proposed;
+    private boolean lacksVoters;
     private boolean answered;
 
     QueuedRequest(
@@ -57,8 +58,20 @@ final class QueuedRequest {
         proposed = operation instanceof RegisterOperation.WriteValue;
     }
 
+    /** @param refused whether owners have refused to vote in the round that the request has just lost */
+    void lostRound(boolean refused) {
+        lacksVoters = refused;
+    }
+
+    /** Owners that are only slow are not reported as missing: the client would try the next of them at once, and the operator look for a dead node. */
     private void timeOut(Key key, KeyHash hash) {
         boolean reads = operation instanceof RegisterOperation.ReadValue;
+        if (!reads && !proposed && !lacksVoters && registers.lackOfOwners(key, hash) == null) {
+            fail(Failure.of(Failure.Kind.OVERLOADED)
+                    .with("node", registers.local.node().self())
+                    .with("cause", "the owners of the key are reachable, but no majority voted before the deadline"));
+            return;
+        }
         fail(registers
                 .withoutMajority(
                         reads ? Failure.Kind.QUORUM_NOT_MET : Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE, key, hash)

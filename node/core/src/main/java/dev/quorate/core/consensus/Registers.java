@@ -254,7 +254,9 @@ public final class Registers {
         return lack != null ? lack : refusedByStorage(WriteKind.CLIENT_DELETE);
     }
 
-    private @Nullable Failure lackOfOwners(Key key, KeyHash hash) {
+    /** Null if a majority of the owners is reachable. */
+    @Nullable
+    Failure lackOfOwners(Key key, KeyHash hash) {
         List<NodeId> owners = local.ownership().owners(key, hash);
         int alive = 0;
         for (NodeId owner : owners) {

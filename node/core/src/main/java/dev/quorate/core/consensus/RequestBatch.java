@@ -342,6 +342,7 @@ final class RequestBatch {
             return;
         }
         highestHeard = Math.max(highestHeard, round.highestHeard());
+        requests.forEach(request -> request.lostRound(round.wasRefused()));
         if (round.hasTimedOut()) {
             patience = patience.multipliedBy(2);
         }

@@ -60,6 +60,7 @@ final class Round {
     private boolean awaitsOwnVote = true;
     private boolean outbid;
     private boolean timedOut;
+    private boolean wasRefused;
     private boolean over;
     private boolean won;
 
@@ -124,6 +125,7 @@ final class Round {
             NodeId voter = voters.get(asked++);
             node.peers().call(voter, request, patience, reply -> heard(voter, reply), failure -> {
                 timedOut |= failure == PeerCalls.CallFailure.TIMEOUT;
+                wasRefused |= failure != PeerCalls.CallFailure.TIMEOUT;
                 missed(voter);
             });
         }
@@ -177,6 +179,7 @@ final class Round {
     }
 
     private void refused(NodeId voter, PeerReply.@Nullable Refusal refusal) {
+        wasRefused |= refusal != PeerReply.Refusal.OVERLOADED;
         full += refusal == PeerReply.Refusal.STORAGE_FULL ? 1 : 0;
         boolean behind = refusal == PeerReply.Refusal.STALE_RING || refusal == PeerReply.Refusal.EXPIRED;
         if (behind && !voter.equals(node.self())) {
@@ -226,6 +229,11 @@ final class Round {
 
     boolean hasTimedOut() {
         return timedOut;
+    }
+
+    /** Whether an owner was unable to vote, for another reason than its load. */
+    boolean wasRefused() {
+        return wasRefused;
     }
 
     /** Whether so many disks are full that no majority remains. */
