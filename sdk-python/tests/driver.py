@@ -124,6 +124,10 @@ async def perform(step: dict[str, Any]) -> dict[str, Any]:
             expires_in = seen.expires_at and round(1000 * (seen.expires_at.timestamp() - time.time()))
             found = {"siblings": seen.siblings, "context": seen.context.hex(), "expiresIn": expires_in, "version": str(seen.version)}
             return found | describe(seen.report)
+        case "put" if "times" in step:
+            await asyncio.gather(*(call(bucket.put, key_of(step), step["value"], **options) for _ in range(step["times"])))
+        case "add" if "apart" in step:
+            await asyncio.gather(*(call(bucket.add, key_of(step), item, **options) for item in step["items"]))
         case "put":
             written = await call(bucket.put, key_of(step), step["value"], **options)
             return {"written": written.context.hex(), "version": str(written.version)} | describe(written.report)

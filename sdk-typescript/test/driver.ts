@@ -44,6 +44,7 @@ interface Step extends Omit<Settings, 'listener'>, Omit<ScanOptions, 'context'>,
   values: Record<string, unknown>;
   context?: string;
   times?: number;
+  apart?: boolean;
   add?: string[];
   remove?: string[];
   assign?: Record<string, string | null>;
@@ -155,8 +156,11 @@ async function perform(step: Step): Promise<object | void> {
       const expiresIn = expiresAt ? expiresAt.getTime() - Date.now() : null;
       return { siblings, context: toHex(context), expiresIn, version: String(version), ...report };
     }
-    case 'put':
-      return written(await bucketOf(step).putWithResult(keyOf(step), step.value, options));
+    case 'put': {
+      const once = () => bucketOf(step).putWithResult(keyOf(step), step.value, options);
+      const [result] = await Promise.all(Array.from({ length: step.times ?? 1 }, once));
+      return written(result!);
+    }
     case 'delete':
       return written(await bucketOf(step).deleteWithResult(keyOf(step), options));
     case 'increment': {
@@ -164,9 +168,13 @@ async function perform(step: Step): Promise<object | void> {
       const [value] = await Promise.all(Array.from({ length: step.times ?? 1 }, once));
       return { value: String(value) };
     }
-    case 'add':
+    case 'add': {
+      const calls = step.apart ? step.items.map((item) => [item]) : [step.items];
+      await Promise.all(calls.map((items) => bucketOf(step).add(keyOf(step), items, options)));
+      return;
+    }
     case 'remove':
-      return bucketOf(step)[step.op](keyOf(step), step.items, options);
+      return bucketOf(step).remove(keyOf(step), step.items, options);
     case 'members':
       return { members: await bucketOf(step).members(keyOf(step), options) };
     case 'lease': {

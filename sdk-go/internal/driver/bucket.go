@@ -28,12 +28,19 @@ func onBucket[T any](s step, codec quorate.Codec[T], change func(T) (T, error)) 
 	case "read":
 		return read(ctx, s, bucket)
 	case "put":
+		if s.Times > 0 {
+			return together(s.Times, func(int) error { return bucket.Put(ctx, s.parseKey(s.Key), decode[T](s.Value)) })
+		}
 		return written(bucket.PutWithResult(ctx, s.parseKey(s.Key), decode[T](s.Value)))
 	case "delete":
 		return written(bucket.DeleteWithResult(ctx, s.parseKey(s.Key)))
 	case "increment":
 		return increment(ctx, s, bucket)
 	case "add":
+		if s.Apart {
+			items := decode[[]T](s.Items)
+			return together(len(items), func(i int) error { return bucket.Add(ctx, s.parseKey(s.Key), items[i]) })
+		}
 		return result{}, bucket.Add(ctx, s.parseKey(s.Key), decode[[]T](s.Items)...)
 	case "remove":
 		return result{}, bucket.Remove(ctx, s.parseKey(s.Key), decode[[]T](s.Items)...)
@@ -66,6 +73,17 @@ func onBucket[T any](s step, codec quorate.Codec[T], change func(T) (T, error)) 
 		return scan(ctx, s, bucket)
 	}
 	return nil, fmt.Errorf("unknown operation %q", s.Op)
+}
+
+// together makes so many calls at the same time, and waits for all.
+func together(count int, call func(i int) error) (result, error) {
+	failures := make([]error, count)
+	var calls sync.WaitGroup
+	for i := range count {
+		calls.Go(func() { failures[i] = call(i) })
+	}
+	calls.Wait()
+	return result{}, cmp.Or(failures...)
 }
 
 func reported(r quorate.Report) result {

@@ -36,6 +36,7 @@ type step struct {
 
 	By    string
 	Items json.RawMessage
+	Apart bool
 	Wait  int
 
 	Prefix, Resume  string

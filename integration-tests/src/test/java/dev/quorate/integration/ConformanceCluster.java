@@ -3,16 +3,23 @@ package dev.quorate.integration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.gson.JsonObject;
 import dev.quorate.certificates.Authority;
+import dev.quorate.cli.faults.DiskFault;
+import dev.quorate.cli.faults.Disturbance;
+import dev.quorate.cli.faults.Pauses;
 import dev.quorate.cli.local.SecretFile;
 import dev.quorate.core.FreePorts;
 import dev.quorate.integration.Situation.Line;
+import dev.quorate.proto.kv.v1.KvServiceGrpc;
+import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.Outcome;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.QuorateException;
 import dev.quorate.sdk.WatchOptions;
+import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,9 +30,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -33,17 +42,30 @@ import java.util.stream.IntStream;
 final class ConformanceCluster implements AutoCloseable {
     private static final String JOIN_TOKEN = "a-token-of-this-test";
     private static final int TRIES = 3;
+    private static final Duration SHARE_PATIENCE = Duration.ofSeconds(10);
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private Cluster cluster;
     private SecureNode secure;
-    private Map<String, String> placeholders;
+    private Map<String, String> placeholders = Map.of();
 
     /** Also if this fails, {@link #close} ends the nodes that have started. */
     void start(Path folder) throws IOException {
-        cluster = Cluster.start(
-                folder, ClusterPlan.plaintextAtLevelOne(4, 73).withSettings("joinToken: " + JOIN_TOKEN + "\n"));
+        startPlain(folder, Programs.THIS_RELEASE);
+        startSecure(folder);
+    }
+
+    /** Starts nodes of that release, and no cluster with TLS. */
+    void startPlain(Path folder, String release) throws IOException {
+        // With labels, the nodes keep to their proxies after the ring has changed.
+        ClusterPlan plan = ClusterPlan.plaintextAtLevelOne(4, 73)
+                .inDatacenters(4, "dc1")
+                .withPeersProxied()
+                .withSettings("joinToken: " + JOIN_TOKEN + "\n");
+        cluster = Cluster.prepare(folder, plan);
+        cluster.nodes().forEach(node -> node.install(release));
+        cluster.start();
         cluster.upgrade();
         // Situations read their own writes, which a sloppy write on a busy machine does not guarantee. The carts keep
         // the default.
@@ -57,6 +79,9 @@ final class ConformanceCluster implements AutoCloseable {
             administer(folder, command);
         }
         warmUp();
+    }
+
+    private void startSecure(Path folder) throws IOException {
         secure = SecureNode.start(folder.resolve("secure"));
         Path otherCa = Files.writeString(
                 folder.resolve("other.crt"), Authority.create(Instant.now()).publicPem());
@@ -129,29 +154,34 @@ final class ConformanceCluster implements AutoCloseable {
         return lastingFailures(situation, drivers, TRIES);
     }
 
-    /** Counts at the relay also change if the machine stalls, since clients then leave nodes. A wrong value or error is never tried again. */
+    /**
+     * Counts at the relay also change if the machine stalls, since clients then leave nodes, and a short lease can expire then. Any other wrong value or
+     * error is never tried again.
+     */
     private Map<String, String> lastingFailures(Situation situation, Map<String, SdkDriver> of, int tries)
             throws Exception {
-        Map<String, String> failures = failures(situation, of);
-        boolean onlyCounts = failures.values().stream()
-                .allMatch(failure -> failure.contains("\"writtenAt\":") && !failure.contains("\"error"));
-        if (failures.isEmpty() || !onlyCounts || situation.disturbsNodes() || tries == 1) {
+        Map<String, SituationRun> failed = failedRuns(situation, of);
+        Map<String, String> failures = new TreeMap<>();
+        failed.forEach((name, run) -> failures.put(name, run.failure()));
+        boolean mayBeAStall = failed.values().stream()
+                .allMatch(run -> run.failedByTime() || run.failedByCount() && !situation.disturbsNodes());
+        if (failures.isEmpty() || !mayBeAStall || tries == 1) {
             return failures;
         }
-        System.out.println("SdkIT: once more, " + situation.name() + ": " + failures.keySet());
-        Map<String, SdkDriver> failed = new TreeMap<>(of);
-        failed.keySet().retainAll(failures.keySet());
-        return lastingFailures(situation, failed, tries - 1);
+        System.out.println("SdkIT: once more, " + situation.name() + ": " + failures);
+        Map<String, SdkDriver> again = new TreeMap<>(of);
+        again.keySet().retainAll(failures.keySet());
+        return lastingFailures(situation, again, tries - 1);
     }
 
-    private Map<String, String> failures(Situation situation, Map<String, SdkDriver> of) throws Exception {
+    private Map<String, SituationRun> failedRuns(Situation situation, Map<String, SdkDriver> of) throws Exception {
         assertThat(situation.lines()).isNotEmpty();
         Map<String, SituationRun> runs = new TreeMap<>();
         of.forEach((name, driver) -> runs.put(name, new SituationRun(driver, cluster, placeholders)));
         try {
             for (Line line : situation.lines()) {
                 if (line.disturbsANode()) {
-                    disturb(line.op(), cluster.node(line.fields().get("node").getAsInt()));
+                    disturb(line.op(), line.fields());
                 } else {
                     atOnce(runs.values(), run -> run.perform(line));
                 }
@@ -159,9 +189,66 @@ final class ConformanceCluster implements AutoCloseable {
         } finally {
             runs.values().forEach(SituationRun::close);
         }
-        Map<String, String> failures = new TreeMap<>();
-        runs.forEach((name, run) -> failures.compute(name, (same, none) -> run.failure()));
-        return failures;
+        runs.values().removeIf(run -> run.failure() == null);
+        return runs;
+    }
+
+    private void disturb(String fault, JsonObject fields) throws Exception {
+        ClusterNode node = cluster.node(fields.get("node").getAsInt());
+        if (fields.has("inUse")) {
+            awaitShare(node);
+        }
+        List<Integer> itself = List.of(node.number());
+        List<Integer> peers = cluster.nodes().stream()
+                .map(ClusterNode::number)
+                .filter(number -> number != node.number())
+                .toList();
+        if (fields.has("every")) {
+            node.pause(new Pauses(millis(fields, "for"), millis(fields, "every")));
+            return;
+        }
+        switch (fault) {
+            case "disk" ->
+                node.disturb(fields.has("delay") ? DiskFault.delayedBy(millis(fields, "delay")) : DiskFault.STALLED);
+            case "delay" -> cluster.links().disturb(Disturbance.delayedBy(millis(fields, "by")), itself, peers);
+            case "cut" -> cluster.links().cut(itself, peers);
+            case "heal" -> {
+                node.heal();
+                cluster.links().heal();
+                cluster.awaitReady();
+            }
+            default -> disturb(fault, node);
+        }
+    }
+
+    private static Duration millis(JsonObject fields, String name) {
+        return Duration.ofMillis(fields.get(name).getAsLong());
+    }
+
+    /** Clients avoid a node that still has the share 0 from an earlier fault, so they would not feel the next one. */
+    private static void awaitShare(ClusterNode node) {
+        node.askClientPort(channel -> {
+            CompletableFuture<Boolean> hasShare = new CompletableFuture<>();
+            KvServiceGrpc.newStub(channel).pipeline(new StreamObserver<>() {
+                @Override
+                public void onNext(PipelineResponse message) {
+                    if (!message.hasShare() || message.getShare() > 0) {
+                        hasShare.complete(true);
+                    }
+                }
+
+                @Override
+                public void onError(Throwable thrown) {
+                    hasShare.completeExceptionally(thrown);
+                }
+
+                @Override
+                public void onCompleted() {}
+            });
+            // On a busy machine a node may limp for long. The situation must hold then too.
+            return hasShare.completeOnTimeout(false, SHARE_PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                    .join();
+        });
     }
 
     void disturb(String fault, ClusterNode node) throws Exception {

@@ -23,7 +23,9 @@ import java.util.stream.Stream;
 enum FormerRelease {
     /** It has no levels, no TLS and one event loop. */
     OLDEST,
-    /** The release before this one. */
+    /** Version 0.0.2, which has no bucket types and no sorted runs. */
+    WITHOUT_TYPES,
+    /** The release before this one. Its nodes answer no pings and announce no shares. */
     PREVIOUS;
 
     private static final Path REPOSITORY =

@@ -1,41 +1,51 @@
 package dev.quorate.integration;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * The SDKs for Python, Go and TypeScript of the previous release. Their drivers use the whole API of that release, so they stand for the programs that were
- * written for it. Both are built with the libraries and tools of today's SDK in the folder {@code work}.
+ * The SDKs of a former release. Their drivers use the whole API of that release, so they stand for the programs that were written for it. Both are built with
+ * the libraries and tools of today's SDK in the folder {@code work}.
  */
-record FormerSdks(Path folder) {
+record FormerSdks(Path folder, Path suite) {
     /** These expect a plain put to leave a sibling, which is a wrong result. */
     private static final Set<String> CORRECTED = Set.of(
             "A put replaces the client's own last write, and not what others wrote since",
             "A carried context that the node refuses is dropped");
 
-    static FormerSdks unpack(Path folder) throws IOException, InterruptedException {
-        FormerRelease.PREVIOUS.unpack(
-                folder, "sdk-python", "sdk-go", "sdk-typescript", "sdk-conformance", "docs/errors.md");
-        return new FormerSdks(folder);
+    static FormerSdks unpack(FormerRelease release, Path folder) throws IOException, InterruptedException {
+        String suite = release == FormerRelease.WITHOUT_TYPES ? "sdk-conformance" : "integration-tests/sdk-conformance";
+        release.unpack(folder, "sdk-python", "sdk-go", "sdk-typescript", "sdk-java/src/main", suite, "docs/errors.md");
+        return new FormerSdks(folder, folder.resolve(suite));
     }
 
     /** Those of that release that leave the nodes running. */
     List<Situation> situations() throws IOException {
-        return Situation.in(folder.resolve("sdk-conformance/situations.txt"), folder.resolve("docs/errors.md")).stream()
+        return Situation.in(suite.resolve("situations.txt"), folder.resolve("docs/errors.md")).stream()
                 .filter(situation -> !situation.disturbsNodes() && !CORRECTED.contains(situation.name()))
-                .map(FormerSdks::withTodaysBuckets)
+                .map(situation -> situation.with(lines -> lines.map(FormerSdks::forToday)))
                 .toList();
     }
 
-    private static Situation withTodaysBuckets(Situation situation) {
-        return new Situation(
-                situation.name(),
-                situation.lines().stream()
-                        .map(line -> new Situation.Line(
-                                line.text().replace("carts,default", "carts,default,merged,names,profiles,views")))
-                        .toList());
+    /** The cluster has more buckets. And of the refusals that used up all retries, only that of an overloaded node does so in each release. */
+    private static Situation.Line forToday(Situation.Line line) {
+        return new Situation.Line(line.text()
+                .replace("\"carts,default\"", "\"carts,default,merged,names,profiles,views\"")
+                .replace(
+                        "NOT_ENOUGH_REPLICAS_ALIVE, reads: true, times: 9999", "OVERLOADED, reads: true, times: 9999"));
+    }
+
+    /** Today's driver with the former SDK for Java. */
+    DriverProcess javaSdk() throws IOException {
+        try (Stream<Path> files = Files.walk(folder.resolve("sdk-java/src/main/java"))) {
+            List<Path> sources =
+                    files.filter(file -> file.toString().endsWith(".java")).toList();
+            return JavaDriver.inProcessWith(sources, Files.createDirectory(folder.resolve("classes")));
+        }
     }
 
     /** The previous driver with the previous SDK. */

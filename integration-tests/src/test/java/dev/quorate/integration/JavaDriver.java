@@ -4,6 +4,7 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import dev.quorate.cli.terminal.ShellWord;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.Consistency;
@@ -30,6 +31,8 @@ import dev.quorate.sdk.WatchOptions;
 import dev.quorate.sdk.WatchPage;
 import dev.quorate.sdk.WriteOptions;
 import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -50,10 +53,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
 /** The driver of the Java SDK, in the test's process. */
@@ -183,7 +189,21 @@ final class JavaDriver implements SdkDriver {
         }
     }
 
-    /** Serves steps in a process of its own, for {@link JavaMutant}. Logs go to standard error. */
+    /** Compiles these sources into the folder, and starts a driver in which they replace the classes of the SDK. */
+    static DriverProcess inProcessWith(List<Path> sources, Path classes) throws IOException {
+        String classPath = classes + File.pathSeparator + System.getProperty("java.class.path");
+        String[] arguments = Stream.concat(
+                        Stream.of("-proc:none", "-encoding", "UTF-8", "-cp", classPath, "-d", classes.toString()),
+                        sources.stream().map(Path::toString))
+                .toArray(String[]::new);
+        if (ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments) != 0) {
+            throw new IOException("javac has failed for " + sources);
+        }
+        List<String> command = Programs.server(classPath, JavaDriver.class.getName(), List.of());
+        return new DriverProcess(command.stream().map(ShellWord::of).collect(Collectors.joining(" ")), classes);
+    }
+
+    /** Serves steps in a process of its own, for {@link #inProcessWith}. Logs go to standard error. */
     public static void main(String[] arguments) {
         PrintStream results = new PrintStream(System.out, true, StandardCharsets.UTF_8);
         System.setOut(System.err);
@@ -335,7 +355,12 @@ final class JavaDriver implements SdkDriver {
                                 ? asyncPages(bucket, step.watching())
                                 : bucket.watch(step.watching()).iterator()::next);
             case "read" -> read(bucket.get(key, step.reading()));
-            case "put" -> done(put(step, bucket, key));
+            case "put" ->
+                step.fields.has("times")
+                        ? together(
+                                Collections.nCopies(step.number("times").orElseThrow(), step.text("value")),
+                                value -> bucket.putAsync(key, value, step.writing()))
+                        : done(put(step, bucket, key));
             case "delete" ->
                 done(hasContext ? bucket.delete(key, step.seen(), step.writing()) : bucket.delete(key, step.writing()));
             case "update" ->
@@ -347,7 +372,12 @@ final class JavaDriver implements SdkDriver {
                 long amount = step.optional("by").map(JsonElement::getAsLong).orElse(1L);
                 yield atOnce(step, () -> Long.toString(bucket.increment(key, amount, step.writing())));
             }
-            case "add" -> fieldsOf(bucket.updateSet(key, step.texts("items"), List.of(), step.writing()));
+            case "add" ->
+                step.fields.has("apart")
+                        ? together(
+                                step.texts("items"),
+                                item -> bucket.updateSetAsync(key, List.of(item), List.of(), step.writing()))
+                        : fieldsOf(bucket.updateSet(key, step.texts("items"), List.of(), step.writing()));
             case "remove" -> fieldsOf(bucket.updateSet(key, List.of(), step.texts("items"), step.writing()));
             case "members" -> Map.of("members", bucket.items(key, step.reading()));
             case "getMany" -> many(bucket.multiGet(step.texts("keys"), step.reading()));
@@ -477,6 +507,17 @@ final class JavaDriver implements SdkDriver {
                 })
                 .toList()
                 .get(0);
+    }
+
+    /** Begins one call for each text, and then waits for all. */
+    private static Map<String, ?> together(List<String> texts, Function<String, CompletableFuture<?>> call) {
+        try {
+            CompletableFuture.allOf(texts.stream().map(call).toArray(CompletableFuture[]::new))
+                    .join();
+            return Map.of();
+        } catch (CompletionException failed) {
+            throw failed.getCause() instanceof QuorateException known ? known : failed;
+        }
     }
 
     private static Map<String, ?> many(Map<String, Outcome<String>> outcomes) {

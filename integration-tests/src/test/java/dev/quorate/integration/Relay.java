@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.protobuf.Any;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
 import com.google.rpc.Code;
 import com.google.rpc.ErrorInfo;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stands between the clients of one situation and real nodes. It sees where their operations go, and makes the faults that no signal to a process can time:
  * this reason for the next write, or a connection that breaks just before its answer. Thread-safe.
+ *
+ * <p>Real shares rise for 30 s after a start, and on a busy machine any node is late at times. So that counts are exact, the relay announces shares of its
+ * own and offers no pings, until a situation lets those of the nodes {@link #pass}.
  */
 final class Relay implements AutoCloseable {
     /** What becomes of an operation. */
@@ -51,8 +55,14 @@ final class Relay implements AutoCloseable {
         DIE,
         /** The node applies it, and then answers nothing any more. */
         FREEZE,
+        /** It does not reach the node, which answers nothing any more. */
+        HANG,
+        /** It does not reach the node and gets no answer. The node announces the share 0, and answers all else. */
+        LIMP,
         /** The node applies it, and all its answers come 300 ms late from then on. */
         SLOW,
+        /** The node applies it, and its answers wait until 300 ms after the relay has refused another operation. */
+        HOLD,
         /** As REFUSE, and the stream ends; another cluster has the address from then on. */
         STRANGER,
         /** A put with if_absent is stored beside whatever the key holds, as after a race, and is reported as contested. */
@@ -67,9 +77,9 @@ final class Relay implements AutoCloseable {
         }
     }
 
-    private static final double RAMP_NANOS = 30e9;
-
     private record Passed(RelayPort port, Operation operation) {}
+
+    private record Target(String bucket, ByteString key) {}
 
     private final Map<String, RelayPort> ports = new HashMap<>();
     private final Map<String, String> closedPorts = new HashMap<>();
@@ -79,17 +89,50 @@ final class Relay implements AutoCloseable {
     private JsonObject plan = new JsonObject();
     private int faultsLeft;
     private @Nullable RelayPort faulty;
-    private long faultAtNanos;
+    private Owners owners = new Owners(Topology.getDefaultInstance());
+    private JsonObject passing = new JsonObject();
     private int streams;
+    private int unannounced;
+    private int pings;
     private boolean reversed;
     private boolean hidden;
     private String unlisted = "";
     private @Nullable Integer level;
 
     /** The address by which clients reach that node. */
-    synchronized String addressOf(String node) {
-        return ports.computeIfAbsent(node, address -> new RelayPort(address, this))
-                .address();
+    String addressOf(String node) {
+        return portOf(node).address();
+    }
+
+    synchronized RelayPort portOf(String node) {
+        return ports.computeIfAbsent(node, address -> new RelayPort(address, this));
+    }
+
+    /** Streams that are opened from now on have the node's own {@code pings} or {@code shares}, if these fields are present. */
+    synchronized void pass(JsonObject what) {
+        passing = what;
+    }
+
+    synchronized boolean passesPings() {
+        return passing.has("pings");
+    }
+
+    synchronized boolean passesShares() {
+        return passing.has("shares");
+    }
+
+    /** Slow nodes answer in time again. */
+    void mend() {
+        allPorts().forEach(RelayPort::mend);
+    }
+
+    /** Lets the answers go that wait for a refusal. */
+    void refused() {
+        allPorts().forEach(RelayPort::release);
+    }
+
+    private synchronized List<RelayPort> allPorts() {
+        return List.copyOf(ports.values());
     }
 
     /** For the next operations: {@code fault}, {@code times}, {@code reads} too, and the {@code reason} and {@code retryAfter} of a refusal. All operations after those get the fault {@code then}. */
@@ -137,7 +180,6 @@ final class Relay implements AutoCloseable {
         }
         faultsLeft--;
         faulty = port;
-        faultAtNanos = System.nanoTime();
         return fault;
     }
 
@@ -160,8 +202,14 @@ final class Relay implements AutoCloseable {
         return status.build();
     }
 
-    synchronized void opened() {
+    /** @param announced whether the client has said that it follows shares */
+    synchronized void opened(boolean announced) {
         streams++;
+        unannounced += announced ? 0 : 1;
+    }
+
+    synchronized void pinged() {
+        pings++;
     }
 
     synchronized void answered(String node, PipelineResponse.Outcome outcome) {
@@ -185,12 +233,12 @@ final class Relay implements AutoCloseable {
                     .getNodesBuilderList()
                     .forEach(node -> node.setClientAddress(listedAddressOf(node.getClientAddress())));
             if (reversed) {
-                List<Integer> owners = new ArrayList<>(response.getTopology().getOwnersList());
+                List<Integer> rows = new ArrayList<>(response.getTopology().getOwnersList());
                 int width = response.getTopology().getRowWidth();
-                for (int row = 0; row < owners.size(); row += width) {
-                    Collections.reverse(owners.subList(row, row + width));
+                for (int row = 0; row < rows.size(); row += width) {
+                    Collections.reverse(rows.subList(row, row + width));
                 }
-                changed.getTopologyBuilder().clearOwners().addAllOwners(owners);
+                changed.getTopologyBuilder().clearOwners().addAllOwners(rows);
             }
             List<Topology.Bucket> listed = response.getTopology().getBucketsList().stream()
                     .filter(bucket -> !bucket.getName().equals(unlisted))
@@ -202,6 +250,7 @@ final class Relay implements AutoCloseable {
             if (level != null) {
                 changed.getTopologyBuilder().setLevel(level);
             }
+            owners = new Owners(changed.getTopology());
         }
         return changed.build();
     }
@@ -238,16 +287,58 @@ final class Relay implements AutoCloseable {
         if (!options.isEmpty()) {
             expiries.describe(options.get(options.size() - 1), seen);
         }
-        long atFaulty = passed.stream().filter(each -> each.port == faulty).count();
-        double ramp = (System.nanoTime() - faultAtNanos) / RAMP_NANOS;
-        seen.addProperty("atFaulty", atFaulty);
-        seen.addProperty("beyondRamp", Math.max(0, atFaulty - Math.round(passed.size() * ramp * ramp)));
+        seen.addProperty(
+                "atFaulty", passed.stream().filter(each -> each.port == faulty).count());
+        for (RelayPort port : ports.values()) {
+            seen.addProperty(
+                    port.nodeId(),
+                    passed.stream().filter(each -> each.port == port).count());
+        }
+        seen.remove("");
+        seen.addProperty("misrouted", passed.stream().filter(this::isMisrouted).count());
+        seen.addProperty("pings", pings);
+        seen.addProperty("unannounced", unannounced);
         seen.addProperty("streams", streams);
         seen.addProperty("atOwners", forwarded.isEmpty());
         passed.clear();
         forwarded.clear();
         streams = 0;
+        unannounced = 0;
+        pings = 0;
         return seen;
+    }
+
+    private boolean isMisrouted(Passed each) {
+        Target target = targetOf(each.operation);
+        return !owners.first(target.bucket, target.key, this::shareOf).equals(each.port.nodeId());
+    }
+
+    private int shareOf(String node) {
+        return ports.values().stream()
+                .filter(port -> port.nodeId().equals(node))
+                .mapToInt(RelayPort::share)
+                .findFirst()
+                .orElse(RelayPort.FULL_SHARE);
+    }
+
+    private static Target targetOf(Operation operation) {
+        return switch (operation.getOpCase()) {
+            case GET ->
+                new Target(operation.getGet().getBucket(), operation.getGet().getKey());
+            case PUT ->
+                new Target(operation.getPut().getBucket(), operation.getPut().getKey());
+            case INCREMENT ->
+                new Target(
+                        operation.getIncrement().getBucket(),
+                        operation.getIncrement().getKey());
+            case UPDATE_SET ->
+                new Target(
+                        operation.getUpdateSet().getBucket(),
+                        operation.getUpdateSet().getKey());
+            default ->
+                new Target(
+                        operation.getDelete().getBucket(), operation.getDelete().getKey());
+        };
     }
 
     private static WriteOptions optionsOf(Operation write) {
@@ -274,10 +365,6 @@ final class Relay implements AutoCloseable {
 
     @Override
     public void close() {
-        List<RelayPort> open;
-        synchronized (this) {
-            open = List.copyOf(ports.values());
-        }
-        open.forEach(RelayPort::close);
+        allPorts().forEach(RelayPort::close);
     }
 }

@@ -10,35 +10,51 @@ import dev.quorate.proto.kv.v1.KvServiceGrpc;
 import dev.quorate.proto.kv.v1.PipelineRequest;
 import dev.quorate.proto.kv.v1.PipelineResponse;
 import dev.quorate.proto.kv.v1.TopologyServiceGrpc;
+import io.grpc.Context;
+import io.grpc.Contexts;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.StatusProto;
+import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Objects;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The port of a {@link Relay} for one node. */
 final class RelayPort implements AutoCloseable {
-    private static final Executor LATE = CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS);
+    static final int FULL_SHARE = 100;
+
+    private static final Metadata.Key<String> ROUTING =
+            Metadata.Key.of("quorate-routing", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Context.Key<String> ROUTING_OF_CALL = Context.key("routing");
+    private static final String FOLLOWS_SHARES = "share";
 
     private final Relay relay;
     private final ManagedChannel node;
     private final Server server;
+
+    private final List<RelayStream> streams = new CopyOnWriteArrayList<>();
+
+    /** Completed when answers that are held may go on. */
+    private final CompletableFuture<Boolean> released = new CompletableFuture<>();
+
+    private volatile String nodeId = "";
+    private volatile int share = FULL_SHARE;
 
     /** The last fault that outlasts its stream. */
     private volatile Fault lasting = Fault.NONE;
@@ -52,6 +68,7 @@ final class RelayPort implements AutoCloseable {
             this.server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                     .addService(new Topologies())
                     .addService(new Pipelines())
+                    .intercept(new Routing())
                     .build()
                     .start();
         } catch (IOException failed) {
@@ -60,31 +77,60 @@ final class RelayPort implements AutoCloseable {
     }
 
     String address() {
-        return "127.0.0.1:" + server.getPort();
+        return "127.0.0.1:" + number();
+    }
+
+    int number() {
+        return server.getPort();
+    }
+
+    /** Empty until the node has greeted. */
+    String nodeId() {
+        return nodeId;
+    }
+
+    void greetedBy(String id) {
+        nodeId = id;
+    }
+
+    int share() {
+        return share;
+    }
+
+    /** Pushes the share to all streams, as a node does. */
+    void announce(int changed) {
+        share = changed;
+        streams.forEach(RelayStream::pushShare);
+    }
+
+    Fault lasting() {
+        return lasting;
+    }
+
+    void suffer(Fault fault) {
+        lasting = fault;
+    }
+
+    void mend() {
+        if (lasting == Fault.SLOW) {
+            lasting = Fault.NONE;
+        }
+    }
+
+    CompletableFuture<Boolean> released() {
+        return released;
+    }
+
+    void release() {
+        if (lasting == Fault.HOLD) {
+            released.complete(true);
+        }
     }
 
     @Override
     public void close() {
         server.shutdownNow();
         node.shutdownNow();
-    }
-
-    /** A later attempt whose first one the node does not know replaces nothing. */
-    private static PipelineRequest.Operation asSibling(PipelineRequest.Operation put) {
-        PipelineRequest.Operation.Builder changed = put.toBuilder();
-        changed.getPutBuilder().getOptionsBuilder().clearIfAbsent().setAttempt(2);
-        return changed.build();
-    }
-
-    private static void reportRace(Fault fault, PipelineResponse.Outcome.Builder outcome) {
-        if (outcome.hasPut()) {
-            var report = outcome.getPutBuilder().getReportBuilder().setContested(fault == Fault.CONTESTED);
-            if (fault == Fault.MINORITY) {
-                report.setPrimaries(1)
-                        .setFallbacks(report.getAcknowledgements() - 1)
-                        .setStrict(false);
-            }
-        }
     }
 
     private final class Topologies extends TopologyServiceGrpc.TopologyServiceImplBase {
@@ -124,15 +170,25 @@ final class RelayPort implements AutoCloseable {
 
         @Override
         public StreamObserver<PipelineRequest> pipeline(StreamObserver<PipelineResponse> client) {
-            relay.opened();
+            String routing = ROUTING_OF_CALL.get();
+            relay.opened(FOLLOWS_SHARES.equals(routing));
             // Without a handler, an answer to a client that has gone would throw.
             ((ServerCallStreamObserver<PipelineResponse>) client).setOnCancelHandler(() -> {});
-            Answers answers = new Answers(client);
-            StreamObserver<PipelineRequest> onward = KvServiceGrpc.newStub(node).pipeline(answers);
+            // While the relay hides the node's share, the node must not send an earlier SDK away because of it.
+            String onwardRouting = relay.passesShares() ? routing : FOLLOWS_SHARES;
+            Metadata headers = new Metadata();
+            if (onwardRouting != null) {
+                headers.put(ROUTING, onwardRouting);
+            }
+            RelayStream stream = new RelayStream(relay, RelayPort.this, client);
+            streams.add(stream);
+            StreamObserver<PipelineRequest> onward = KvServiceGrpc.newStub(node)
+                    .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+                    .pipeline(stream);
             return new StreamObserver<>() {
                 @Override
                 public void onNext(PipelineRequest request) {
-                    onward.onNext(answers.passed(request));
+                    stream.passed(request).ifPresent(onward::onNext);
                 }
 
                 @Override
@@ -148,103 +204,13 @@ final class RelayPort implements AutoCloseable {
         }
     }
 
-    /** The node's side of one stream. */
-    private final class Answers implements StreamObserver<PipelineResponse> {
-        private final Map<Long, Fault> faults = new HashMap<>();
-        private @Nullable StreamObserver<PipelineResponse> client;
-        private String nodeId = "";
-
-        Answers(StreamObserver<PipelineResponse> client) {
-            this.client = client;
-        }
-
-        /** Returns the operations that reach the node. */
-        synchronized PipelineRequest passed(PipelineRequest request) {
-            PipelineRequest.Builder onward = PipelineRequest.newBuilder();
-            for (PipelineRequest.Operation operation : request.getOperationsList()) {
-                Fault fault = relay.faultOf(RelayPort.this, operation);
-                if (fault == Fault.STRANGER) {
-                    lasting = fault;
-                    end();
-                } else if (fault == Fault.END) {
-                    end(StatusProto.toStatusException(relay.refusal()));
-                } else if (fault == Fault.REFUSE) {
-                    var refused = PipelineResponse.Outcome.newBuilder()
-                            .setId(operation.getId())
-                            .setError(relay.refusal());
-                    send(PipelineResponse.newBuilder().addOutcomes(refused).build());
-                } else {
-                    faults.put(operation.getId(), fault);
-                    onward.addOperations(fault.isRace() ? asSibling(operation) : operation);
-                }
-            }
-            return onward.build();
-        }
-
+    /** Shows a call's metadata to the service. */
+    private static final class Routing implements ServerInterceptor {
         @Override
-        public synchronized void onNext(PipelineResponse response) {
-            PipelineResponse.Builder changed = response.toBuilder();
-            if (response.hasGreeting()) {
-                nodeId = response.getGreeting().getNode();
-                // All streams through this port end at one loop of the node.
-                changed.getGreetingBuilder().clearLoops().clearLoop();
-                changed.getGreetingBuilder()
-                        .setEpoch(relay.shownEpoch(response.getGreeting().getEpoch()));
-                switch (lasting) {
-                    case RESTART ->
-                        changed.getGreetingBuilder()
-                                .setBoot(response.getGreeting().getBoot() + 1);
-                    case STRANGER -> changed.getGreetingBuilder().setClusterId("another");
-                    case DIE -> end();
-                    default -> {}
-                }
-            }
-            for (PipelineResponse.Outcome.Builder outcome : changed.getOutcomesBuilderList()) {
-                relay.answered(nodeId, outcome.build());
-                Fault fault = Objects.requireNonNull(faults.remove(outcome.getId()));
-                if (fault.isRace()) {
-                    reportRace(fault, outcome);
-                } else if (fault == Fault.MASK) {
-                    outcome.setError(relay.refusal());
-                } else if (fault != Fault.NONE) {
-                    lasting = fault;
-                    if (fault != Fault.FREEZE && fault != Fault.SLOW) {
-                        end();
-                    }
-                }
-            }
-            if (lasting == Fault.SLOW) {
-                LATE.execute(() -> send(changed.build()));
-            } else {
-                send(changed.build());
-            }
-        }
-
-        private synchronized void send(PipelineResponse response) {
-            if (client != null && lasting != Fault.FREEZE) {
-                client.onNext(response);
-            }
-        }
-
-        private void end() {
-            end(Status.UNAVAILABLE.asException());
-        }
-
-        private synchronized void end(Exception why) {
-            if (client != null) {
-                client.onError(why);
-                client = null;
-            }
-        }
-
-        @Override
-        public void onError(Throwable thrown) {
-            end();
-        }
-
-        @Override
-        public void onCompleted() {
-            end();
+        public <Q, A> ServerCall.Listener<Q> interceptCall(
+                ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+            return Contexts.interceptCall(
+                    Context.current().withValue(ROUTING_OF_CALL, headers.get(ROUTING)), call, headers, next);
         }
     }
 }

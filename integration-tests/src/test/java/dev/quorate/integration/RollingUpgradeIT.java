@@ -41,11 +41,11 @@ final class RollingUpgradeIT {
 
     /** The cluster has TLS, a user and two event loops on each node. */
     @Test
-    void aClusterThatThePreviousReleaseFoundedGoesForwardAndBack() throws Exception {
-        String previous = FormerRelease.PREVIOUS.classPath();
+    void aClusterThatTheReleaseWithoutTypesFoundedGoesForwardAndBack() throws Exception {
+        String previous = FormerRelease.WITHOUT_TYPES.classPath();
         Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(3, Trial.SEED));
         cluster.nodes().forEach(node -> node.install(previous));
-        try (Trial trial = Trial.start("upgrade from the previous release", cluster, 4);
+        try (Trial trial = Trial.start("upgrade from the release without types", cluster, 4);
                 QuorateClient client = cluster.client()) {
             Bucket<byte[]> bucket = client.bucket("default");
             bucket.put("expiring", new byte[1], EXPIRING);

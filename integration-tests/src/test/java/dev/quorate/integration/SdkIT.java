@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -45,13 +46,17 @@ final class SdkIT {
     private static final boolean FULL = Boolean.getBoolean("sdk.full");
     private static final Predicate<String> CHOSEN =
             Pattern.compile(System.getProperty("sdk.situations", "")).asPredicate();
+    private static final Predicate<String> SLOW_OR_ELSEWHERE = Pattern.compile(
+                    "wait: |ttl: \\d{4}\\b|many: \\d{4}|%SECURE|%NOBODY")
+            .asPredicate();
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Map<String, SdkDriver> drivers = new ConcurrentSkipListMap<>();
     private final Map<Sdk, String> firstCarts = new ConcurrentSkipListMap<>();
-    private final Map<String, SdkDriver> formerDrivers = new ConcurrentSkipListMap<>();
+    private final List<SdkDriver> formerDrivers = new CopyOnWriteArrayList<>();
     private final ConformanceCluster suite = new ConformanceCluster();
+    private final ConformanceCluster previousNodes = new ConformanceCluster();
     private Path folder;
     private Cluster cluster;
 
@@ -63,7 +68,9 @@ final class SdkIT {
         cluster = suite.cluster();
         String given = System.getProperty("sdk.driver");
         if (given != null) {
-            drivers.put(given, new DriverProcess(given, folder));
+            for (String command : given.split(";", -1)) {
+                drivers.put(command, command.equals("JAVA") ? new JavaDriver() : new DriverProcess(command, folder));
+            }
             return;
         }
         if (isChosen("JAVA")) {
@@ -100,8 +107,9 @@ final class SdkIT {
     void stop() throws Exception {
         threads.shutdownNow();
         drivers.values().forEach(SdkDriver::close);
-        formerDrivers.values().forEach(SdkDriver::close);
+        formerDrivers.forEach(SdkDriver::close);
         suite.close();
+        previousNodes.close();
         for (SdkDriver driver : drivers.values()) {
             if (driver instanceof DriverProcess process) {
                 assertThat(process.complaints())
@@ -127,26 +135,79 @@ final class SdkIT {
 
     @TestFactory
     Stream<DynamicTest> everySdkConforms() throws IOException {
-        return conforming(Situation.all(), drivers);
+        return conforming(Situation.all(), drivers, suite);
     }
 
     @TestFactory
-    Stream<DynamicTest> thePreviousSdksAndTheirProgramsStillWork() throws Exception {
-        FormerSdks former = FormerSdks.unpack(folder.resolve("former"));
+    Stream<DynamicTest> theSdksWithoutTypesAndTheirProgramsStillWork() throws Exception {
+        FormerSdks former = FormerSdks.unpack(FormerRelease.WITHOUT_TYPES, folder.resolve("without-types"));
+        Map<String, SdkDriver> of = new ConcurrentSkipListMap<>();
         suite.atOnce(firstCarts.keySet(), sdk -> {
-            formerDrivers.put(sdk + ", previous SDK", former.sdk(sdk, work(sdk)));
-            formerDrivers.put(sdk + ", previous program", former.program(sdk, work(sdk)));
+            of.put(sdk + ", former SDK", closedAtTheEnd(former.sdk(sdk, work(sdk))));
+            of.put(sdk + ", former program", closedAtTheEnd(former.program(sdk, work(sdk))));
         });
-        assumeThat(formerDrivers).isNotEmpty();
-        return conforming(former.situations(), formerDrivers);
+        assumeThat(of).isNotEmpty();
+        return conforming(former.situations(), of, suite);
     }
 
-    private Stream<DynamicTest> conforming(List<Situation> situations, Map<String, SdkDriver> of) {
+    /** These SDKs follow no shares, so a node that limps sends them away. Their leases need not survive that. */
+    @TestFactory
+    Stream<DynamicTest> thePreviousSdksWorkWithTheseNodes() throws Exception {
+        FormerSdks former = FormerSdks.unpack(FormerRelease.PREVIOUS, folder.resolve("previous"));
+        Map<String, SdkDriver> of = new ConcurrentSkipListMap<>();
+        suite.atOnce(
+                firstCarts.keySet(), sdk -> of.put(sdk + ", previous SDK", closedAtTheEnd(former.sdk(sdk, work(sdk)))));
+        if (drivers.containsKey("JAVA")) {
+            of.put("JAVA, previous SDK", closedAtTheEnd(former.javaSdk()));
+        }
+        assumeThat(of).isNotEmpty();
+        Stream<Situation> diskFaults = Situation.all().stream()
+                .filter(situation -> situation.has("disk"))
+                .map(situation ->
+                        situation.with(lines -> lines.filter(line -> line.disturbsANode() || isOfAllCalls(line))));
+        return conforming(
+                Stream.concat(former.situations().stream().filter(SdkIT::isQuickAndDirect), diskFaults)
+                        .toList(),
+                of,
+                suite);
+    }
+
+    private static boolean isOfAllCalls(Situation.Line line) {
+        return line.op().equals("calls")
+                || line.op().equals("putMany") && !line.fields().has("watched");
+    }
+
+    @TestFactory
+    Stream<DynamicTest> theseSdksWorkWithThePreviousNodes() throws Exception {
+        List<Situation> situations = Situation.all().stream()
+                .filter(situation -> isQuickAndDirect(situation) && CHOSEN.test(situation.name()))
+                .toList();
+        assumeThat(situations).isNotEmpty();
+        previousNodes.startPlain(folder.resolve("previous-nodes"), FormerRelease.PREVIOUS.classPath());
+        return conforming(situations, drivers, previousNodes).onClose(previousNodes::close);
+    }
+
+    /**
+     * What is worth repeating between releases. The relay would stand where their differences are, and waits, scans of many keys and TLS take time but do not
+     * differ.
+     */
+    private static boolean isQuickAndDirect(Situation situation) {
+        return !situation.usesTheRelay()
+                && situation.lines().stream().noneMatch(line -> SLOW_OR_ELSEWHERE.test(line.text()));
+    }
+
+    private SdkDriver closedAtTheEnd(SdkDriver driver) {
+        formerDrivers.add(driver);
+        return driver;
+    }
+
+    private Stream<DynamicTest> conforming(
+            List<Situation> situations, Map<String, SdkDriver> of, ConformanceCluster nodes) {
         return situations.stream()
                 .filter(situation -> CHOSEN.test(situation.name()))
                 .map(situation -> dynamicTest(
                         situation.name(),
-                        () -> assertThat(suite.run(situation, of))
+                        () -> assertThat(nodes.run(situation, of))
                                 .as(situation.name())
                                 .isEmpty()));
     }

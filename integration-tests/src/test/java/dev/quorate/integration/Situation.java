@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -28,7 +29,14 @@ record Situation(String name, List<Line> lines) {
         }
 
         boolean disturbsANode() {
-            return List.of("kill", "start", "pause", "resume", "replace").contains(op());
+            return List.of("kill", "start", "pause", "resume", "replace", "disk", "delay", "cut", "heal")
+                    .contains(op());
+        }
+
+        static boolean hasUnknownOutcome(JsonObject result) {
+            return result.has("error")
+                    && result.has("unknown")
+                    && result.get("unknown").getAsBoolean();
         }
 
         JsonObject fields() {
@@ -37,6 +45,9 @@ record Situation(String name, List<Line> lines) {
 
         /** Null fields must be null; missing ones may be anything, except errors. */
         boolean accepts(JsonObject result) {
+            if (fields().has("orUnknown") && hasUnknownOutcome(result)) {
+                return true;
+            }
             JsonObject expected = JsonParser.parseString(part(3, "{}")).getAsJsonObject();
             return Stream.of("error", "errors").noneMatch(name -> result.has(name) && !expected.has(name))
                     && expected.keySet().stream().allMatch(name -> matches(expected.get(name), result.get(name)));
@@ -66,6 +77,18 @@ record Situation(String name, List<Line> lines) {
 
     boolean disturbsNodes() {
         return lines.stream().anyMatch(Line::disturbsANode);
+    }
+
+    boolean has(String op) {
+        return lines.stream().anyMatch(line -> line.op().equals(op));
+    }
+
+    boolean usesTheRelay() {
+        return lines.stream().anyMatch(line -> line.text().contains("watched: true")) || has("balance");
+    }
+
+    Situation with(UnaryOperator<Stream<Line>> change) {
+        return new Situation(name, change.apply(lines.stream()).toList());
     }
 
     static List<Situation> all() throws IOException {

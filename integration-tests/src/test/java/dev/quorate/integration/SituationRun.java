@@ -1,6 +1,7 @@
 package dev.quorate.integration;
 
 import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quorate.integration.Situation.Line;
@@ -28,6 +29,7 @@ final class SituationRun implements AutoCloseable {
     private static final AtomicInteger RUNS = new AtomicInteger();
     private static final Pattern REPEAT = Pattern.compile("%REPEAT\\((\\w+),(\\d+)\\)");
     private static final Pattern HEX = Pattern.compile("%HEX\\(([^)]*)\\)");
+    private static final Pattern KEY_AT = Pattern.compile("%KEY\\((\\w+),(\\d+)\\)");
     private static final Duration EVENTUALLY = Duration.ofSeconds(30);
 
     /** A busy machine must not look like a fault; steps about time name their own. */
@@ -43,7 +45,12 @@ final class SituationRun implements AutoCloseable {
     private final JsonObject copy = new JsonObject();
     private JsonObject used = new JsonObject();
     private long lastVersion;
+    private int calledKeys;
+    private @Nullable Owners owners;
+    private @Nullable Balancer balancer;
     private @Nullable String failure;
+    private boolean failedByTime;
+    private boolean failedByCount;
 
     /** @param placeholders texts of the steps, such as {@code %TOKEN}, and what they stand for */
     SituationRun(SdkDriver driver, Cluster cluster, Map<String, String> placeholders) {
@@ -59,6 +66,16 @@ final class SituationRun implements AutoCloseable {
         return failure;
     }
 
+    /** Whether the wrong step has the field {@code timed}. */
+    boolean failedByTime() {
+        return failedByTime;
+    }
+
+    /** Whether the wrong step gave counts of the relay, and no error. */
+    boolean failedByCount() {
+        return failedByCount;
+    }
+
     void perform(Line written) {
         if (failure != null) {
             return;
@@ -67,8 +84,12 @@ final class SituationRun implements AutoCloseable {
         try {
             JsonObject result = lastResultOf(line);
             if (!line.accepts(result)) {
+                failedByTime = line.fields().has("timed");
+                failedByCount = result.has("writtenAt") && !result.has("error") && !result.has("errors");
                 // The large fields last, where they are cut off.
-                Optional.ofNullable(result.remove("values")).ifPresent(values -> result.add("values", values));
+                for (String large : List.of("attempts", "values")) {
+                    Optional.ofNullable(result.remove(large)).ifPresent(field -> result.add(large, field));
+                }
                 failure = String.format("%s%n    gave %.1000s", written.text(), result);
             }
         } catch (IOException | UncheckedIOException ended) {
@@ -89,9 +110,37 @@ final class SituationRun implements AutoCloseable {
         for (Map.Entry<String, String> each : placeholders.entrySet()) {
             text = text.replace(each.getKey(), each.getValue());
         }
+        text = KEY_AT.matcher(text).replaceAll(each -> keyAt(each.group(2), each.group(1), "at"));
         text = HEX.matcher(text)
                 .replaceAll(each -> HexFormat.of().formatHex(each.group(1).getBytes(StandardCharsets.UTF_8)));
         return REPEAT.matcher(text).replaceAll(each -> each.group(1).repeat(Integer.parseInt(each.group(2))));
+    }
+
+    private String keyAt(String node, String bucket, String name) {
+        if (owners == null) {
+            owners = Owners.askedOf(cluster.node(1));
+        }
+        return owners.keyAt("n" + node, bucket, placeholders.get("$") + name + "-");
+    }
+
+    private RelayPort portOf(JsonElement node) {
+        return relay.portOf(cluster.node(node.getAsInt()).clientAddress());
+    }
+
+    private void balance(RelayPort port) throws IOException {
+        if (balancer == null) {
+            balancer = new Balancer(port.number());
+            placeholders.put("%BALANCER", balancer.address());
+        }
+        balancer.leadTo(port.number());
+    }
+
+    /** Makes each kind of call on keys whose first owner is the node, and then on any keys. */
+    private JsonObject calls(String node) throws IOException {
+        EveryKindOfCall calls = new EveryKindOfCall(this::ask);
+        calls.make(bucket -> keyAt(node, bucket, "call" + calledKeys++));
+        calls.make(bucket -> filledIn("$call" + calledKeys++));
+        return calls.result();
     }
 
     private JsonObject resultOf(Line line) throws IOException {
@@ -103,6 +152,14 @@ final class SituationRun implements AutoCloseable {
             case "unlist" -> relay.unlist(fields.get("bucket").getAsString());
             case "reverse" -> relay.reverseOwners();
             case "hide" -> relay.hideNodes();
+            case "pass" -> relay.pass(fields);
+            case "share" ->
+                portOf(fields.get("node")).announce(fields.get("share").getAsInt());
+            case "mend" -> relay.mend();
+            case "balance" -> balance(portOf(fields.get("node")));
+            case "calls" -> {
+                return calls(fields.get("node").getAsString());
+            }
             case "race" -> {
                 return race(fields);
             }
@@ -270,6 +327,9 @@ final class SituationRun implements AutoCloseable {
         try {
             for (String client : List.copyOf(clients)) {
                 ask("close", JsonParser.parseString("{client: " + client + "}").getAsJsonObject());
+            }
+            if (balancer != null) {
+                balancer.close();
             }
         } catch (IOException ended) {
             failure = Objects.requireNonNullElse(failure, "close\n    " + ended.getMessage());
