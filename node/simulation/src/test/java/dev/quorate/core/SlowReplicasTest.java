@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorate.core.model.Bytes;
 import dev.quorate.core.model.NodeId;
+import dev.quorate.core.operation.Failure;
 import dev.quorate.core.ring.Bucket.BlindWrites;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,6 +108,14 @@ class SlowReplicasTest {
         }
         assertThat(readers).containsOnly(first, third);
         assertThat(writers).containsOnly(first, third);
+    }
+
+    @Test
+    void aCoordinatorThatIsCutOffRefusesAWaitingReadBeforeItsDeadline() {
+        cluster.lose(message -> message.from().equals(first) || message.to().equals(first));
+        var get = cluster.get(first, "k", 2);
+        cluster.pass(Duration.ofSeconds(1));
+        assertThat(ClientCalls.failure(get).kind()).isEqualTo(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE);
     }
 
     private void restart(NodeId node) {

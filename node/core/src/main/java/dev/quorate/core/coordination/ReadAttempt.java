@@ -64,6 +64,8 @@ final class ReadAttempt {
         }
     }
 
+    private static final Duration REACH_INTERVAL = Duration.ofMillis(100);
+
     private final ReadCoordinator coordinator;
     private final LocalReplica local;
     private final NodeContext node;
@@ -140,10 +142,7 @@ final class ReadAttempt {
     void begin(boolean rewrite) {
         forRewrite = rewrite;
         if (targets.size() < required || targets.reachableOwners() < command.pr()) {
-            finish(Result.failed(Failure.of(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE)
-                    .with("required", required)
-                    .with("alive", targets.size())
-                    .with("replicas", owners)));
+            refuse(targets.size());
             return;
         }
         // Peers first: their round trip overlaps with the local look-up.
@@ -159,6 +158,25 @@ final class ReadAttempt {
         }
     }
 
+    private void refuse(int alive) {
+        finish(Result.failed(Failure.of(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE)
+                .with("required", required)
+                .with("alive", alive)
+                .with("replicas", owners)));
+    }
+
+    /** A coordinator that is cut off says so before the deadline, while its client still has time for another node (limping.md K5). */
+    private void watchReach() {
+        hedge = node.timers().after(REACH_INTERVAL, () -> {
+            int alive = (int) targets.all().stream().filter(node::reachable).count();
+            if (phase == ReadPhase.COLLECTING && alive < required && coordinator.ranking.limps()) {
+                refuse(alive);
+            } else if (phase == ReadPhase.COLLECTING) {
+                watchReach();
+            }
+        });
+    }
+
     /** Adds the next fallback for a position, if there is one. */
     private void addFallback(int position) {
         if (targets.addFallback(position, coordinator.fallbacks.of(hash, replicas, owners.get(position)))) {
@@ -171,6 +189,7 @@ final class ReadAttempt {
         if (phase.isFinished() || phase.ignoresAnswers()) {
             return;
         }
+        watchReach();
         if (sloppy && !targets.hasNext()) {
             for (int position = 0; position < owners.size(); position++) {
                 if (!quorum.isAnswered(position) && !targets.hasNext()) {

@@ -34,6 +34,7 @@ final class ReadCoordinator {
     final LocalDatacenter datacenter;
     final QuorumSizes quorums;
     final ReadTargets.NodeView view;
+    final OwnerRanking ranking;
     final AnswerSize sizes;
     final TokenBucket hedges;
     final Metrics.Counter hedged;
@@ -54,6 +55,7 @@ final class ReadCoordinator {
             Fallbacks fallbacks,
             LocalDatacenter datacenter,
             OwnerRanking ranking) {
+        this.ranking = ranking;
         this.sizes = sizes;
         this.local = local;
         this.view = new OwnView(local.node(), datacenter, ranking);

@@ -129,6 +129,10 @@ final class ReadTargets {
         return taken++;
     }
 
+    List<NodeId> all() {
+        return nodes;
+    }
+
     List<NodeId> taken() {
         return nodes.subList(0, taken);
     }
