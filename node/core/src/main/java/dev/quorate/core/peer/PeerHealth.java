@@ -77,6 +77,9 @@ final class PeerHealth {
     private final Metrics.Counter fellSilent;
     private boolean looking;
     private long lookDueNanos;
+    /** How far the awake clock was behind when the next look was planned. */
+    private long pausedBeforeNanos;
+
     private long comparedAtNanos;
     // The peer that got the latest read, and when it was chosen.
     private @Nullable NodeId lastRead;
@@ -243,7 +246,9 @@ final class PeerHealth {
     }
 
     private void look(Duration later) {
-        lookDueNanos = clock.nanos() + later.toNanos();
+        long nowNanos = clock.nanos();
+        lookDueNanos = nowNanos + later.toNanos();
+        pausedBeforeNanos = nowNanos - awake.at(nowNanos);
         wheel.after(later, this::look);
     }
 
@@ -251,6 +256,8 @@ final class PeerHealth {
         long nowNanos = clock.nanos();
         // Answers may have arrived that this process has not read yet.
         boolean stalled = nowNanos - lookDueNanos > STALL_NANOS;
+        // Nor do shorter delays of this loop count: nodes that all lack processor time must not give each other up.
+        long pausedNanos = nowNanos - awake.at(nowNanos) - pausedBeforeNanos;
         boolean undecided = false;
         List<NodeId> due = new ArrayList<>(0);
         watched.removeIf(peer -> {
@@ -258,8 +265,9 @@ final class PeerHealth {
             return !peer.listed;
         });
         for (Health peer : watched) {
-            if (stalled && !peer.silent) {
-                peer.waitingSinceNanos = nowNanos;
+            if (!peer.silent) {
+                long waitedNanos = nowNanos - peer.waitingSinceNanos;
+                peer.waitingSinceNanos += stalled ? waitedNanos : Math.min(pausedNanos, waitedNanos);
             }
             long quiet = peer.waiting || peer.silent ? nowNanos - peer.waitingSinceNanos : 0;
             if (!peer.silent && quiet >= SILENCE_NANOS) {

@@ -158,6 +158,25 @@ class PeerCallsTest {
         assertThat(calls.reachable(PEER)).as("it has had enough time since").isFalse();
     }
 
+    /** Its peers are probably as short of time as it is, and each of its passes is too short to count as a stall. */
+    @Test
+    void aNodeThatIsShortOfProcessorTimeWaitsLongerForItsPeers() {
+        ask(PEER, Duration.ofSeconds(20));
+        workInLongPasses(10);
+        assertThat(calls.reachable(PEER)).isTrue();
+
+        workInLongPasses(20);
+        assertThat(calls.reachable(PEER)).isFalse();
+    }
+
+    /** Each pass takes 150 ms, so a timer of 25 ms is late by 125. */
+    private void workInLongPasses(int passes) {
+        for (int pass = 0; pass < passes; pass++) {
+            calls.awakeClock().expectTimer(time.nanos(), time.nanos() + 25_000_000);
+            time.stall(Duration.ofMillis(150));
+        }
+    }
+
     @Test
     void aLostLinkEndsItsCallsAndAnUnconfirmedSilence() {
         ask(PEER, LONG);
