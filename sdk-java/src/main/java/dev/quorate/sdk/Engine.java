@@ -410,7 +410,11 @@ final class Engine implements Cluster.Listener {
     // ---- Failures ----
 
     void attemptFailed(Call<?> call, Failure failure) {
-        note(call, call.node, failure);
+        if (lostToItsHedge(call, failure)) {
+            noteUnapplied(call, failure);
+        } else {
+            note(call, call.node, failure);
+        }
         if (call.hedge != null && call.hedge.wasSent()) {
             // The failure may be the hedge's doing: a compare-and-set is refused if its twin was applied.
             call.stage = Call.Stage.HEDGE;
@@ -426,8 +430,7 @@ final class Engine implements Cluster.Listener {
         call.hedgeSpent = !RetryPolicy.isRedirect(failure) || cluster.gateways().contains(node.connection);
         boolean possiblyApplied = false;
         if (RetryPolicy.isUnappliedRepetition(failure)) {
-            observer.attemptFailed(
-                    call, new QuorateException.Attempt(failure.node(), failure.address(), failure.text(), false));
+            noteUnapplied(call, failure);
         } else {
             possiblyApplied = note(call, node, failure);
         }
@@ -437,6 +440,18 @@ final class Engine implements Cluster.Listener {
             call.remember(deciding);
             goOnAfter(call, deciding);
         }
+    }
+
+    /** A coordinator that has seen the hedge takes the first attempt for a repetition too, and leaves it unapplied in the same way. */
+    private static boolean lostToItsHedge(Call<?> call, Failure failure) {
+        return call instanceof WriteCall<?> write
+                && write.mayRenewRequestId()
+                && RetryPolicy.isUnappliedRepetition(failure);
+    }
+
+    private void noteUnapplied(Call<?> call, Failure failure) {
+        observer.attemptFailed(
+                call, new QuorateException.Attempt(failure.node(), failure.address(), failure.text(), false));
     }
 
     /** Records a failed attempt, and returns whether it may have been applied. */
@@ -471,6 +486,13 @@ final class Engine implements Cluster.Listener {
                 && RetryPolicy.reason(failure) == QuorateException.Reason.PRECONDITION_FAILED) {
             // A node refuses a retry only if it has refused an earlier attempt. Of several, another may have succeeded.
             call.uncertain = null;
+        }
+        if (lostToItsHedge(call, failure) && call instanceof WriteCall<?> write) {
+            // Neither attempt was applied. Only a first attempt gets a clear answer to its condition.
+            write.renewRequestId();
+            call.mostTelling = null;
+            dispatch(call);
+            return;
         }
         if (isRedirected(call, failure)) {
             call.redirected = true;

@@ -34,6 +34,8 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     /** The put is to keep the key's expiry, and no read has shown that yet. */
     private boolean needsExpiry;
 
+    private boolean requestIdRenewed;
+
     /**
      * @param value null to delete
      * @param explicitContext what the write replaces; null to carry the context of this client's last write of the key
@@ -205,6 +207,16 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     @Override
     boolean isBetterMadeAnew() {
         return repetition != null && encoded != null && repetition.isHarmless();
+    }
+
+    /** Whether the write may go on as a new request, which it may once, if no attempt is open and none was applied. */
+    boolean mayRenewRequestId() {
+        return hedged && uncertain == null && !requestIdRenewed;
+    }
+
+    void renewRequestId() {
+        requestIdRenewed = true;
+        wireOptions.setRequestId(engine.newRequestId());
     }
 
     /** Forgets what this client remembers of its own writes, if that is what the last attempt sent. */

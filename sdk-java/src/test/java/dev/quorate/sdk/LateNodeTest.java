@@ -239,6 +239,22 @@ class LateNodeTest {
     }
 
     @Test
+    void aWriteGoesOnAsANewRequestIfBothAttemptsWereTakenForRepetitions() {
+        var repetition = FakeNode.status(
+                Code.UNKNOWN, "OUTCOME_UNKNOWN", "unknown", Map.of("cause", "this is a retry, and n2 cannot tell"));
+        sick.reaction = request -> new Reaction.Refuse(repetition, resumed);
+        fit.reaction = request -> request.attempt() == 2 ? new Reaction.Refuse(repetition) : new Reaction.Serve();
+        CompletableFuture<Versioned<String>> write = compareAndSet();
+        await().until(() -> failedAttempts.size() == 1);
+
+        resumed.complete(null);
+
+        assertThat(write.join().report().coordinator()).isEqualTo(fit.id);
+        assertThat(fit.received).extracting(FakeNode.Received::attempt).containsExactly(2, 1);
+        assertThat(fit.received).extracting(FakeNode.Received::requestId).doesNotHaveDuplicates();
+    }
+
+    @Test
     void closingLeavesTheOutcomeUnknownWhileOnlyTheHedgeIsOpen() {
         sick.reaction = request -> refusalOnResuming("PRECONDITION_FAILED");
         fit.reaction = request -> new Reaction.Silence();
