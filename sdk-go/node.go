@@ -12,8 +12,8 @@ const (
 
 	// reconnectInterval is the shortest time between two connections that no call waits for.
 	reconnectInterval = time.Second
-	// connectPause follows a connection that got no greeting, even if calls wait. Otherwise each call
-	// would cost a node that cannot serve it a handshake.
+	// For connectPause after a connection that got no greeting, calls get its error at once. Otherwise each
+	// call would cost a node that cannot serve it a handshake.
 	connectPause = 50 * time.Millisecond
 )
 
@@ -36,8 +36,10 @@ type node struct {
 	// queue and connection are nil while the node has no connection.
 	queue      chan *attempt
 	connection *connection
-	// connectAt is the earliest time for any connection.
-	connectAt time.Duration
+	// refusal is the error of the last connection that got no greeting. It holds for that token until connectAt.
+	refusal      *Error
+	refusedToken string
+	connectAt    time.Duration
 	// seeking is true while a second connection waits for its greeting.
 	seeking bool
 }
@@ -77,6 +79,10 @@ func (n *node) raiseAlarm() {
 func (n *node) send(a *attempt) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if n.connection == nil && n.client.now() < n.connectAt && n.refusedToken == n.client.currentToken() {
+		a.reject(n.refusal)
+		return
+	}
 	n.connect()
 	select {
 	case n.queue <- a:
@@ -124,13 +130,10 @@ func (n *node) connect() {
 	if n.queue == nil {
 		n.queue = make(chan *attempt, maxQueued)
 	}
-	conn, pause := newConnection(n, n.queue), n.connectAt-n.client.now()
+	conn := newConnection(n, n.queue)
 	n.connection = conn
 	n.pulse.Store(conn.firstPulse)
 	go func() {
-		if pause > 0 {
-			n.client.sleep(n.client.lifetime, pause)
-		}
 		err := conn.open(n.client.streamTimeouts.greeting)
 		if err == nil {
 			n.down.Store(false)
@@ -194,7 +197,7 @@ func (n *node) disconnected(conn *connection, cause error) {
 		return
 	}
 	if conn.pipeline == nil {
-		n.connectAt = now + connectPause
+		n.refusal, n.refusedToken, n.connectAt = err, conn.token, now+connectPause
 	}
 	// A replaced connection may still take an attempt, so the length of the queue cannot be relied on.
 	for n.queue != nil {

@@ -160,9 +160,12 @@ func TestADeadNodeGetsOneConnectionASecondAndItsKeysBackAfterwards(t *testing.T)
 func TestCallsShareTheConnectionsToAClusterThatRefusesThem(t *testing.T) {
 	inCluster(t, func(t *testing.T, f *fakeCluster) {
 		f.nodes[0].set(func(b *behaviour) { b.dead = true })
-		for began := time.Now(); time.Since(began) < time.Second; {
+		began := time.Now()
+		for range 1000 {
 			expectRefusal(t, f.client.Bucket(typeSiblings).Put(t.Context(), "key", "value"), ReasonConnectFailed)
+			f.pass(ms)
 		}
+		expectEqual(t, time.Since(began), time.Second)
 		if dials := f.nodes[0].takeDials(); dials > 1+int(time.Second/connectPause) {
 			t.Errorf("got %d connections in a second", dials)
 		}
