@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which replicas a coordinator asks when some are slow or have just come back. */
 class SlowReplicasTest {
@@ -110,10 +112,11 @@ class SlowReplicasTest {
         assertThat(writers).containsOnly(first, third);
     }
 
-    @Test
-    void aCoordinatorThatIsCutOffRefusesAWaitingReadBeforeItsDeadline() {
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void aCoordinatorThatIsCutOffRefusesAWaitingReadBeforeItsDeadline(int r) {
         cluster.lose(message -> message.from().equals(first) || message.to().equals(first));
-        var get = cluster.get(first, "k", 2);
+        var get = cluster.get(first, "k", r);
         cluster.pass(Duration.ofSeconds(1));
         assertThat(ClientCalls.failure(get).kind()).isEqualTo(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE);
     }

@@ -153,7 +153,7 @@ final class ReadAttempt {
         }
         boolean more =
                 targets.hasNext() || sloppy && replicas < node.table().members().size();
-        if (!phase.isFinished() && more) {
+        if (!phase.isFinished() && (more || required > 1)) {
             hedge = node.timers().after(local.config().hedgeAfter(), this::hedge);
         }
     }

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /**
  * The few peers with which a node compares itself, so that the cost of pings does not grow with the cluster. A majority is always one of the group
@@ -20,17 +21,27 @@ final class PeerGroup {
     private static final int MOST_PEERS = 4;
     private static final long CHOSEN_FOR_NANOS = Duration.ofSeconds(1).toNanos();
 
+    /** Less than the silence after which a peer is given up. So a peer that was heard within it proves that this node is not cut off. */
+    private static final long LATELY_NANOS = Duration.ofMillis(500).toNanos();
+
+    private static final long ROUTE_KEPT_NANOS = Duration.ofMinutes(5).toNanos();
+
     private final NodeContext node;
     private final PeerCalls peers;
     private List<NodeId> members = List.of();
     private long chosenAtNanos;
+    private long routesKeptSinceNanos;
 
     PeerGroup(NodeContext node) {
         this.node = node;
         this.peers = node.peers();
+        this.routesKeptSinceNanos = node.clock().nanos();
     }
 
-    /** Living peers come first, then those on other hosts, which do not share this node's disk or processors, then the next ids. */
+    /**
+     * Peers that answer come first, so that a node does not limp because a few neighbours have lost their power. Then come those of this datacenter,
+     * those on other hosts, which do not share this node's disk or processors, and the next ids.
+     */
     void choose(long nowNanos) {
         if (!members.isEmpty() && nowNanos - chosenAtNanos < CHOSEN_FOR_NANOS) {
             return;
@@ -38,14 +49,29 @@ final class PeerGroup {
         chosenAtNanos = nowNanos;
         NodeEntry own = node.ring().state().node(node.self());
         String host = own == null ? "" : own.placement().host();
+        Predicate<NodeEntry> isFar = entry -> own != null && !own.placement().sharesDatacenterWith(entry.placement());
         members = node.ring().state().active().stream()
                 .filter(entry -> !entry.id().equals(node.self()))
-                .sorted(Comparator.<NodeEntry, Boolean>comparing(entry -> isDead(entry.id()))
+                .sorted(Comparator.<NodeEntry>comparingInt(entry -> doubtAbout(entry.id(), nowNanos))
+                        .thenComparing(isFar::test)
                         .thenComparing(entry -> entry.placement().host().equals(host))
                         .thenComparing(entry -> entry.id().compareTo(node.self()) < 0))
                 .limit(MOST_PEERS)
                 .map(NodeEntry::id)
                 .toList();
+        if (nowNanos - routesKeptSinceNanos >= ROUTE_KEPT_NANOS) {
+            routesKeptSinceNanos = nowNanos;
+            // Routes between datacenters change for good. Within one, a longer way is a fault for as long as it lasts.
+            node.ring().state().active().stream().filter(isFar).forEach(entry -> peers.acceptDistance(entry.id()));
+        }
+    }
+
+    /** A node that is cut off keeps its silent peers, since it can only compare itself with those whose delay it knows. */
+    private int doubtAbout(NodeId peer, long nowNanos) {
+        if (peers.answering(peer) && (members.contains(peer) || peers.heardSince(peer, nowNanos - LATELY_NANOS))) {
+            return 0;
+        }
+        return isDead(peer) ? 3 : peers.delayNanos(peer) == PeerReply.Pong.NO_DELAY ? 2 : 1;
     }
 
     List<NodeId> members() {

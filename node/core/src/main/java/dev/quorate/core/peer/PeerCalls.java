@@ -178,6 +178,11 @@ public final class PeerCalls {
         return health.lagNanos(health.peer(peer));
     }
 
+    /** A lag that the peer has had all the time since the call before counts as its distance from now on. */
+    public void acceptDistance(NodeId peer) {
+        health.peer(peer).lag.acceptDistance();
+    }
+
     /** The share of its keys that the peer asks for, by its latest message. */
     public int share(NodeId peer) {
         return health.peer(peer).share;

@@ -18,6 +18,7 @@ final class PeerLag {
     private long unansweredSinceNanos;
     private long lastNanos;
     private long lowestNanos = UNKNOWN;
+    private long recentLowestNanos = UNKNOWN;
 
     /** Whether another ping is of use now, for a caller that wants one in each interval. */
     boolean isDue(long nowNanos, long intervalNanos) {
@@ -44,6 +45,7 @@ final class PeerLag {
             answered = ping;
             lastNanos = awakeNanos;
             lowestNanos = Math.min(lowestNanos, roundTripNanos);
+            recentLowestNanos = Math.min(recentLowestNanos, roundTripNanos);
             unansweredSinceNanos = sentAtNanos;
         }
     }
@@ -53,6 +55,15 @@ final class PeerLag {
         answered = sent;
         lastNanos = 0;
         lowestNanos = UNKNOWN;
+        recentLowestNanos = UNKNOWN;
+    }
+
+    /** The lowest time since the call before becomes the lowest of the connection. */
+    void acceptDistance() {
+        if (recentLowestNanos != UNKNOWN) {
+            lowestNanos = recentLowestNanos;
+            recentLowestNanos = UNKNOWN;
+        }
     }
 
     /** 0 until the first answer, since the distance is unknown. */
