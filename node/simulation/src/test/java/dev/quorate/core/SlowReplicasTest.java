@@ -121,6 +121,19 @@ class SlowReplicasTest {
         assertThat(ClientCalls.failure(get).kind()).isEqualTo(Failure.Kind.NOT_ENOUGH_REPLICAS_ALIVE);
     }
 
+    @Test
+    void allReadsThatAFreezeCatchesGoToAnotherReplicaThoughTheBudgetForHedgesIsSpent() {
+        cluster.node(second).pause();
+        var caught = IntStream.range(0, 200)
+                .mapToObj(read -> cluster.get(first, "k", 2))
+                .toList();
+        cluster.pass(Duration.ofMillis(150));
+        assertThat(cluster.node(first).count("reads_hedge_refused_total")).isPositive();
+        assertThat(caught)
+                .allSatisfy(
+                        get -> assertThat(answer(get).report().acknowledged()).containsExactly(first, third));
+    }
+
     private void restart(NodeId node) {
         cluster.node(node).breakConnections();
         cluster.deliver();

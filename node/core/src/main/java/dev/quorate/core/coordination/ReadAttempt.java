@@ -64,7 +64,7 @@ final class ReadAttempt {
         }
     }
 
-    private static final Duration REACH_INTERVAL = Duration.ofMillis(100);
+    private static final Duration WATCH_INTERVAL = Duration.ofMillis(25);
 
     private final ReadCoordinator coordinator;
     private final LocalReplica local;
@@ -165,16 +165,31 @@ final class ReadAttempt {
                 .with("replicas", owners)));
     }
 
-    /** A coordinator that is cut off says so before the deadline, while its client still has time for another node (limping.md K5). */
-    private void watchReach() {
-        hedge = node.timers().after(REACH_INTERVAL, () -> {
-            int alive = (int) targets.all().stream().filter(node::reachable).count();
-            if (phase == ReadPhase.COLLECTING && alive < required && coordinator.ranking.limps()) {
-                refuse(alive);
-            } else if (phase == ReadPhase.COLLECTING) {
-                watchReach();
-            }
-        });
+    private void watchLater() {
+        hedge = node.timers().after(WATCH_INTERVAL, this::watch);
+    }
+
+    /**
+     * A coordinator that is cut off says so before the deadline, while its client still has time for another node (limping.md K5). A replica that has
+     * stopped answering is replaced outside the budget for hedges: that guards against load, and all reads that a freeze catches need a hedge at once.
+     */
+    private void watch() {
+        if (phase != ReadPhase.COLLECTING) {
+            return;
+        }
+        int alive = (int) targets.all().stream().filter(node::reachable).count();
+        if (alive < required && coordinator.ranking.limps()) {
+            refuse(alive);
+            return;
+        }
+        watchLater();
+        long answering = targets.taken().stream()
+                .filter(target -> target.equals(node.self()) || !node.peers().isQuiet(target))
+                .count();
+        if (answering < required && targets.hasNext() && local.config().hedgeBudget() > 0) {
+            coordinator.hedged.increment();
+            ask(targets.takeNext());
+        }
     }
 
     /** Adds the next fallback for a position, if there is one. */
@@ -189,7 +204,7 @@ final class ReadAttempt {
         if (phase.isFinished() || phase.ignoresAnswers()) {
             return;
         }
-        watchReach();
+        watchLater();
         if (sloppy && !targets.hasNext()) {
             for (int position = 0; position < owners.size(); position++) {
                 if (!quorum.isAnswered(position) && !targets.hasNext()) {
