@@ -31,9 +31,15 @@ record FormerSdks(Path folder, Path suite) {
                 .toList();
     }
 
-    /** The cluster has more buckets. And of the refusals that used up all retries, only that of an overloaded node does so in each release. */
+    /**
+     * The cluster has more buckets. Of the refusals that used up all retries, only that of an overloaded node does so in each release. And today's SDKs move
+     * calls away from a node whose connection takes long to open.
+     */
     private static Situation.Line forToday(Situation.Line line) {
         return new Situation.Line(line.text()
+                .replace(
+                        "} -> {atOwners: true, writtenAt: 4, streams: 4}",
+                        ", eventually: true} -> {atOwners: true, writtenAt: 4, allStreams: 4}")
                 .replace("\"carts,default\"", "\"carts,default,merged,names,profiles,views\"")
                 .replace(
                         "NOT_ENOUGH_REPLICAS_ALIVE, reads: true, times: 9999", "OVERLOADED, reads: true, times: 9999"));

@@ -92,6 +92,7 @@ final class Relay implements AutoCloseable {
     private Owners owners = new Owners(Topology.getDefaultInstance());
     private JsonObject passing = new JsonObject();
     private int streams;
+    private int allStreams;
     private int unannounced;
     private int pings;
     private boolean reversed;
@@ -205,6 +206,7 @@ final class Relay implements AutoCloseable {
     /** @param announced whether the client has said that it follows shares */
     synchronized void opened(boolean announced) {
         streams++;
+        allStreams++;
         unannounced += announced ? 0 : 1;
     }
 
@@ -255,7 +257,7 @@ final class Relay implements AutoCloseable {
         return changed.build();
     }
 
-    /** Of the operations since the last call. */
+    /** Of the operations since the last call. Only {@code allStreams} and {@code unannounced} count from the start. */
     synchronized JsonObject seen() {
         List<Passed> writes =
                 passed.stream().filter(each -> !each.operation.hasGet()).toList();
@@ -297,13 +299,13 @@ final class Relay implements AutoCloseable {
         seen.remove("");
         seen.addProperty("misrouted", passed.stream().filter(this::isMisrouted).count());
         seen.addProperty("pings", pings);
+        seen.addProperty("allStreams", allStreams);
         seen.addProperty("unannounced", unannounced);
         seen.addProperty("streams", streams);
         seen.addProperty("atOwners", forwarded.isEmpty());
         passed.clear();
         forwarded.clear();
         streams = 0;
-        unannounced = 0;
         pings = 0;
         return seen;
     }
