@@ -27,6 +27,9 @@ public final class ClientQueue {
     /** A loop that lacks processor time spends a sixth of its time or more on starts. Below a twentieth, it waits for something else. */
     private static final int SPARE_TIME_DIVISOR = 20;
 
+    /** For a queue that refuses operations, whose limit must not stay low merely because other clients use some of the loop. */
+    private static final int SPARE_TIME_DIVISOR_IN_NEED = 8;
+
     /** Where {@link ClientTurns} keeps a queue. */
     enum Place {
         /** It has no calls. */
@@ -41,6 +44,9 @@ public final class ClientQueue {
     private final Capacity capacity;
     private final OperationWindow window;
     private final ArrayDeque<WaitingCall> calls = new ArrayDeque<>(2);
+    /** Calls that wait for earlier ones of their kind to end, in their order. The streams of the connection go on meanwhile. */
+    private final ArrayDeque<WaitingCall> overtaken = new ArrayDeque<>(0);
+
     private long waitingBytes;
     private boolean standing;
     private long roundBeganNanos;
@@ -64,11 +70,16 @@ public final class ClientQueue {
     public void add(WaitingCall call) {
         calls.add(call);
         turns.offer(this);
+        if (!overtaken.isEmpty()) {
+            wake();
+        }
     }
 
     /** Has no effect on a call that is not in the queue. */
     public void remove(WaitingCall call) {
-        calls.remove(call);
+        if (!calls.remove(call)) {
+            overtaken.remove(call);
+        }
     }
 
     /** Counts the memory of waiting operations, each with {@link #OPERATION_BYTES}; negative when they have left. The queue is empty when it holds none. */
@@ -106,7 +117,8 @@ public final class ClientQueue {
     public void ended(long tookNanos) {
         if (window.ended(tookNanos)) {
             long roundNanos = turns.clock.nanos() - roundBeganNanos;
-            window.endRound(turns.startingNanos() - startingBeforeRoundNanos < roundNanos / SPARE_TIME_DIVISOR);
+            int divisor = standing ? SPARE_TIME_DIVISOR_IN_NEED : SPARE_TIME_DIVISOR;
+            window.endRound(turns.startingNanos() - startingBeforeRoundNanos < roundNanos / divisor);
             beginRound();
         }
         wake();
@@ -129,11 +141,17 @@ public final class ClientQueue {
     /** Null if no call waits. */
     @Nullable
     WaitingCall first() {
-        return calls.peek();
+        return calls.isEmpty() ? overtaken.peek() : calls.peek();
     }
 
     /** Starts or refuses one operation. Returns false if there is none, or if it is held back. */
     boolean serveNext(long nowNanos) {
+        WaitingCall oldest = overtaken.peek();
+        if (oldest != null
+                && (!oldest.isHeldBack()
+                        || isTooLong(nowNanos - oldest.arrivedNanos(), turns.bounded(oldest.timeout())))) {
+            calls.addFirst(overtaken.remove());
+        }
         WaitingCall call = calls.peek();
         if (call == null) {
             return false;
@@ -141,7 +159,8 @@ public final class ClientQueue {
         try {
             boolean hasNext = call.hasNext();
             if (hasNext && !serve(call, nowNanos)) {
-                return false;
+                // Only the window holds back all calls alike.
+                return call != oldest && call.isHeldBack() && leave(call) && overtaken.add(call);
             }
             if (!hasNext || !call.hasNext()) {
                 leave(call);

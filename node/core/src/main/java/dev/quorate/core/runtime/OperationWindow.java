@@ -40,10 +40,6 @@ final class OperationWindow {
         this.longestNanos = longest.toNanos();
     }
 
-    int limit() {
-        return limit;
-    }
-
     /** Ask only for an operation that would start otherwise: the limit grows only if it has held one back. */
     boolean holdsBack() {
         wasFull |= underWay >= limit;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -193,6 +194,51 @@ class ClientTurnsTest {
         loop.run(SocketWait.TICK.multipliedBy(2));
 
         assertThat(client.answeredAfter).hasSize(10);
+    }
+
+    @Test
+    void farReplicasDoNotLimitTheThroughputBesideAnotherClient() {
+        QueuedClient other = new QueuedClient(loop, "other");
+        other.sendSteadily(800, ofSeconds(8));
+        client.startCost = ofNanos(10_000);
+        client.sendSteadily(2000, ofSeconds(8));
+        loop.run(ofSeconds(1));
+        client.replicas = () -> ofMillis(100);
+        loop.run(ofSeconds(5));
+        client.forget();
+        loop.run(ofSeconds(2));
+
+        assertThat(client.refused).isZero();
+    }
+
+    @Test
+    void callsThatAreHeldBackLetTheOthersOfTheirConnectionPassAndThenStartInOrder() {
+        AtomicBoolean held = new AtomicBoolean(true);
+        client.heldBack = held::get;
+        for (int seconds = 10; seconds <= 11; seconds++) {
+            client.timeout = ofSeconds(seconds);
+            client.read(0);
+        }
+        client.heldBack = () -> false;
+        client.timeout = null;
+        client.send(3);
+        loop.run(ofMillis(5));
+        assertThat(client.answeredAfter).hasSize(3);
+
+        client.forget();
+        held.set(false);
+        client.queue.wake();
+        loop.run(ofMillis(5));
+        assertThat(client.timeoutsAtStart).hasSize(2).isSorted();
+    }
+
+    @Test
+    void callsThatStayHeldBackAreRefusedInTime() {
+        client.heldBack = () -> true;
+        client.send(3);
+        loop.run(ofMillis(1100));
+
+        assertThat(client.refused).isEqualTo(3);
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.quorate.core.runtime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,9 @@ final class QueuedClient {
     Duration timeout;
 
     int refused;
+
+    /** Whether the operations that are read now wait for something besides their turn. */
+    BooleanSupplier heldBack = () -> false;
 
     QueuedClient(BusyLoop loop, String user) {
         this.loop = loop;
@@ -82,6 +86,7 @@ final class QueuedClient {
         private final long sentNanos;
         private final long arrivedNanos = queue.arrivalNanos();
         private final @Nullable Duration ownTimeout = timeout;
+        private final BooleanSupplier ownHold = heldBack;
         private boolean waiting = true;
 
         Operation(long sentNanos) {
@@ -96,6 +101,11 @@ final class QueuedClient {
         @Override
         public boolean hasNext() {
             return waiting;
+        }
+
+        @Override
+        public boolean isHeldBack() {
+            return ownHold.getAsBoolean();
         }
 
         @Override
