@@ -111,38 +111,6 @@ public final class Coordinator {
         }
         Consumer<Result<GetAnswer>> answer = result ->
                 done.accept(result.match(answered -> gate.answer(key, hash, answered), Result::<ClientAnswer>failed));
-        QuietOwners.Need unmet = unmetNeed(key, hash, command.r(), command.mode());
-        if (unmet == null) {
-            route(command, hash, timeout, answer);
-        } else {
-            quietOwners.await(unmet, timeout, left -> route(command, hash, left, answer), answer);
-        }
-    }
-
-    /** What an operation has to wait for; null if it may begin, which takes no look at its owners in a healthy cluster. */
-    private QuietOwners.@Nullable Need unmetNeed(Key key, KeyHash hash, int required, Mode mode) {
-        if (!node.peers().hasQuietPeer()) {
-            return null;
-        }
-        List<NodeId> owners = ownership.owners(key, hash);
-        QuietOwners.Need need = registers.serves(key)
-                ? new QuietOwners.Need(owners, owners.size() / 2 + 1, Mode.STRICT)
-                : new QuietOwners.Need(owners, required, mode);
-        return quietOwners.holdUp(need) ? need : null;
-    }
-
-    /** Whether a client should ask another owner of the key, because this node limps. A request that is invalid gets its error here. */
-    public boolean sendsAway(String bucketName, Bytes keyBytes) {
-        try {
-            Key key = gate.key(gate.bucket(bucketName), keyBytes);
-            return ranking.sendsAway(ownership.owners(key, local.keyspace().hash(key)));
-        } catch (ClientGate.RefusedException refused) {
-            return false;
-        }
-    }
-
-    private void route(GetCommand command, KeyHash hash, Duration timeout, Consumer<Result<GetAnswer>> answer) {
-        Key key = command.key();
         List<NodeId> owners = ownership.owners(key, hash);
         if (registers.serves(key)) {
             registers.get(command, hash, timeout, answer);
@@ -222,11 +190,34 @@ public final class Coordinator {
         Key key = command.key();
         Consumer<Result<WriteAnswer>> answer = result ->
                 done.accept(result.match(answered -> gate.answer(key, hash, answered), Result::<ClientAnswer>failed));
-        QuietOwners.Need unmet = unmetNeed(key, hash, command.w(), command.mode());
+        QuietOwners.Need unmet = unmetNeed(command, hash);
         if (unmet == null) {
             route(command, hash, timeout, answer);
         } else {
             quietOwners.await(unmet, timeout, left -> route(command, hash, left, answer), answer);
+        }
+    }
+
+    /** What a write has to wait for; null if it may begin, which takes no look at its owners in a healthy cluster. */
+    private QuietOwners.@Nullable Need unmetNeed(WriteCommand command, KeyHash hash) {
+        if (!node.peers().hasQuietPeer()) {
+            return null;
+        }
+        Key key = command.key();
+        List<NodeId> owners = ownership.owners(key, hash);
+        QuietOwners.Need need = registers.serves(key)
+                ? new QuietOwners.Need(owners, owners.size() / 2 + 1, Mode.STRICT)
+                : new QuietOwners.Need(owners, command.w(), command.mode());
+        return quietOwners.holdUp(need) ? need : null;
+    }
+
+    /** Whether a client should ask another owner of the key, because this node limps. A request that is invalid gets its error here. */
+    public boolean sendsAway(String bucketName, Bytes keyBytes) {
+        try {
+            Key key = gate.key(gate.bucket(bucketName), keyBytes);
+            return ranking.sendsAway(ownership.owners(key, local.keyspace().hash(key)));
+        } catch (ClientGate.RefusedException refused) {
+            return false;
         }
     }
 

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Holds operations back while the owners that they need have stopped answering, but do not count as unreachable yet (limping.md K5). A write that
+ * Holds writes back while the owners that they need have stopped answering, but do not count as unreachable yet (limping.md K5). A write that
  * went out in this half second would have an unknown outcome, while one that waits can still be refused, and its client can go elsewhere. Held
- * operations count against the node's capacity like any other. Confined to the event loop.
+ * writes count against the node's capacity like any other. Confined to the event loop.
  */
 final class QuietOwners {
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(5);
@@ -40,9 +40,8 @@ final class QuietOwners {
         this.local = local;
         this.node = local.node();
         this.ranking = ranking;
-        this.held = node.metrics().counter("operations_held_total", "Operations that waited for quiet owners");
-        this.refused =
-                node.metrics().counter("operations_held_refused_total", "Operations refused: owners stayed quiet");
+        this.held = node.metrics().counter("operations_held_total", "Writes that waited for quiet owners");
+        this.refused = node.metrics().counter("operations_held_refused_total", "Writes refused: owners stayed quiet");
     }
 
     /** Whether enough owners are reachable, but too few of them answer. With too few reachable ones, the operation itself refuses or falls back. */

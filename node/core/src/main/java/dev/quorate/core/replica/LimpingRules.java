@@ -9,7 +9,7 @@ public class LimpingRules {
         return ownDelayNanos > FACTOR * peerDelayNanos;
     }
 
-    /** Whether a coordinator starts nothing while the owners that it needs are quiet. A write that it sent into a cut would have an unknown outcome (K5). */
+    /** Whether a coordinator starts no write while the owners that it needs are quiet. A write that it sent into a cut would have an unknown outcome (K5). */
     public boolean waitsForQuietOwners() {
         return true;
     }
