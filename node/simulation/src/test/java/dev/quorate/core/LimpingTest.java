@@ -152,6 +152,21 @@ class LimpingTest {
     }
 
     @Test
+    void aRetryThatLostItsRaceSaysThatItWroteNothingUnlessItsOtherAttemptIsInDoubt() {
+        answer(after(10, write(B, "rival")));
+        Failure alone = failure(after(10, send(D, ClientCalls.identified(KEY, "new", context, "one", 2))));
+        assertThat(alone.kind()).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
+        assertThat(alone.details()).containsEntry(Failure.ONLY_EARLIER_ATTEMPTS, "true");
+
+        world.node(A).pause();
+        var hedged = after(150, send(D, ClientCalls.identified(KEY, "new", context, "two", 2)));
+        world.node(A).breakConnections();
+
+        assertThat(failure(hedged).kind().nothingWritten()).isFalse();
+        assertThat(failure(hedged).details()).doesNotContainKey(Failure.ONLY_EARLIER_ATTEMPTS);
+    }
+
+    @Test
     void nobodyLimpsOnEquallySlowDisks() {
         restartWithSlowDisks(A, B, C);
         // Only the owners write, so only they are slow.

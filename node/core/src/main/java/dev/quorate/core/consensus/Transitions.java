@@ -72,6 +72,7 @@ final class Transitions {
             return write.writer() != RegisterState.NO_WRITER && write.writer() == state.writer()
                     ? Result.of(state)
                     : Result.failed(Failure.of(Failure.Kind.OUTCOME_UNKNOWN)
+                            .with(Failure.ONLY_EARLIER_ATTEMPTS, true)
                             .with(
                                     "cause",
                                     "this is a retry, and " + local.node().self()

@@ -256,10 +256,16 @@ final class Forwarder {
 
         /** An unknown outcome of one attempt outweighs the refusal of another, which that very attempt may have caused. */
         private void conclude(Failure failure) {
-            if (verdict == null || verdict.kind().nothingWritten()) {
+            if (verdict == null || doubtOf(failure) >= doubtOf(verdict)) {
                 verdict = failure;
             }
             next();
+        }
+
+        private static int doubtOf(Failure failure) {
+            return failure.kind().nothingWritten()
+                    ? 0
+                    : failure.details().containsKey(Failure.ONLY_EARLIER_ATTEMPTS) ? 1 : 2;
         }
 
         private boolean namesVersion() {

@@ -18,6 +18,12 @@ public record Failure(Kind kind, SortedMap<String, String> details) {
     /** The detail of a read that is refused for lack of memory: the size of the values that it found. */
     public static final String VALUE_BYTES = "value_bytes";
 
+    /**
+     * A detail of {@link Kind#OUTCOME_UNKNOWN} for a linearizable retry, with the value {@code true}: this attempt wrote nothing, and only an earlier one
+     * may have. A client that has hedged can then believe the answer to its first attempt.
+     */
+    public static final String ONLY_EARLIER_ATTEMPTS = "only_earlier_attempts";
+
     /** The published reasons. {@link #nothingWritten} says whether a write can safely be retried at another node. */
     public enum Kind {
         /**
