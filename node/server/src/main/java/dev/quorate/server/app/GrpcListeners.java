@@ -100,6 +100,10 @@ final class GrpcListeners {
         return admission;
     }
 
+    ClientConnections connections() {
+        return connections;
+    }
+
     /** @param shortcut sees each connection after all other filters. Its calls pass no interceptor, so {@code CallHeaders} must know the headers that one reads */
     Server clients(List<BindableService> services, ServerTransportFilter shortcut) throws IOException {
         int messageBytes = KvGrpcService.MESSAGE_BYTES;

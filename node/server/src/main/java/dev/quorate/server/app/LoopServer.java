@@ -3,11 +3,13 @@ package dev.quorate.server.app;
 import dev.quorate.core.NodeCore;
 import dev.quorate.core.Shard;
 import dev.quorate.core.node.Loops;
+import dev.quorate.core.peer.Fitness;
 import dev.quorate.core.ring.CurrentRing;
 import dev.quorate.core.topology.ChangeOutcome;
 import dev.quorate.server.config.NodeSettings;
 import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.calls.ExpectedCluster;
+import dev.quorate.server.grpc.calls.UnaryRedirect;
 import dev.quorate.server.grpc.join.FoundingGrpcService;
 import dev.quorate.server.grpc.join.MembershipGrpcService;
 import dev.quorate.server.grpc.kv.ClientOperations;
@@ -93,7 +95,19 @@ final class LoopServer {
     /** Call on the loop, once the ring of the disk is loaded. */
     void start() {
         hotKeys.start();
+        UnaryRedirect redirect =
+                new UnaryRedirect(context.clock(), listeners.connections()::sendAwayUnaryClients, context.metrics());
+        shard.monitor().onTick(() -> redirect.judged(limpsBesideFitPeer()));
         ring().onChange((before, now) -> kv.ringChanged());
+    }
+
+    /** The share is also 0 at a start, when no load balancer has sent clients yet, and at a stop, which ends the connections itself. */
+    private boolean limpsBesideFitPeer() {
+        if (shard.monitor().share() > 0) {
+            return false;
+        }
+        Fitness fitness = shard.fitness();
+        return fitness.limp() != null && !fitness.isFit();
     }
 
     Server listenForPeers(Optional<String> joinToken, BindableService health) throws IOException {

@@ -16,6 +16,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2FrameListener;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Settings;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -58,11 +59,14 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
     private final ClientQueue queue;
     private final @Nullable Channel channel;
     private final int mostCalls;
+    private final long openedAtNanos = System.nanoTime();
     private int calls;
     private int toldCalls;
     /** Calls of many messages, which are not limited: some stay open for as long as a program runs. */
     private int streams;
 
+    private boolean madeUnaryCall;
+    private boolean sentAway;
     private int looksSinceRefusal;
     private @Nullable ChannelHandlerContext http2Context;
     private @Nullable Http2ConnectionHandler http2;
@@ -233,6 +237,7 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
     public void began(boolean ofStream) {
         underWay++;
         ofStreams += ofStream ? 1 : 0;
+        madeUnaryCall |= !ofStream;
     }
 
     /** Bytes of values that were read for an operation under way; negative when it is complete. */
@@ -304,6 +309,23 @@ public final class ClientConnection extends ChannelOutboundHandlerAdapter {
             return http2.connection().forEachActiveStream(stream -> !flow.hasFlowControlled(stream)) != null;
         } catch (Http2Exception impossible) {
             throw new IllegalStateException(impossible);
+        }
+    }
+
+    /** Whether the client has made unary calls for keys, has no pipeline or other stream open, and has not been sent away yet. */
+    boolean isOfUnaryClient() {
+        return madeUnaryCall && streams == 0 && !sentAway;
+    }
+
+    boolean isOlderThan(Duration age) {
+        return System.nanoTime() - openedAtNanos > age.toNanos();
+    }
+
+    /** gRPC sends GOAWAY, and closes the socket when all calls have ended, also those that were on their way. */
+    void sendAway() {
+        sentAway = true;
+        if (channel != null) {
+            var unused = channel.close();
         }
     }
 

@@ -20,6 +20,7 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -149,6 +150,15 @@ public final class ClientConnections extends ServerTransportFilter {
     /** Null without a socket. */
     public static @Nullable ClientConnection of(Attributes transport) {
         return transport.get(CONNECTION);
+    }
+
+    /** Asks the clients that make only unary calls for keys to connect again, without failing a call. Returns the number of their connections. */
+    public int sendAwayUnaryClients(Duration leastAge) {
+        List<ClientConnection> chosen = open.values().stream()
+                .filter(connection -> connection.isOfUnaryClient() && connection.isOlderThan(leastAge))
+                .toList();
+        chosen.forEach(ClientConnection::sendAway);
+        return chosen.size();
     }
 
     private void look() {
