@@ -21,6 +21,36 @@ tests:
             exp_annotations:
               summary: A node is down, or some nodes cannot reach it.
               next: kvctl cluster status
+  # The disk of a is slow from the fifth minute to the tenth. The busy machine of b pauses once a minute, which is no alarm.
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_limping_seconds_total{job="quorate", instance="a", cause="disk"}', values: 0x5 60+60x4 300x5}
+      - {series: 'quorate_limping_seconds_total{job="quorate", instance="a", cause="pauses"}', values: 0x15}
+      - {series: 'quorate_limping_seconds_total{job="quorate", instance="b", cause="pauses"}', values: 0+4x15}
+    alert_rule_test:
+      - {alertname: QuorateNodeLimps, eval_time: 5m}
+      - alertname: QuorateNodeLimps
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, cause: disk, severity: warning}
+            exp_annotations:
+              summary: "a is much slower than its peers, and clients avoid it. The cause: disk."
+              next: kvctl cluster status
+      - {alertname: QuorateNodeLimps, eval_time: 13m}
+  # A network fails on and off. Neither cause reaches a minute by itself.
+  - interval: 1m
+    input_series:
+      - {series: 'quorate_limping_seconds_total{job="quorate", instance="a", cause="cut_off"}', values: 0x5 10+10x9}
+      - {series: 'quorate_limping_seconds_total{job="quorate", instance="a", cause="network"}', values: 0x5 8+8x9}
+    alert_rule_test:
+      - {alertname: QuorateNodeLimps, eval_time: 7m}
+      - alertname: QuorateNodeLimps
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {job: quorate, instance: a, cause: cut_off, severity: warning}
+            exp_annotations:
+              summary: "a is much slower than its peers, and clients avoid it. The cause: cut_off."
+              next: kvctl cluster status
   # A large node takes hours to refill.
   - interval: 1m
     input_series:

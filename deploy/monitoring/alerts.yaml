@@ -44,6 +44,16 @@ groups:
         annotations:
           summary: "The p99 of {{ $labels.instance }} is above 100 ms."
           next: kvctl top --sort p99
+      - alert: QuorateNodeLimps
+        # The minute is a sum over five, so a node that limps on and off or changes its cause counts too. The label is the cause with the most time.
+        expr: >-
+          topk by (job, instance) (1, increase(quorate_limping_seconds_total[5m]))
+          and on (job, instance) sum by (job, instance) (increase(quorate_limping_seconds_total[5m])) > 60
+          and on (job, instance) increase(quorate_limping_seconds_total[2m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is much slower than its peers, and clients avoid it. The cause: {{ $labels.cause }}."
+          next: kvctl cluster status
       - alert: QuorateDiskLow
         expr: >-
           quorate_storage_free_disk_bytes / quorate_storage_disk_bytes < 0.15

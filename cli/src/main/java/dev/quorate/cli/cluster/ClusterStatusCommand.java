@@ -31,7 +31,9 @@ import picocli.CommandLine.Option;
             "",
             "OWNS and LEADS are shares of all slots: those that the node holds, and those of which it is"
                     + " the first owner. " + StorageReport.COLUMNS
-                    + " BUSY is the busiest of a node's event loops. If deleted data has waited for an hour or more, a line names the node or link"
+                    + " BUSY is the busiest of a node's event loops. A node that is much slower than its peers limps: a line names the cause, and the exit code stays the same."
+                    + " SHARE is the part of its keys that a node asks clients for: 0 while it limps, and growing for 30 s after that and after a start."
+                    + " If deleted data has waited for an hour or more, a line names the node or link"
                     + " that holds its collection up. With TLS, lines name the clients that lack it or credentials, and certificates near their end. Exits with 5 if a node cannot be reached."
         })
 public final class ClusterStatusCommand extends KvctlCommand {
@@ -40,7 +42,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
     /** Above this number, only views with a problem are listed, unless {@code --views} is set. */
     private static final int VIEWS_SHOWN = 25;
 
-    @Option(names = "--wide", description = "Add the column DATA.")
+    @Option(names = "--wide", description = "Add the columns DATA and SHARE.")
     private boolean wide;
 
     @Option(
@@ -107,6 +109,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
                                 : new MemberReport(member, null, List.of(), ""));
             }
         }
+        FitnessReport fitness = fitness(members);
         if (options().json()) {
             JsonObject json = new JsonObject();
             json.addProperty("clusterId", cluster.getClusterId());
@@ -124,7 +127,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
                 json.add("growth", ReplicasText.json(cluster.getGrowth()));
             }
             json.add("voters", Json.strings(cluster.getVotersList()));
-            json.add("members", Json.array(members, ClusterStatusCommand::json));
+            json.add("members", Json.array(members, entry -> json(entry, fitness)));
             json.addProperty("level", Levels.of(cluster));
             if (cluster.getProtectionGapsCount() > 0) {
                 json.add("protectionGaps", Json.array(cluster.getProtectionGapsList(), ClusterStatusCommand::gap));
@@ -135,8 +138,8 @@ public final class ClusterStatusCommand extends KvctlCommand {
         } else {
             Table table = new Table(
                             "NODE", "STATE", "CLIENTS", "HOST", "OWNS", "LEADS", "UPTIME", "DATA", "DISK", "BUSY",
-                            "PROBLEM")
-                    .onlyIf(wide, "DATA");
+                            "SHARE", "PROBLEM")
+                    .onlyIf(wide, "DATA", "SHARE");
             for (MemberReport entry : members) {
                 Member member = entry.member();
                 GetNodeStatusResponse status = entry.status();
@@ -155,17 +158,20 @@ public final class ClusterStatusCommand extends KvctlCommand {
                         status == null ? "-" : new StorageReport(status).data(),
                         status == null ? "-" : new StorageReport(status).diskInFixedUnits(),
                         status == null ? "-" : busy(status.getLoopBusyPercentList()),
-                        !entry.problem().isEmpty()
-                                ? entry.problem()
-                                : !entry.storageProblem().isEmpty()
-                                        ? "storage full, see below"
-                                        : entry.recovery() == null ? "-" : "recovering, see below");
+                        fitness.share(member.getId()),
+                        gravestProblem(entry, fitness));
             }
             print(table);
             for (MemberReport entry : members) {
                 for (String note : entry.storageNotes()) {
                     printLine("");
                     printLine(note);
+                }
+                if (entry.status() != null) {
+                    fitness.line(entry.member().getId()).ifPresent(line -> {
+                        printLine("");
+                        printLine(line);
+                    });
                 }
                 Recovery recovery = entry.recovery();
                 if (recovery != null) {
@@ -208,6 +214,30 @@ public final class ClusterStatusCommand extends KvctlCommand {
             }
         }
         return members.stream().allMatch(MemberReport::up) ? ExitCode.OK : ExitCode.UNAVAILABLE;
+    }
+
+    private static FitnessReport fitness(List<MemberReport> members) {
+        FitnessReport fitness = new FitnessReport();
+        for (MemberReport entry : members) {
+            GetNodeStatusResponse status = entry.status();
+            if (status != null && status.hasFitness()) {
+                fitness.add(entry.member().getId(), status.getFitness());
+            }
+        }
+        return fitness;
+    }
+
+    private static String gravestProblem(MemberReport entry, FitnessReport fitness) {
+        if (!entry.problem().isEmpty()) {
+            return entry.problem();
+        }
+        if (!entry.storageProblem().isEmpty()) {
+            return "storage full, see below";
+        }
+        if (entry.recovery() != null) {
+            return "recovering, see below";
+        }
+        return entry.status() != null && fitness.limps(entry.member().getId()) ? "limps, see below" : "-";
     }
 
     /** Also asks a member that the answering node cannot reach: perhaps only the link between the two is broken. */
@@ -298,7 +328,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
         return json;
     }
 
-    private static JsonObject json(MemberReport entry) {
+    private static JsonObject json(MemberReport entry, FitnessReport fitness) {
         Member member = entry.member();
         JsonObject json = new JsonObject();
         json.addProperty("id", member.getId());
@@ -337,6 +367,7 @@ public final class ClusterStatusCommand extends KvctlCommand {
             json.add("loopBusyPercent", busy);
             json.addProperty("durability", status.getDurability());
             new StorageReport(status).addTo(json);
+            fitness.addTo(json, member.getId());
             if (status.hasRecovery()) {
                 json.addProperty("recoveringSlots", status.getRecovery().getRecoveringSlots());
                 json.addProperty("recoveryMillisLeft", status.getRecovery().getMillisLeft());

@@ -48,7 +48,8 @@ public final class TopCommand extends KvctlCommand {
 
     @Option(
             names = "--wide",
-            description = "Add the column DATA with the live data, and the size of all files to DISK.")
+            description =
+                    "Add the columns DATA with the live data and SHARE with the part of its keys that a node asks for, and the size of all files to DISK.")
     private boolean wide;
 
     @Override

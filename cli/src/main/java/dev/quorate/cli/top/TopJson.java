@@ -2,6 +2,7 @@ package dev.quorate.cli.top;
 
 import com.google.gson.JsonObject;
 import com.google.protobuf.util.Durations;
+import dev.quorate.cli.cluster.FitnessReport;
 import dev.quorate.cli.terminal.Json;
 import dev.quorate.proto.admin.v1.GetLoadResponse;
 import dev.quorate.proto.admin.v1.LinkLoad;
@@ -13,6 +14,10 @@ final class TopJson {
     private TopJson() {}
 
     static JsonObject of(GetLoadResponse load, SortOrder order) {
+        FitnessReport fitness = new FitnessReport();
+        load.getNodesList().stream()
+                .filter(node -> node.getLoad().hasFitness())
+                .forEach(node -> fitness.add(node.getId(), node.getLoad().getFitness()));
         JsonObject json = new JsonObject();
         json.addProperty("name", load.getName());
         json.addProperty("answeredBy", load.getNode());
@@ -20,7 +25,7 @@ final class TopJson {
         json.addProperty("level", load.getLevel());
         json.addProperty("slots", load.getSlots());
         json.addProperty("replicas", load.getReplicas());
-        json.add("nodes", Json.array(order.sorted(load.getNodesList()), TopJson::node));
+        json.add("nodes", Json.array(order.sorted(load.getNodesList()), node -> node(node, fitness)));
         json.add("moves", Json.array(load.getMovesList(), TopJson::flow));
         json.add("links", Json.array(load.getLinksList(), TopJson::link));
         json.add("autoscaling", Json.strings(load.getAutoscalingList()));
@@ -28,7 +33,7 @@ final class TopJson {
         return json;
     }
 
-    private static JsonObject node(GetLoadResponse.Node node) {
+    private static JsonObject node(GetLoadResponse.Node node, FitnessReport fitness) {
         JsonObject json = new JsonObject();
         json.addProperty("id", node.getId());
         json.addProperty("state", node.getState());
@@ -51,6 +56,7 @@ final class TopJson {
             json.addProperty("dataBytes", load.getDataBytes());
             json.addProperty("diskUsed", load.getDiskUsed());
             json.addProperty("liveDataBytes", load.getDataBytes());
+            fitness.addTo(json, node.getId());
             if (load.getDiskInUseBytes() > 0) {
                 json.addProperty("diskInUseBytes", load.getDiskInUseBytes());
             }

@@ -52,8 +52,19 @@ final class TopText {
 
     private static Table nodes(GetLoadResponse cluster, SortOrder order, boolean wide) {
         Table table = new Table(
-                        "NODE", "STATE", "GETS/S", "WRITES/S", "P99", "ERRORS/S", "HINTS", "MOVES", "DATA", "DISK", "")
-                .onlyIf(wide, "DATA");
+                        "NODE",
+                        "STATE",
+                        "GETS/S",
+                        "WRITES/S",
+                        "P99",
+                        "ERRORS/S",
+                        "HINTS",
+                        "MOVES",
+                        "DATA",
+                        "DISK",
+                        "SHARE",
+                        "")
+                .onlyIf(wide, "DATA", "SHARE");
         for (GetLoadResponse.Node node : order.sorted(cluster.getNodesList())) {
             NodeLoad load = node.getLoad();
             int moves = node.getSlotsArriving() + node.getSlotsLeaving();
@@ -69,6 +80,7 @@ final class TopText {
                         moves,
                         ClusterChanges.bytes(load.getDataBytes()),
                         disk(load, wide),
+                        load.hasFitness() ? load.getFitness().getSharePercent() + " %" : "-",
                         plain(node.getNote()));
             } else {
                 table.row(
@@ -80,6 +92,7 @@ final class TopText {
                         "-",
                         "-",
                         moves == 0 ? "-" : moves,
+                        "-",
                         "-",
                         "-",
                         plain(node.getNote()));

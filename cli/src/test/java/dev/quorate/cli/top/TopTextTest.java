@@ -7,6 +7,7 @@ import dev.quorate.proto.admin.v1.GetLoadResponse;
 import dev.quorate.proto.admin.v1.GetLoadResponse.Node;
 import dev.quorate.proto.admin.v1.LinkLoad;
 import dev.quorate.proto.admin.v1.LinkState;
+import dev.quorate.proto.admin.v1.NodeFitness;
 import dev.quorate.proto.admin.v1.NodeLoad;
 import dev.quorate.proto.admin.v1.Problem;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,7 @@ class TopTextTest {
                             NodeLoad.newBuilder()
                                     .setWritesPerSecond(0.4)
                                     .setDiskUsed(0.31)
+                                    .setFitness(NodeFitness.newBuilder().setSharePercent(44))
                                     .setDataBytes(20 << 20)
                                     .setDiskInUseBytes(90 << 20))
                     .setSlotsArriving(9))
@@ -53,10 +55,10 @@ class TopTextTest {
     void showsNodesLinksProblemsAndAutoscaling() {
         assertThat(TopText.of(LOAD, SortOrder.node, true)).isEqualTo("""
                 shop  3 nodes, ring 7, level 5, as n1 sees it
-                NODE  STATE   GETS/S  WRITES/S  P99     ERRORS/S  HINTS  MOVES  DATA    DISK
-                n1    NORMAL  4,120   0         2.0 ms  0         1,204  0      0 B     0 %
-                n2    NORMAL  0       0.4       -       0         0      9      20 MiB  90 MiB, 31 % full
-                n3    DOWN    -       -         -       -         -      -      -       -                  for 40 s
+                NODE  STATE   GETS/S  WRITES/S  P99     ERRORS/S  HINTS  MOVES  DATA    DISK               SHARE
+                n1    NORMAL  4,120   0         2.0 ms  0         1,204  0      0 B     0 %                -
+                n2    NORMAL  0       0.4       -       0         0      9      20 MiB  90 MiB, 31 % full  44 %
+                n3    DOWN    -       -         -       -         -      -      -       -                  -      for 40 s
 
                 LINK  STATE  LAG    WAITING
                 west  UP     95 ms  0
@@ -98,6 +100,7 @@ class TopTextTest {
                 .contains(
                         "\"p99Seconds\":0.002,\"hints\":1204",
                         "\"lagSeconds\":0.095",
+                        "\"sharePercent\":44",
                         "\"count\":3,\"secondsAgo\":240");
         assertThat(TopJson.of(LOAD, SortOrder.node)
                         .getAsJsonArray("nodes")

@@ -137,7 +137,7 @@ public final class FitnessMonitor {
     }
 
     /** The peers that this loop pings regularly. */
-    List<NodeId> group() {
+    public List<NodeId> group() {
         return group.members();
     }
 

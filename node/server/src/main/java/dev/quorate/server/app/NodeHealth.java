@@ -64,6 +64,11 @@ final class NodeHealth {
         return !stopping && serves.getAsBoolean();
     }
 
+    /** Whether a load balancer should prefer this node. A limp changes no other state, because the last node that is left must still get calls. */
+    boolean isFit() {
+        return isServing() && core.shard().fitness().isFit();
+    }
+
     BindableService service(int loop) {
         return statuses.get(loop).getHealthService();
     }

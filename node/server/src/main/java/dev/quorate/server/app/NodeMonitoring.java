@@ -1,6 +1,7 @@
 package dev.quorate.server.app;
 
 import dev.quorate.core.NodeCore;
+import dev.quorate.core.fitness.FitnessMonitor;
 import dev.quorate.core.node.Loops;
 import dev.quorate.core.peer.PeerReply;
 import dev.quorate.core.peer.PeerRequest;
@@ -9,6 +10,7 @@ import dev.quorate.server.grpc.ServerContext;
 import dev.quorate.server.grpc.admin.MonitoringGrpcService;
 import dev.quorate.server.grpc.monitoring.ClusterPoll;
 import dev.quorate.server.grpc.monitoring.HotKeys;
+import dev.quorate.server.grpc.monitoring.LimpHistory;
 import dev.quorate.server.grpc.monitoring.NodeReport;
 import dev.quorate.server.grpc.peer.ClusterSettings;
 import dev.quorate.server.grpc.peer.PeerGrpcService;
@@ -40,6 +42,8 @@ final class NodeMonitoring {
 
     private final ServerContext context;
     private final LoadMeter meter;
+    private final FitnessMonitor fitness;
+    private final LimpHistory limps;
     private final NodeMetrics metrics;
     // By loop.
     private final List<HotKeys> hotKeys;
@@ -63,6 +67,8 @@ final class NodeMonitoring {
             Supplier<List<NodeEntry>> members) {
         this.context = context;
         this.meter = new LoadMeter(metrics, context.loop(), context.clock());
+        this.fitness = core.shard().monitor();
+        this.limps = new LimpHistory(context.clock(), metrics.ofLoop(Loops.FIRST));
         this.metrics = metrics;
         this.hotKeys = core.shards().stream().map(HotKeys::new).toList();
         NodeReport report = new NodeReport(cluster.node(), core, metrics, meter);
@@ -75,6 +81,8 @@ final class NodeMonitoring {
     /** Call on the loop. */
     void start() {
         meter.start();
+        fitness.onTick(
+                () -> limps.note(fitness.share() > 0 ? null : fitness.fitness().limp()));
     }
 
     HotKeys hotKeys(int loop) {
@@ -125,7 +133,9 @@ final class NodeMonitoring {
                 MetricsListener.READINESS,
                 () -> probe(health::isReady),
                 MetricsListener.SERVING,
-                () -> probe(health::isServing)));
+                () -> probe(health::isServing),
+                MetricsListener.FITNESS,
+                () -> probe(health::isFit)));
     }
 
     /** Gets no answer while any loop hangs, so that the node is restarted. */

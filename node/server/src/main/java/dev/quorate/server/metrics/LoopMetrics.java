@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Counts on the event loop in plain fields, so that each count costs only an addition. The values are read on the loop
@@ -30,6 +31,9 @@ public final class LoopMetrics implements Metrics {
     /** A registered metric of any kind. */
     private record Named<T>(String name, String help, T metric) {}
 
+    /** Numbers by the value of one label. */
+    private record Series(String label, Supplier<Map<String, Double>> values) {}
+
     private final Map<String, Named<?>> byName = new LinkedHashMap<>();
 
     @Override
@@ -51,6 +55,15 @@ public final class LoopMetrics implements Metrics {
         return (Histogram) named.metric();
     }
 
+    /**
+     * A gauge with a label, or a counter if its name ends in {@code _total}. Only the first loop may have it, since it is not summed over loops.
+     *
+     * @param values by the value of the label; called on the loop, and returns a new map each time
+     */
+    public synchronized void labelled(String name, String help, String label, Supplier<Map<String, Double>> values) {
+        byName.put(name, new Named<>(name, help, new Series(label, values)));
+    }
+
     /** One metric as it was at one moment. */
     sealed interface Value {
         String name();
@@ -62,6 +75,8 @@ public final class LoopMetrics implements Metrics {
         record Gauged(String name, String help, long value) implements Value {}
 
         record ByLoop(String name, String help, List<Double> values) implements Value {}
+
+        record Labelled(String name, String help, String label, Map<String, Double> values) implements Value {}
 
         record Distributed(String name, String help, LoopHistogram.Pair values) implements Value {}
     }
@@ -79,6 +94,12 @@ public final class LoopMetrics implements Metrics {
                                 : new Value.Gauged(named.name(), named.help(), gauge.getAsLong()));
             } else if (named.metric() instanceof LoopHistogram.Pair histogram) {
                 values.add(new Value.Distributed(named.name(), named.help(), histogram.copy()));
+            } else if (named.metric() instanceof Series series) {
+                values.add(new Value.Labelled(
+                        named.name(),
+                        named.help(),
+                        series.label(),
+                        series.values().get()));
             }
         }
         return values;

@@ -63,8 +63,11 @@ public final class MetricsListener implements AutoCloseable {
     /** For load balancers: the node serves clients, even if it still restores data. */
     public static final String SERVING = "/servingz";
 
+    /** For load balancers, to choose a node for a new connection: it serves, and its share is above 0 unless that of no peer is. */
+    public static final String FITNESS = "/fitz";
+
     /** They take any method: load balancers also send HEAD and OPTIONS. */
-    private static final Set<String> PROBES = Set.of(LIVENESS, READINESS, SERVING);
+    private static final Set<String> PROBES = Set.of(LIVENESS, READINESS, SERVING, FITNESS);
 
     private final NettyEventLoop loop;
     private final Channel server;

@@ -34,6 +34,13 @@ final class PrometheusMetrics {
             "log_lines_lost", new Renamed("log_lost_lines_total", 1),
             "loop_lag_micros", new Renamed("loop_lag_average_seconds", 1e6));
 
+    /** These are published only in the conventional unit. */
+    private static final Map<String, Renamed> CONVERTED = Map.of(
+            "delay_disk_micros", new Renamed("delay_disk_seconds", 1e6),
+            "delay_network_micros", new Renamed("delay_network_seconds", 1e6),
+            "delay_pauses_micros", new Renamed("delay_pauses_seconds", 1e6),
+            "share_percent", new Renamed("share_ratio", 100));
+
     private PrometheusMetrics() {}
 
     static List<MetricSnapshot> of(Value value) {
@@ -44,9 +51,18 @@ final class PrometheusMetrics {
         if (value instanceof Value.ByLoop byLoop) {
             return List.of(numbers(name, value.help(), byLoop.values(), loop -> Labels.of("loop", "" + loop)));
         }
+        if (value instanceof Value.Labelled labelled) {
+            List<String> keys = List.copyOf(labelled.values().keySet());
+            List<Double> values = List.copyOf(labelled.values().values());
+            return List.of(numbers(name, value.help(), values, i -> Labels.of(labelled.label(), keys.get(i))));
+        }
         long number = value instanceof Value.Counted counted ? counted.value() : ((Value.Gauged) value).value();
         if (name.endsWith(NANOS + COUNTER_SUFFIX) || name.endsWith(NANOS)) {
             return List.of(number(name.replace(NANOS, SECONDS), value.help(), number / NANOS_PER_SECOND));
+        }
+        Renamed converted = CONVERTED.get(name);
+        if (converted != null) {
+            return List.of(number(converted.name, value.help(), number / converted.divisor));
         }
         Renamed renamed = RENAMED.get(name);
         return renamed == null

@@ -120,7 +120,35 @@ final class Dashboard {
                     "s",
                     "Age of the oldest write that a linked cluster lacks. Next: kvctl link status",
                     NODE,
-                    "quorate_link_lag_seconds{}"));
+                    "quorate_link_lag_seconds{}"),
+            new Panel(
+                    "Share",
+                    "percentunit",
+                    "Of its keys that a node asks for: 0 while it limps, and growing for 30 s after that and after a start.",
+                    NODE,
+                    "quorate_share_ratio{}"),
+            new Panel(
+                    "Limping",
+                    "percentunit",
+                    "Part of the time in which a node is much slower than its peers. Next: kvctl cluster status",
+                    NODE + " {{cause}}",
+                    "rate(quorate_limping_seconds_total{}[]) > 0"),
+            new Panel(
+                    "Delays",
+                    "s",
+                    "A node limps if its delay exceeds 20 ms and four times that of its peers.",
+                    NODE + " disk",
+                    "quorate_delay_disk_seconds{}",
+                    NODE + " pauses",
+                    "quorate_delay_pauses_seconds{}",
+                    NODE + " network",
+                    "quorate_delay_network_seconds{}"),
+            new Panel(
+                    "Wait of client requests",
+                    "s",
+                    "Before their start. Grows when more arrive than a node has time for.",
+                    NODE,
+                    "quorate_client_queue_wait_seconds{}"));
 
     private static final String FRAME = """
             {

@@ -135,7 +135,7 @@ class SeveralLoopsTest {
             try {
                 var unused = KvServiceGrpc.newFutureStub(channel).get(get("k"));
                 assertThat(hangs.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
-                for (String path : List.of("/healthz", "/readyz", "/servingz")) {
+                for (String path : List.of("/healthz", "/readyz", "/servingz", "/fitz")) {
                     assertThatThrownBy(() -> probe(nodes, path, Duration.ofMillis(500)))
                             .isInstanceOf(HttpTimeoutException.class);
                 }

@@ -47,6 +47,7 @@ class MetricsListenerTest {
         assertThat(get("/healthz").statusCode()).as("before the node serves").isEqualTo(200);
         assertThat(get("/readyz").statusCode()).isEqualTo(503);
         assertThat(get("/servingz").statusCode()).isEqualTo(503);
+        assertThat(get("/fitz").statusCode()).isEqualTo(503);
         LoopMetrics metrics = new LoopMetrics();
         metrics.counter("x_total", "X").increment();
         try (PrometheusText text = new PrometheusText(OneLoop.of(metrics, loop), loop)) {

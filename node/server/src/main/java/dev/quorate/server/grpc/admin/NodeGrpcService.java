@@ -18,10 +18,12 @@ import dev.quorate.proto.admin.v1.GetNodeMetricsResponse;
 import dev.quorate.proto.admin.v1.GetNodeStatusRequest;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse;
 import dev.quorate.proto.admin.v1.GetNodeStatusResponse.Recovery;
+import dev.quorate.proto.admin.v1.NodeFitness;
 import dev.quorate.proto.admin.v1.NodeServiceGrpc;
 import dev.quorate.server.grpc.Answers;
 import dev.quorate.server.grpc.ProtoValues;
 import dev.quorate.server.grpc.StatusMapping;
+import dev.quorate.server.grpc.monitoring.LoopFitness;
 import dev.quorate.server.lmdb.LmdbStorage;
 import dev.quorate.server.lmdb.StorageStats;
 import dev.quorate.server.lmdb.StorageStats.CompactionProgress;
@@ -75,10 +77,13 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
     public void getNodeStatus(GetNodeStatusRequest request, StreamObserver<GetNodeStatusResponse> observer) {
         core.ask(
                 shard -> shard.antiEntropy().status(),
-                repairs -> metrics.refresh(() -> Answers.send(observer, status(RepairStatus.sum(repairs)))));
+                repairs -> core.ask(
+                        LoopFitness::of,
+                        fitness -> metrics.refresh(() ->
+                                Answers.send(observer, status(RepairStatus.sum(repairs), LoopFitness.sum(fitness))))));
     }
 
-    private GetNodeStatusResponse status(RepairStatus repair) {
+    private GetNodeStatusResponse status(RepairStatus repair, NodeFitness fitness) {
         StorageStats stored = storage.stats();
         long upNanos = clock.nanos() - startedNanos;
         // The node serves, but leaves reads of some slots to their other owners.
@@ -97,6 +102,7 @@ public final class NodeGrpcService extends NodeServiceGrpc.NodeServiceImplBase {
                 .setDataFileBytes(stored.dataFileBytes())
                 .setDiskFreeBytes(stored.freeDiskBytes())
                 .setDurability("sync")
+                .setFitness(fitness)
                 .setMonitoringAddress(monitoringAddress)
                 .setStorageProblem(stored.shortage())
                 .setPid(ProcessHandle.current().pid());

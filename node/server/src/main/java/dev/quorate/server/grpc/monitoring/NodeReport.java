@@ -9,6 +9,7 @@ import dev.quorate.core.link.LinkStatus;
 import dev.quorate.core.model.NodeId;
 import dev.quorate.core.node.NodeContext;
 import dev.quorate.core.ring.NodeEntry;
+import dev.quorate.proto.admin.v1.Limp;
 import dev.quorate.proto.admin.v1.LinkLoad;
 import dev.quorate.proto.admin.v1.LinkState;
 import dev.quorate.proto.admin.v1.NodeLoad;
@@ -44,7 +45,8 @@ public final class NodeReport {
     }
 
     /** Each loop has its own connections to the members. */
-    private record LoopFindings(List<HintStatus> hints, List<LinkStatus> links, List<NodeId> unreachable) {}
+    private record LoopFindings(
+            List<HintStatus> hints, List<LinkStatus> links, List<NodeId> unreachable, LoopFitness fitness) {}
 
     private LoopFindings findings(Shard shard) {
         NodeContext node = shard.replica().node();
@@ -52,7 +54,7 @@ public final class NodeReport {
                 .map(NodeEntry::id)
                 .filter(member -> !member.equals(self) && !node.peers().reachable(member))
                 .toList();
-        return new LoopFindings(shard.hints().status(), shard.links().status(), unreachable);
+        return new LoopFindings(shard.hints().status(), shard.links().status(), unreachable, LoopFitness.of(shard));
     }
 
     private NodeLoad load(List<LoopFindings> loops) {
@@ -69,7 +71,9 @@ public final class NodeReport {
                 .setErrorsPerSecond(rates.errors())
                 .setDataBytes(metrics.value("storage_live_bytes"))
                 .setDiskInUseBytes(metrics.value("storage_disk_in_use_bytes"))
-                .setDiskUsed(diskUsed());
+                .setDiskUsed(diskUsed())
+                .setFitness(LoopFitness.sum(
+                        loops.stream().map(LoopFindings::fitness).toList()));
         if (rates.p99Nanos() > 0) {
             load.setP99(Durations.fromNanos(rates.p99Nanos()));
         }
@@ -121,6 +125,10 @@ public final class NodeReport {
                     Overview.condition("The node refuses puts, because its disk is full.", "kvctl cluster status"));
         } else if (load.getDiskUsed() > NEARLY_FULL) {
             load.addProblems(Overview.condition("Less than 15 % of the disk is free.", "kvctl cluster status"));
+        }
+        if (load.getFitness().hasLimp()) {
+            Limp limp = load.getFitness().getLimp();
+            load.addProblems(Overview.limp(limp.getText(), limp.getNext()));
         }
         if (metrics.value("storage_warnings") > 0) {
             load.addProblems(Overview.condition(

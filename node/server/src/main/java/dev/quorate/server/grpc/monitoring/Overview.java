@@ -11,6 +11,7 @@ import dev.quorate.core.ring.RingState;
 import dev.quorate.proto.admin.v1.GetLoadResponse;
 import dev.quorate.proto.admin.v1.LinkLoad;
 import dev.quorate.proto.admin.v1.LinkState;
+import dev.quorate.proto.admin.v1.NodeFitness;
 import dev.quorate.proto.admin.v1.NodeLoad;
 import dev.quorate.proto.admin.v1.Problem;
 import java.time.Duration;
@@ -46,6 +47,10 @@ record Overview(
 
     static Problem.Builder condition(String text, String next) {
         return Problem.newBuilder().setText(text).setNext(next);
+    }
+
+    static Problem.Builder limp(String why, String next) {
+        return condition("The node limps: " + why + ".", next);
     }
 
     GetLoadResponse.Builder toMessage() {
@@ -183,6 +188,10 @@ record Overview(
             if (problem != null) {
                 all.add(problem.addNodes(member.id().toString()));
             }
+            if (isFoundLate(member.id())) {
+                all.add(limp("its peers find it late", "check its machine, and the network between it and its peers")
+                        .addNodes(member.id().toString()));
+            }
         }
         for (LinkLoad link : links) {
             if (link.getStateValue() >= LinkState.LINK_STATE_CONNECTING_VALUE) {
@@ -211,6 +220,22 @@ record Overview(
                     "kvctl cluster upgrade"));
         }
         return all;
+    }
+
+    /** Whether most of the nodes that watch it say so. A node that names the cause itself, or that some cannot reach, has a more exact line. */
+    private boolean isFoundLate(NodeId id) {
+        NodeLoad own = reports.get(id);
+        if (own != null && own.getFitness().hasLimp() || !notReaching(id).isEmpty()) {
+            return false;
+        }
+        List<NodeFitness> watchers = reports.values().stream()
+                .map(NodeLoad::getFitness)
+                .filter(fitness -> fitness.getWatchedPeersList().contains(id.toString()))
+                .toList();
+        long agreeing = watchers.stream()
+                .filter(fitness -> fitness.getLatePeersList().contains(id.toString()))
+                .count();
+        return 2 * agreeing > watchers.size();
     }
 
     private int slotsWithoutQuorum() {

@@ -13,8 +13,10 @@ import dev.quorate.core.ring.RingState;
 import dev.quorate.core.ring.SlotTable;
 import dev.quorate.core.ring.StagedReplicas;
 import dev.quorate.proto.admin.v1.GetLoadResponse;
+import dev.quorate.proto.admin.v1.Limp;
 import dev.quorate.proto.admin.v1.LinkLoad;
 import dev.quorate.proto.admin.v1.LinkState;
+import dev.quorate.proto.admin.v1.NodeFitness;
 import dev.quorate.proto.admin.v1.NodeLoad;
 import dev.quorate.proto.admin.v1.Problem;
 import java.time.Duration;
@@ -65,6 +67,34 @@ class OverviewTest {
         assertThat(picture().getNodesList())
                 .extracting(GetLoadResponse.Node::getState)
                 .containsOnly("NORMAL");
+        assertThat(picture().getProblemsList()).isEmpty();
+    }
+
+    private static NodeLoad.Builder watchingThird(boolean late) {
+        return ready().setFitness(NodeFitness.newBuilder()
+                .addWatchedPeers("n3")
+                .addAllLatePeers(late ? List.of("n3") : List.of()));
+    }
+
+    @Test
+    void aNodeIsLateOnlyIfMostOfItsWatchersAgree() {
+        report(1, watchingThird(true));
+        report(2, watchingThird(false));
+        report(3, ready());
+        assertThat(picture().getProblemsList()).isEmpty();
+
+        report(2, watchingThird(true));
+        assertThat(picture().getProblemsList())
+                .extracting(Problem::getNodesList, Problem::getText)
+                .containsExactly(tuple(List.of("n3"), "The node limps: its peers find it late."));
+        assertThat(stateOfThird()).isEqualTo("NORMAL");
+    }
+
+    @Test
+    void aNodeThatNamesItsCauseIsNotAlsoCalledLate() {
+        report(1, watchingThird(true));
+        report(2, watchingThird(true));
+        report(3, ready().setFitness(NodeFitness.newBuilder().setLimp(Limp.getDefaultInstance())));
         assertThat(picture().getProblemsList()).isEmpty();
     }
 
