@@ -14,7 +14,7 @@ missing_packages() {
     has mkfs.btrfs || echo btrfs-progs
     pkg-config --exists grpc++ 2>/dev/null || echo libgrpc++-dev
     local tool
-    for tool in chromium curl g++ git npm openssl pkg-config; do
+    for tool in chromium curl g++ git haproxy npm openssl pkg-config; do
         has "$tool" || echo "$tool"
     done
 }
