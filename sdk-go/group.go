@@ -20,6 +20,10 @@ const (
 	maxGroupBytes = 64 << 10
 )
 
+// maxSkippedBytes is the nodes' default limit for key and value. A larger put is always sent, since it must
+// not succeed if a node would refuse it.
+const maxSkippedBytes = 10 << 10
+
 // part is a plain put or an add to a set, which may share a request with equal writes of its key.
 type part struct {
 	// call has the request that the write would make alone, but without a context.
@@ -129,6 +133,9 @@ func combinable(waiters *list.List) (members []*waiter) {
 			break
 		}
 		members = append(members, w)
+		if put, ok := w.part.call.request.(*kvpb.PutRequest); ok && len(put.GetKey())+len(put.GetValue()) > maxSkippedBytes {
+			break
+		}
 	}
 	return members
 }

@@ -332,3 +332,19 @@ func TestAGroupOfAddsIsBounded(t *testing.T) {
 		f.expectWritten("a", strings.Repeat("a+", maxGroupItems-1)+"a", "a+a")
 	})
 }
+
+func TestAPutThatANodeMayRefuseForItsSizeIsNotSkipped(t *testing.T) {
+	withSlowWrites(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].set(func(b *behaviour) {
+			b.refuses = func(request proto.Message) string {
+				if proto.Size(request) > maxSkippedBytes {
+					return ReasonValueTooLarge
+				}
+				return ""
+			}
+		})
+		puts := startPuts(t.Context(), f.client.Bucket(typeSiblings), "a", "b", strings.Repeat("c", maxSkippedBytes), "d")
+		expectRefusal(t, puts[2].wait(), ReasonValueTooLarge)
+		expectSuccess(t, puts[0], puts[1], puts[3])
+	})
+}

@@ -6,6 +6,8 @@ import type { Scope } from './scope.js';
 /** A set holds no more items than this. */
 const MAX_SHARED_ITEMS = 1000;
 const MAX_SHARED_BYTES = 256 << 10;
+/** The nodes' default limit for key and value. A larger put is always sent, since a node may refuse it. */
+const MAX_SKIPPED_BYTES = 10 << 10;
 
 /** A request that was sent without a word to the listener, which hears of each write in it instead. */
 export interface Unreported<R> {
@@ -23,7 +25,11 @@ export interface SharedWriter {
 
 /** Only the last value is sent, since it would replace the others at once. */
 export const PUTS: Combination<{ store: SharedWriter; value: Uint8Array }, WriteResult> = {
-  count: (scope, parts) => (parts[0]!.store.contextBeforePuts(scope) ? parts.length : 1),
+  count(scope, parts) {
+    if (!parts[0]!.store.contextBeforePuts(scope)) return 1;
+    const firstLarge = parts.findIndex(({ value }) => scope.keyBytes.length + value.length > MAX_SKIPPED_BYTES);
+    return firstLarge < 0 ? parts.length : firstLarge + 1;
+  },
 
   send(scope, parts) {
     const { store, value } = parts.at(-1)!;

@@ -44,6 +44,13 @@ void test('no put is skipped before the client has a context', async (context) =
   assert.deepEqual(sent(), ['1', '2', '4']);
 });
 
+void test('a put that a node may refuse for its size is not skipped', async (context) => {
+  const { put, sent } = await writing(context);
+  const large = 'x'.repeat(10 << 10);
+  await Promise.all(['1', '2', large, '4', '5'].map((value) => put(value)));
+  assert.deepEqual(sent(), ['1', large, '5']);
+});
+
 void test('linearizable puts are never combined', async (context) => {
   const { put, sent } = await writing(context, 'names');
   await Promise.all(['1', '2', '3'].map((value) => put(value)));
