@@ -3,6 +3,7 @@ package quorate
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"slices"
 	"time"
@@ -60,6 +61,8 @@ type call struct {
 	redirects int
 	// hedged is true once the call has had two attempts at the same time.
 	hedged bool
+	// renewed is true once the write has gone on under a new request id.
+	renewed bool
 	// unsettled is the first failure after which the write may have been applied.
 	unsettled *Error
 	// pinnedTo is the only start of a node that may still get the write. It is nil if any may.
@@ -100,6 +103,11 @@ func (c *call) do(ctx context.Context) (proto.Message, error) {
 		c.node = result.node
 		if result.err == nil {
 			return result.response, nil
+		}
+		if c.isUnappliedRepetition(result.err) && c.unsettled == nil {
+			c.renewRequestID()
+			c.node = c.chooseNode()
+			continue
 		}
 		last = result.err
 		c.node = c.nextNode(ctx, result.failure())
@@ -154,7 +162,7 @@ func (c *call) recordFailure(result outcome) {
 		c.tried = map[*node]tries{}
 	}
 	c.tried[result.node] = tries{count: c.tried[result.node].count + 1, unreachable: failure.unreachable()}
-	if isWrite(c.request) && failure.mayHaveApplied() {
+	if isWrite(c.request) && failure.mayHaveApplied() && !c.isUnappliedRepetition(result.err) {
 		c.unsettled = cmp.Or(c.unsettled, result.err)
 		c.request = withNextAttempt(c.request)
 		if !c.mayRepeatAnywhere() {
@@ -166,6 +174,22 @@ func (c *call) recordFailure(result outcome) {
 		// one may have been applied, and so may a hedge that the first attempt has lost to.
 		c.unsettled = nil
 	}
+}
+
+// isUnappliedRepetition reports whether an attempt of a hedged write has written nothing, and its node only
+// cannot tell what became of the other attempt. The client learns that from the other answer.
+func (c *call) isUnappliedRepetition(err *Error) bool {
+	return c.hedged && !c.renewed && isWrite(c.request) &&
+		err.hasReason(ReasonOutcomeUnknown) && err.Details["only_earlier_attempts"] == "true"
+}
+
+// renewRequestID makes the write a first attempt again, since only that gets a clear answer to its
+// condition. It is safe only if all attempts have ended, and none may have been applied.
+func (c *call) renewRequestID() {
+	write := proto.Clone(c.request).(writeRequest)
+	options := write.GetOptions()
+	options.RequestId, options.Attempt = []byte(rand.Text()), 1
+	c.request, c.renewed = write, true
 }
 
 func (c *call) isFirstLinearizableRetry() bool {

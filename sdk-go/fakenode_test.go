@@ -128,12 +128,19 @@ func (f fakeNode) answer(operation *kvpb.PipelineRequest_Operation, token string
 }
 
 func refusal(reason string) error {
-	s, err := status.New(codes.FailedPrecondition, "refused").WithDetails(&errdetails.ErrorInfo{Reason: reason})
+	info := &errdetails.ErrorInfo{Reason: reason}
+	if reason == unappliedRepetition {
+		info = &errdetails.ErrorInfo{Reason: ReasonOutcomeUnknown, Metadata: map[string]string{"only_earlier_attempts": "true"}}
+	}
+	s, err := status.New(codes.FailedPrecondition, "refused").WithDetails(info)
 	if err != nil {
 		return err
 	}
 	return s.Err()
 }
+
+// unappliedRepetition makes refusal return the unknown outcome of an attempt that has itself written nothing.
+const unappliedRepetition = "unapplied repetition"
 
 // gate holds the goroutines that pass it until the test opens it, or ends.
 type gate struct {

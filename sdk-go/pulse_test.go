@@ -27,12 +27,14 @@ func TestAClientWithQuickAnswersOrWithoutCallsSendsNoPingsAndHasNoTimer(t *testi
 	})
 }
 
-func TestASlowOperationCausesTenPingsASecondAndNoHedge(t *testing.T) {
+func TestASlowWriteCausesTenPingsASecondAndNoHedge(t *testing.T) {
 	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
 		f.nodes[0].takes(time.Second)
-		expectEqual(t, f.get(), time.Second)
+		began := time.Now()
+		noError(t, compareAndSet(t.Context(), f.client))
+		expectEqual(t, time.Since(began), time.Second)
 		expectEqual(t, f.nodes[0].takePings(), 10)
-		f.expectSeen("0")
+		f.expectSeen("0#1")
 	})
 }
 

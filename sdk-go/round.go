@@ -9,7 +9,8 @@ import (
 	"quorate.dev/sdk-go/internal/kvpb"
 )
 
-// patience is how long a write that is repeated, and not hedged, waits for a node that ails.
+// patience is how long a write that is repeated, and not hedged, waits for a node that ails, and how long
+// a get waits for one that seems healthy.
 const patience = 500 * time.Millisecond
 
 // round is one attempt of a call, together with its hedge if it gets one. The first success wins. A
@@ -90,10 +91,11 @@ func (r *round) won(winner, loser *attempt) outcome {
 	return result
 }
 
-// failed prefers a final failure to a temporary one, since a retry would only meet it again.
+// failed prefers a final failure to a temporary one, since a retry would only meet it again. An unapplied
+// repetition gives way to any other final failure, which tells more.
 func (r *round) failed(result outcome) {
 	r.call.recordFailure(result)
-	if r.failure.err == nil || r.failure.err.Retryable {
+	if known := r.failure.err; known == nil || known.Retryable || r.call.isUnappliedRepetition(known) && !result.err.Retryable {
 		r.failure = result
 	}
 }
@@ -173,6 +175,10 @@ func (r *round) look() verdict {
 		return stay
 	}
 	better := c.betterNode(r.first)
+	if better == nil && c.isGet() && !now.Before(r.patientUntil) {
+		// A healthy coordinator may wait for a replica that hangs, while another one would choose other replicas.
+		better = c.untriedOwner(r.first.node)
+	}
 	switch {
 	case better == nil || c.tried[better].count > 0 && !repeats:
 	case hedges || c.mayRepeatWhileOpen():
@@ -222,6 +228,8 @@ func (r *round) untilNextLook() time.Duration {
 		delay = r.repeatAt.Sub(now)
 	case c.hedged && r.repeatAt.IsZero():
 		return left
+	case c.isGet() && now.Before(r.patientUntil):
+		delay = min(delay, r.patientUntil.Sub(now))
 	case c.mayHedge():
 	case !c.mayRepeatWhileOpen() && c.terms.restartable == nil:
 		return left
@@ -229,6 +237,12 @@ func (r *round) untilNextLook() time.Duration {
 		delay = r.patientUntil.Sub(now)
 	}
 	return min(delay, left)
+}
+
+// isGet is false for a page of a scan or a watch, which takes long at a healthy node too.
+func (c *call) isGet() bool {
+	_, ok := c.request.(*kvpb.GetRequest)
+	return ok
 }
 
 // mayHedge reports whether two attempts at once do no harm. That holds for reads, and for linearizable

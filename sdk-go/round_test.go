@@ -136,12 +136,16 @@ func TestTheFailureOfAHedgeCountsOnlyWhenTheFirstAttemptHasEnded(t *testing.T) {
 		first, hedge, want string
 		unknown            bool
 	}{
-		"the first succeeds":            {"", refused, "", false},
-		"the hedge meets an overload":   {"", ReasonOverloaded, "", false},
-		"both are refused":              {refused, refused, refused, false},
-		"a final refusal is not undone": {refused, ReasonOverloaded, refused, false},
-		"the first is unknown":          {ReasonQuorumNotMet, refused, ReasonQuorumNotMet, true},
-		"the hedge is unknown":          {refused, ReasonOutcomeUnknown, ReasonOutcomeUnknown, true},
+		"the first succeeds":             {"", refused, "", false},
+		"the hedge meets an overload":    {"", ReasonOverloaded, "", false},
+		"both are refused":               {refused, refused, refused, false},
+		"a final refusal is not undone":  {refused, ReasonOverloaded, refused, false},
+		"the first is unknown":           {ReasonQuorumNotMet, refused, ReasonQuorumNotMet, true},
+		"the race is lost":               {refused, unappliedRepetition, refused, false},
+		"the first is taken for a retry": {unappliedRepetition, refused, refused, false},
+		"only the hedge is unapplied":    {ReasonQuorumNotMet, unappliedRepetition, ReasonQuorumNotMet, true},
+		"only the first is unapplied":    {unappliedRepetition, ReasonOutcomeUnknown, ReasonOutcomeUnknown, true},
+		"the hedge is unknown":           {refused, ReasonOutcomeUnknown, ReasonOutcomeUnknown, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
@@ -162,6 +166,45 @@ func TestTheFailureOfAHedgeCountsOnlyWhenTheFirstAttemptHasEnded(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestAWriteGoesOnOnceAsANewRequestIfBothAttemptsStayUnapplied(t *testing.T) {
+	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].freeze(time.Second)
+		for _, m := range f.nodes {
+			m.refuse(unappliedRepetition)
+		}
+		expectUnknown(t, compareAndSet(t.Context(), f.client), ReasonOutcomeUnknown)
+		got := f.received()
+		if len(got) != 3 {
+			t.Fatalf("got %v, want three attempts", got)
+		}
+		first, last := got[0].request.(writeRequest).GetOptions(), got[2].request.(writeRequest).GetOptions()
+		expectEqual(t, last.GetAttempt(), 1)
+		expectEqual(t, string(last.GetRequestId()) == string(first.GetRequestId()), false)
+	})
+}
+
+func TestAnUnappliedHedgeSaysNothingOfAFirstAttemptThatNeverEnds(t *testing.T) {
+	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].freeze(time.Hour)
+		f.nodes[1].refuse(unappliedRepetition)
+		expectUnknown(t, compareAndSet(t.Context(), f.client), ReasonDeadline)
+		f.expectSeen("0#1", "1#2")
+	})
+}
+
+func TestOnlyAReadIsHedgedAtANodeThatAnswersPings(t *testing.T) {
+	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].takes(time.Second)
+		expectEqual(t, f.get(), patience)
+		f.expectSeen("0", "1")
+		expectEqual(t, f.client.Counters.Retries.Load(), 1)
+
+		noError(t, compareAndSet(t.Context(), f.client))
+		noError(t, f.client.Bucket(typeLatest).Put(t.Context(), "key", "value"))
+		f.expectSeen("0#1", "0#1")
+	})
 }
 
 func TestARefusedHedgeLeavesTheOutcomeUnknownIfTheFirstAttemptNeverEnds(t *testing.T) {

@@ -16,8 +16,14 @@ PATIENCE_SECONDS = 120
 HASH_SEED = bytes(16)
 
 
+UNAPPLIED = "unapplied repetition"  #: This makes `refusal` return the unknown outcome of an attempt that has itself written nothing.
+
+
 def refusal(reason: str) -> pb.Status:
-    info = pb.Any(type_url="type.googleapis.com/google.rpc.ErrorInfo", value=pb.ErrorInfo(reason=reason).SerializeToString())
+    detail = pb.ErrorInfo(reason=reason)
+    if reason == UNAPPLIED:
+        detail = pb.ErrorInfo(reason="OUTCOME_UNKNOWN", metadata={"only_earlier_attempts": "true"})
+    info = pb.Any(type_url="type.googleapis.com/google.rpc.ErrorInfo", value=detail.SerializeToString())
     return pb.Status(code=2, message="refused by the test", details=[info])
 
 

@@ -3,6 +3,7 @@
 import asyncio
 from unittest import mock
 
+from fake_node import UNAPPLIED
 from virtual_cluster import VirtualTestCase
 
 import quorate
@@ -84,6 +85,42 @@ class HedgeTest(VirtualTestCase):
         self.b.work_seconds = 60
         self.later(1, self.a.thaw)
         await self.assert_fails(self.names.put("key", "v", context=b"read"), "DEADLINE", unknown=True)
+
+    async def test_an_unapplied_repetition_leaves_the_outcome_to_the_other_attempt(self) -> None:
+        for first, hedge, reason, unknown in (
+            ("PRECONDITION_FAILED", UNAPPLIED, "PRECONDITION_FAILED", False),
+            (UNAPPLIED, "PRECONDITION_FAILED", "PRECONDITION_FAILED", False),
+            ("QUORUM_NOT_MET", UNAPPLIED, "QUORUM_NOT_MET", True),
+            (UNAPPLIED, "OUTCOME_UNKNOWN", "OUTCOME_UNKNOWN", True),
+        ):
+            await self.freeze_the_first_owner()
+            self.a.refuse = lambda request, first=first: first if request.bucket == "names" else None
+            self.b.refuse = lambda request, hedge=hedge: hedge if request.bucket == "names" else None
+            self.later(1, self.a.thaw)
+            await self.assert_fails(self.names.put("key", "v", context=b"read"), reason, unknown=unknown)
+            self.assertEqual(self.attempts(), [1, 2])
+
+    async def test_an_unapplied_hedge_says_nothing_of_a_first_attempt_that_never_ends(self) -> None:
+        await self.freeze_the_first_owner()
+        self.b.refuse = lambda _: UNAPPLIED
+        await self.assert_fails(self.names.put("key", "v", context=b"read"), "DEADLINE", unknown=True)
+
+    async def test_a_write_goes_on_once_as_a_new_request_if_both_attempts_stay_unapplied(self) -> None:
+        await self.freeze_the_first_owner()
+        for node in self.nodes:
+            node.refuse = lambda _: UNAPPLIED
+        self.later(1, self.a.thaw)
+        await self.assert_fails(self.names.put("key", "v", context=b"read"), "OUTCOME_UNKNOWN", unknown=True)
+        self.assertEqual(sorted(self.attempts()), [1, 1, 2])
+        self.assertEqual(len({request.options.request_id for node in self.nodes for request in node.requests}), 2)
+
+    async def test_only_a_read_is_hedged_at_a_node_that_answers_pings(self) -> None:
+        await self.connected()
+        self.a.work_seconds = 1
+        self.assertAlmostEqual(await self.seconds_of(self.default.get("key")), 0.51, delta=0.01)
+        await self.names.put("key", "v", context=b"read")
+        await self.profiles.put("key", "v")
+        self.assertEqual((self.counts(), self.client.counters["retries"]), ([3, 1, 0], 1))
 
     async def test_other_writes_wait_for_their_node(self) -> None:
         await self.names.put("carried", "v")

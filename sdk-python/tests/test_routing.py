@@ -21,7 +21,7 @@ class PingTest(VirtualTestCase):
         await self.connected()
         self.a.work_seconds = 1
         began = self.time.now
-        await self.default.get("key")
+        await self.default.put("key", "v")
         self.assertAlmostEqual(self.a.pings[0] - began, 0.01)
         self.assertGreaterEqual(min(later - earlier for earlier, later in itertools.pairwise(self.a.pings)), 0.1)
         self.assertEqual((len(self.a.pings), self.counts()), (10, [1, 0, 0]))

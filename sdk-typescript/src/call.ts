@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import type { RetryBudget } from './budget.js';
 import type { Counters } from './counters.js';
 import { interrupted, QuorateError } from './errors.js';
@@ -10,6 +11,7 @@ import {
   type Request,
   type Response,
   type ResponseTo,
+  withRequestId,
 } from './protocol.js';
 import {
   decide,
@@ -77,6 +79,8 @@ export class Call<R extends Request> {
   private lastFailure: QuorateError | undefined;
   private redirected = false;
   private hedged = false;
+  /** Whether the write has gone on under a new request id. */
+  private renewed = false;
   /** Whether the call has its answer or its time is up, so that it makes no further attempt. */
   private over = false;
   private cancelPause: (() => void) | undefined;
@@ -89,7 +93,7 @@ export class Call<R extends Request> {
   constructor(
     private readonly host: CallHost,
     private readonly scope: Scope,
-    private readonly request: R,
+    private request: R,
     private readonly rules: RetryRules = {},
   ) {
     this.route = new Route(scope);
@@ -157,7 +161,22 @@ export class Call<R extends Request> {
   private proceed(node: Node | undefined): void {
     const ends = this.over || this.host.closed || this.scope.options.signal?.aborted;
     if (node && !ends && !this.waitsFor(node)) this.send(node);
-    else if (this.open.length === 0) this.settle?.(undefined);
+    else if (this.open.length > 0) return;
+    else if (!ends && !this.uncertainFailure && this.isUnappliedRepetition(this.lastFailure)) this.renewRequestId();
+    else this.settle?.(undefined);
+  }
+
+  /** Whether an attempt of a hedged write has written nothing, and its node only cannot tell what became of the other. */
+  private isUnappliedRepetition(error: QuorateError | undefined): boolean {
+    if (!this.hedged || this.renewed) return false;
+    return error?.reason === 'OUTCOME_UNKNOWN' && error.details['only_earlier_attempts'] === 'true';
+  }
+
+  /** Only a first attempt gets a clear answer to its condition. No attempt may be open, or may have been applied. */
+  private renewRequestId(): void {
+    this.renewed = true;
+    this.request = withRequestId(this.request, Buffer.from(randomUUID()));
+    this.proceed(this.route.choose(this.host.ring));
   }
 
   private waitsFor(node: Node): boolean {
@@ -272,8 +291,9 @@ export class Call<R extends Request> {
 
   private recordFailure({ node, boot }: NodeAttempt, error: QuorateError): Failure {
     const failure = { reason: error.reason, sent: boot !== undefined, retryAfterMillis: error.retryAfter };
-    this.lastFailure = error;
-    if (isWrite(this.request) && mayHaveApplied(failure)) {
+    const unapplied = this.isUnappliedRepetition(error);
+    if (!unapplied || this.lastFailure?.reason !== 'PRECONDITION_FAILED') this.lastFailure = error;
+    if (isWrite(this.request) && mayHaveApplied(failure) && !unapplied) {
       this.uncertainAttempts++;
       this.uncertainFailure ??= error;
       if (!this.mayRepeatAnywhere()) this.pinnedBoot = boot;

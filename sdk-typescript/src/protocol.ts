@@ -58,6 +58,12 @@ export function numbered<R extends Request>(request: R, attempt: number): R {
   return { ...request, message: { ...request.message, options: { ...request.message.options, attempt } } };
 }
 
+/** Returns a write that no node takes for a repetition of this one. */
+export function withRequestId<R extends Request>(request: R, requestId: Buffer): R {
+  if (!isWrite(request)) return request;
+  return { ...request, message: { ...request.message, options: { ...request.message.options, requestId } } };
+}
+
 /** Returns the size of the fields that a program can make arbitrarily large. */
 export function payloadBytes({ kind, message }: Request): number {
   switch (kind) {

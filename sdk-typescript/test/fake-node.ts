@@ -158,13 +158,20 @@ export class FakeNode extends EventEmitter {
 
 /** Returns the outcome of an operation that fails. */
 export function refusal(id: number, reason: string, retryAfterMillis = 0): object {
+  const info: { reason: string; metadata: Record<string, string> } =
+    reason === UNAPPLIED
+      ? { reason: 'OUTCOME_UNKNOWN', metadata: { only_earlier_attempts: 'true' } }
+      : { reason, metadata: {} };
   const detail = (type: string, value: Buffer) => ({ type_url: `type.googleapis.com/google.rpc.${type}`, value });
   const details = [
-    detail('ErrorInfo', serialize(ErrorInfo, { reason, domain: '', metadata: {} })),
+    detail('ErrorInfo', serialize(ErrorInfo, { ...info, domain: '' })),
     detail('RetryInfo', serialize(RetryInfo, { retryDelay: toDuration(retryAfterMillis) })),
   ];
   return { id, error: { details } };
 }
+
+/** Makes `refusal` return the unknown outcome of an attempt that has itself written nothing. */
+export const UNAPPLIED = 'unapplied repetition';
 
 /** Starts a fake node, and returns it with a client and a bucket of JSON values. */
 export async function connected(context: TestContext, settings: Settings = {}) {

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import type { Bucket } from '../src/bucket.js';
 import { latest, text } from '../src/index.js';
 import { cluster, until, watched } from './fake-cluster.js';
+import { UNAPPLIED } from './fake-node.js';
 
 /** A ping goes out after 10 ms, and its node is late 20 ms after that. Each time takes one more tick to pass. */
 const DETECTION_MILLIS = 40;
@@ -102,6 +103,10 @@ const FAILURES: [first: string, hedge: string, outcomeUnknown: boolean][] = [
   ['PRECONDITION_FAILED', 'PRECONDITION_FAILED', false],
   ['PRECONDITION_FAILED', 'OUTCOME_UNKNOWN', true],
   ['OUTCOME_UNKNOWN', 'PRECONDITION_FAILED', true],
+  ['PRECONDITION_FAILED', UNAPPLIED, false],
+  [UNAPPLIED, 'PRECONDITION_FAILED', false],
+  ['OUTCOME_UNKNOWN', UNAPPLIED, true],
+  [UNAPPLIED, 'OUTCOME_UNKNOWN', true],
 ];
 for (const [first, hedge, outcomeUnknown] of FAILURES) {
   void test(`${first} after the hedge's ${hedge} leaves the outcome ${outcomeUnknown ? 'open' : 'known'}`, async (context) => {
@@ -112,10 +117,23 @@ for (const [first, hedge, outcomeUnknown] of FAILURES) {
     const put = bucket('names').put('key', 'value', IF_CURRENT);
     await pass(DETECTION_MILLIS);
     a.thaw();
-    await assert.rejects(put, { outcomeUnknown });
+    await assert.rejects(put, { outcomeUnknown, reason: outcomeUnknown ? 'OUTCOME_UNKNOWN' : 'PRECONDITION_FAILED' });
     assert.equal(b.operations.length, 1);
   });
 }
+
+void test('a write goes on once as a new request if both attempts stay unapplied', async (context) => {
+  const { a, b, c, bucket, pass } = await cluster(context);
+  a.freeze();
+  for (const node of [a, b, c]) node.plan = [UNAPPLIED, UNAPPLIED];
+  const put = bucket('names').put('key', 'value', IF_CURRENT);
+  await pass(DETECTION_MILLIS);
+  a.thaw();
+  await assert.rejects(put, { outcomeUnknown: true });
+  const sent = [a, b, c].flatMap((node) => node.operations).map((operation) => operation.put?.options);
+  assert.deepEqual(sent.map((options) => options?.attempt).sort(), [1, 1, 2]);
+  assert.equal(new Set(sent.map((options) => String(options?.requestId))).size, 2);
+});
 
 void test('a first attempt that fails waits for its hedge', async (context) => {
   const { a, b, bucket, pass, first, received } = await cluster(context);

@@ -24,7 +24,7 @@ class Attempt:
     pulse: Pulse  #: This belongs to the stream that the attempt waits for, or was sent on.
     only_boot: int | None = None  #: If this is set, the attempt is not sent to a node that has restarted since.
     boot: int | None = None  #: The boot of the node that the attempt was sent to. It is None until then.
-    review_at: float = 0.0  #: From this time on, the waiter is woken if the pulse is troubled.
+    review_at: float = 0.0  #: From this time on, the waiter is woken if the pulse is troubled or the attempt is overdue.
     result: Message | QuorateError | None = None
     waiter: asyncio.Future[None] | None = None
 

@@ -2,6 +2,7 @@
 
 import asyncio
 import math
+import os
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -18,9 +19,8 @@ from ._options import Options
 from ._retry import REDIRECTS, Decision, Failure, Next, Situation, decide
 from ._ring import BucketType
 from ._router import Route, Router
-from ._ticker import TICK_SECONDS
+from ._ticker import PATIENCE_SECONDS, TICK_SECONDS, is_overdue
 
-PATIENCE_SECONDS = 0.5
 MIN_REDIRECTS = 2  #: A call may be redirected once for each further owner, or this often if the client knows fewer owners.
 _WRITES = (pb.PutRequest, pb.DeleteRequest, pb.IncrementRequest, pb.UpdateSetRequest)
 
@@ -80,6 +80,7 @@ class Call(Generic[Response]):
         self._failures = 0
         self._redirects = 0
         self._hedged: tuple[Node, Attempt] | None = None  # This is the attempt that the call's one hedge has left open.
+        self._renewed = False  # The write has gone on under a new request id.
         self._unsettled: QuorateError | None = None  # This is the first failure after which the write may have been applied.
         self._only_boot: int | None = None
 
@@ -102,8 +103,16 @@ class Call(Generic[Response]):
                 better = await self._carry_out(router, node, decide(self._situation(router, node), failure))
             node = None if self._earlier_has_won() else better
 
-        if self._hedged and (response := await self._finish_earlier(router, *self._hedged)) is not None:
-            return response  # type: ignore[return-value]
+        if self._hedged:
+            earlier = await self._finish_earlier(router, *self._hedged)
+            if isinstance(earlier, Message):
+                return earlier  # type: ignore[return-value]
+            if error and self._is_unapplied_repetition(error) and not self._unsettled:
+                if earlier.reason == "PRECONDITION_FAILED":
+                    error = earlier
+                elif isinstance(self._request, _WRITES):
+                    self._renew_request_id(self._request)
+                    return await self.run(router)
         if router.state.client.closed:
             error = QuorateError("CLIENT_CLOSED", "the client is closed")
         else:
@@ -140,7 +149,7 @@ class Call(Generic[Response]):
         return None
 
     def _review(self, router: Router, node: Node, attempt: Attempt, now: float) -> Node | None:
-        """Looks for a better node than the troubled one at which the attempt waits, and returns it if the call goes on there."""
+        """Looks for a better node than the one at which the attempt waits, and returns it if the call goes on there."""
         # Reviews become rarer, so that thousands of calls at a frozen node do not keep the event loop busy.
         attempt.review_at = now + max(TICK_SECONDS, (now - attempt.since) / 3)
         sent = attempt.boot is not None
@@ -154,6 +163,10 @@ class Call(Generic[Response]):
         if now < due_at:
             attempt.review_at = min(attempt.review_at, due_at)
             return None
+        if better is None and is_overdue(attempt, now):
+            # A healthy coordinator may wait for a replica that hangs, while another one would choose other replicas.
+            other = router.choose(self._route())
+            better = None if other in self.tried else other
         if better is None or not router.state.budget.available:
             return None
         if isinstance(self._request, _WRITES):
@@ -168,7 +181,7 @@ class Call(Generic[Response]):
     def _patience_seconds(self, router: Router, attempt: Attempt) -> float:
         """How long an attempt that was sent has the call to itself, although its node is troubled."""
         request = self._request
-        if self._hedged or self._only_boot is not None:
+        if self._hedged or self._renewed or self._only_boot is not None:
             return math.inf
         if not isinstance(request, _WRITES):
             return 0
@@ -189,17 +202,28 @@ class Call(Generic[Response]):
             earlier.waiter = asyncio.get_running_loop().create_future()
             await asyncio.wait([earlier.waiter], timeout=until - time.monotonic())
 
-    async def _finish_earlier(self, router: Router, node: Node, earlier: Attempt) -> Message | None:
-        """Returns the response to the attempt that was hedged. No failure is final while that attempt may still succeed."""
+    async def _finish_earlier(self, router: Router, node: Node, earlier: Attempt) -> Message | QuorateError:
+        """Returns the result of the attempt that was hedged. No failure is final while that attempt may still succeed."""
         if not router.state.client.closed:
             await self._wait_for_earlier(earlier, earlier.deadline)
         result = _no_answer(node) if earlier.result is None else earlier.result
         if isinstance(result, Message):
             self.answered_by = node
             return result
-        if Failure(result.reason).may_have_written and isinstance(self._request, _WRITES):
+        if Failure(result.reason).may_have_written and isinstance(self._request, _WRITES) and not self._is_unapplied_repetition(result):
             self._unsettled = self._unsettled or result
-        return None
+        return result
+
+    def _is_unapplied_repetition(self, error: QuorateError) -> bool:
+        """Whether an attempt of a hedged write has written nothing, and its node only cannot tell what became of the other one."""
+        return self._hedged is not None and error.reason == "OUTCOME_UNKNOWN" and error.details.get("only_earlier_attempts") == "true"
+
+    def _renew_request_id(self, request: pb.PutRequest | pb.DeleteRequest | pb.IncrementRequest | pb.UpdateSetRequest) -> None:
+        """Only a first attempt gets a clear answer to its condition. All attempts must have ended, and none may have been applied."""
+        request.options.request_id = os.urandom(len(request.options.request_id))
+        request.options.attempt = 1
+        self.encoded = request.SerializeToString()
+        self._hedged, self._renewed = None, True
 
     def _may_repeat_anywhere(self, router: Router) -> bool:
         """A second write does no harm to a latest value or a set, and the owners of a linearizable key never apply one twice."""
@@ -215,7 +239,7 @@ class Call(Generic[Response]):
             self._redirects += 1
         else:
             self._failures += 1
-        if failure.may_have_written and isinstance(self._request, _WRITES):
+        if failure.may_have_written and isinstance(self._request, _WRITES) and not self._is_unapplied_repetition(error):
             self._count_attempt(self._request)
             self._unsettled = self._unsettled or error
             self._only_boot = None if self._may_repeat_anywhere(router) else attempt.boot

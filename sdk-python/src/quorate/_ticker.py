@@ -8,11 +8,17 @@ from ._attempt import Attempt
 from ._pulse import PING_AFTER_SECONDS, Pulse
 
 TICK_SECONDS = PING_AFTER_SECONDS
+PATIENCE_SECONDS = 0.5  #: A get waits this long for a healthy node, and a write that may be repeated for a troubled one.
 MAX_STEP_SECONDS = 0.05  #: A tick that a blocked event loop has delayed adds at most this to the silence of a node.
 
 
+def is_overdue(attempt: Attempt, now: float) -> bool:
+    """Only a get can be overdue, since a page of a scan or a watch takes long at a healthy node too."""
+    return attempt.operation == "get" and now - attempt.since >= PATIENCE_SECONDS
+
+
 class Ticker:
-    """Keeps the pulses current, and wakes the calls that are out of time or wait at a troubled node.
+    """Keeps the pulses current, and wakes the calls that are out of time, are overdue, or wait at a troubled node.
 
     It runs only while a call waits, or a ping is open at a node that is not yet silent.
     """
@@ -56,7 +62,7 @@ class Ticker:
 
         troubled = {pulse for pulse in awaited if pulse.troubled}
         for attempt in self._waiting:
-            if attempt.deadline <= now or (troubled and attempt.pulse in troubled and attempt.review_at <= now):
+            if attempt.deadline <= now or (attempt.review_at <= now and (attempt.pulse in troubled or is_overdue(attempt, due_at))):
                 attempt.wake()
 
         self._pinging = {pulse for pulse in self._pinging if pulse.ping_open and not pulse.silent}

@@ -87,7 +87,7 @@ final class RetryPolicy {
      */
     static boolean isUnappliedRepetition(Failure failure) {
         return reason(failure) == QuorateException.Reason.OUTCOME_UNKNOWN
-                && failure.details().getOrDefault("cause", "").startsWith("this is a retry,");
+                && "true".equals(failure.details().get("only_earlier_attempts"));
     }
 
     /** Whether a node has refused the client's credentials. All nodes have the same users, so no other one is asked. */

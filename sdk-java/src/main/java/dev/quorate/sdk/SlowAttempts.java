@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What becomes of a call that waits at a node. After 10 ms a quiet node is pinged. If the node is late or asks for no keys, an unsent call moves, and a sent one
- * is hedged where that is safe. After the attempt timeout, a call that may be repeated anywhere gives its attempt up. Confined to the client's loop.
+ * is hedged where that is safe. After the attempt timeout, a get is hedged at any node, and another call that may be repeated anywhere gives its attempt up.
+ * Confined to the client's loop.
  */
 final class SlowAttempts {
     private final Engine engine;
@@ -50,7 +51,7 @@ final class SlowAttempts {
             }
         }
         if (call.stage == Call.Stage.NODE) {
-            if (!leavesUnfitNode(call, node, nowNanos) && overdue) {
+            if (!leavesUnfitNode(call, node, nowNanos) && overdue && !hedgesOverdueRead(call, node, nowNanos)) {
                 giveUpIfSafe(call, node, nowNanos);
             }
         } else if (hedge != null && overdue && hedge.node.isInTrouble(nowNanos)) {
@@ -76,6 +77,28 @@ final class SlowAttempts {
             engine.queue(call, better);
             return true;
         }
+        return hedge(call, better, nowNanos);
+    }
+
+    /** A healthy coordinator may wait for a replica that hangs, while another one would choose other replicas. */
+    private boolean hedgesOverdueRead(Call<?> call, Node node, long nowNanos) {
+        if (call.isWrite()
+                || call.kind().isPage()
+                || !call.wasSent()
+                || !call.mayBeHedged()
+                || call.hedgeSpent
+                || nowNanos - node.connection.lastReceivedNanos() >= attemptNanos) {
+            return false;
+        }
+        Node other = choice.nextExcept(call, node, nowNanos);
+        return other != null
+                && call.triesAt(other) == 0
+                && !other.isInTrouble(nowNanos)
+                && !other.connection.isBackedUp()
+                && hedge(call, other, nowNanos);
+    }
+
+    private boolean hedge(Call<?> call, Node better, long nowNanos) {
         if (!budget.tryHedge()) {
             return false;
         }

@@ -120,6 +120,22 @@ class LateNodeTest {
     }
 
     @Test
+    void anOverdueReadIsHedgedAtANodeThatAnswersPings() {
+        cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
+        builder.attemptTimeout(Duration.ofMillis(500));
+        sick.resumePongs();
+        fit.greetsAfter.complete(null);
+        fit.reaction = request -> new Reaction.Silence();
+        connect();
+        CompletableFuture<Versioned<String>> read = bucket.getAsync("k");
+        await().until(() -> fit.count("get") == 1);
+
+        resumed.complete(null);
+
+        assertThat(read.join().report().coordinator()).isEqualTo(sick.id);
+    }
+
+    @Test
     void theFirstAttemptStaysOpenAndMayStillWin() {
         fit.reaction = request -> new Reaction.Silence();
         CompletableFuture<Versioned<String>> read = sentToSickNode(1, () -> bucket.getAsync("k"));
@@ -218,16 +234,16 @@ class LateNodeTest {
     @CsvSource({
         "PRECONDITION_FAILED, PRECONDITION_FAILED, '', false",
         "PRECONDITION_FAILED, OVERLOADED, '', false",
-        "PRECONDITION_FAILED, OUTCOME_UNKNOWN, 'this is a retry, and n2 cannot tell', false",
-        "PRECONDITION_FAILED, OUTCOME_UNKNOWN, 'the lineage is too short', true",
+        "PRECONDITION_FAILED, OUTCOME_UNKNOWN, true, false",
+        "PRECONDITION_FAILED, OUTCOME_UNKNOWN, '', true",
         "PRECONDITION_FAILED, QUORUM_NOT_MET, '', true",
         "OUTCOME_UNKNOWN, PRECONDITION_FAILED, '', true"
     })
     void theOutcomeIsUnknownIfEitherAttemptMayHaveBeenApplied(
-            String ofFirst, String ofHedge, String cause, boolean unknown) {
+            String ofFirst, String ofHedge, String onlyEarlier, boolean unknown) {
         sick.reaction = request -> refusalOnResuming(ofFirst);
-        fit.reaction =
-                request -> new Reaction.Refuse(FakeNode.status(Code.UNKNOWN, ofHedge, ofHedge, Map.of("cause", cause)));
+        fit.reaction = request -> new Reaction.Refuse(
+                FakeNode.status(Code.UNKNOWN, ofHedge, ofHedge, Map.of("only_earlier_attempts", onlyEarlier)));
         CompletableFuture<Versioned<String>> write = compareAndSet();
         await().until(() -> failedAttempts.size() == 1);
 
@@ -240,8 +256,8 @@ class LateNodeTest {
 
     @Test
     void aWriteGoesOnAsANewRequestIfBothAttemptsWereTakenForRepetitions() {
-        var repetition = FakeNode.status(
-                Code.UNKNOWN, "OUTCOME_UNKNOWN", "unknown", Map.of("cause", "this is a retry, and n2 cannot tell"));
+        var repetition =
+                FakeNode.status(Code.UNKNOWN, "OUTCOME_UNKNOWN", "unknown", Map.of("only_earlier_attempts", "true"));
         sick.reaction = request -> new Reaction.Refuse(repetition, resumed);
         fit.reaction = request -> request.attempt() == 2 ? new Reaction.Refuse(repetition) : new Reaction.Serve();
         CompletableFuture<Versioned<String>> write = compareAndSet();
