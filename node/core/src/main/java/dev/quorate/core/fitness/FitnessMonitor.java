@@ -180,7 +180,9 @@ public final class FitnessMonitor {
         long idleNanos = SHORTEST_IDLE_TICK.toNanos();
         schedule(nowNanos, idle ? Duration.ofNanos(idleNanos + node.random().nextInt((int) (2 * idleNanos))) : TICK);
 
-        peers.ping(group.members(), called ? Duration.ZERO : SPARSE_PINGS);
+        // A loop that is about to limp needs fresh figures: its peers may have had the same pause.
+        boolean inDoubt = delays.nanos() > OwnerOrder.FLOOR_NANOS && slowTicks < SLOW_TICKS;
+        peers.ping(group.members(), called || inDoubt ? Duration.ZERO : SPARSE_PINGS);
         called = false;
         judge(nowNanos);
         updateShare();
