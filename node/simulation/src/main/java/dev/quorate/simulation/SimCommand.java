@@ -3,11 +3,13 @@ package dev.quorate.simulation;
 import dev.quorate.simulation.plan.FeedPlans;
 import dev.quorate.simulation.plan.GrowthPlans;
 import dev.quorate.simulation.plan.LifecyclePlans;
+import dev.quorate.simulation.plan.LimpingPlans;
 import dev.quorate.simulation.plan.LinkPlans;
 import dev.quorate.simulation.plan.Plan;
 import dev.quorate.simulation.plan.PlanGenerator;
 import dev.quorate.simulation.plan.RegisterPlans;
 import dev.quorate.simulation.plan.TypePlans;
+import dev.quorate.simulation.workload.ClientRules;
 import dev.quorate.simulation.world.SimLoops;
 import java.util.List;
 import picocli.CommandLine;
@@ -24,7 +26,8 @@ import picocli.CommandLine.Command;
             SimCommand.OfGrowth.class,
             SimCommand.OfTypes.class,
             SimCommand.OfChanges.class,
-            SimCommand.OfLinearizable.class
+            SimCommand.OfLinearizable.class,
+            SimCommand.OfLimping.class
         },
         sortOptions = false,
         description = {
@@ -177,6 +180,28 @@ public final class SimCommand extends SweepCommand {
         @Override
         Plan plan(long seed, int mostLoops) {
             return RegisterPlans.plan(seed, mostLoops);
+        }
+    }
+
+    /** {@code kvctl sim limping}. */
+    @Command(
+            name = "limping",
+            mixinStandardHelpOptions = true,
+            sortOptions = false,
+            description = "Run clusters with slow, frozen and cut-off nodes, and check that calls succeed in time.")
+    static final class OfLimping extends SweepCommand {
+        OfLimping() {
+            super("sim limping", List.of("consensus_", "limps_", "operations_held_", "sim_"));
+        }
+
+        @Override
+        Plan plan(long seed) {
+            return LimpingPlans.plan(seed);
+        }
+
+        @Override
+        Plan plan(long seed, int mostLoops) {
+            return LimpingPlans.plan(seed, mostLoops, new ClientRules());
         }
     }
 

@@ -13,6 +13,12 @@ public record Violation(String invariant, String key, String text) {
     /** A healed cluster does not serve. */
     public static final String AVAILABILITY = "I17";
 
+    /** A call failed or was slow, although a majority of its key's owners was fit. */
+    public static final String PROGRESS = "progress";
+
+    /** A node limped although it was no worse than the others, or a clear fault was not named in time. */
+    public static final String MISJUDGED = "misjudged";
+
     /** A cluster acknowledged a record from a link before W disks had it. */
     public static final String NOT_DURABLE = "not durable";
 

@@ -1,6 +1,7 @@
 package dev.quorate.simulation.workload;
 
 import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.Failure;
 import dev.quorate.core.operation.Result;
 import dev.quorate.simulation.world.Fleet;
 import dev.quorate.simulation.world.SimCluster;
@@ -9,6 +10,8 @@ import dev.quorate.simulation.world.SimRandom;
 import dev.quorate.simulation.world.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -37,6 +40,9 @@ final class ClientChannel {
             this.waiter = waiter;
         }
     }
+
+    /** Stands for a pong, whose content no client reads. */
+    private static final Result<ClientAnswer> PONG = Result.failed(Failure.of(Failure.Kind.REQUEST_INVALID));
 
     private final SimWorld world;
     private final int lane;
@@ -94,6 +100,30 @@ final class ClientChannel {
                         answer(cluster, call, process, result, isWrite);
                     }));
         });
+    }
+
+    /** The loop of the client's connection answers a ping at once. {@code ended} also runs if the ping is lost. */
+    void ping(SimCluster cluster, int node, long timeoutNanos, Runnable ended) {
+        call(
+                cluster,
+                node,
+                timeoutNanos,
+                process -> CompletableFuture.completedStage(PONG),
+                false,
+                reply -> ended.run());
+    }
+
+    /** The share that the node announces on the client's connection; empty if no message can come from there now. */
+    OptionalInt shareOf(SimCluster cluster, int node) {
+        SimProcess process = cluster.process(node);
+        if (process == null || process.loop(lane).paused() || !cluster.reachesClients(node)) {
+            return OptionalInt.empty();
+        }
+        return OptionalInt.of(process.core()
+                .shards()
+                .get(process.loop(lane).index())
+                .monitor()
+                .share());
     }
 
     private void answer(

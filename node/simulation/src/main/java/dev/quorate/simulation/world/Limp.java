@@ -57,6 +57,11 @@ public record Limp(Fault fault) {
         return fault.pick() / 12 % 4 != 3 || fault.other() == fault.machine();
     }
 
+    /** Whether its machine has no other of these faults, which could hide its effect. */
+    public boolean isAlone(List<Fault> faults) {
+        return faults.stream().allMatch(other -> other.equals(fault) || other.machine() != fault.machine());
+    }
+
     /** The directions that a fault of the network affects: from its machine, to it, or both. */
     List<Partition.Cut> directions(int machines) {
         int way = fault.pick() / 3 % 4;

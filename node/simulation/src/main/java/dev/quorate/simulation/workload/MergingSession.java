@@ -1,0 +1,144 @@
+package dev.quorate.simulation.workload;
+
+import dev.quorate.core.model.Bytes;
+import dev.quorate.core.model.Key;
+import dev.quorate.core.operation.ClientAnswer;
+import dev.quorate.core.operation.ClientGet;
+import dev.quorate.core.operation.ClientWrite;
+import dev.quorate.core.operation.Consistency;
+import dev.quorate.core.operation.Mutation;
+import dev.quorate.core.ring.Bucket;
+import dev.quorate.core.ring.BucketType;
+import dev.quorate.simulation.check.Findings;
+import dev.quorate.simulation.world.SimRandom;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * The calls of a {@link RoutedClient} for one key of the type siblings, latest, counter or set, one at a time. Writes are numbered, and each read is
+ * compared with the outcomes that the client was told.
+ */
+final class MergingSession {
+    private final RoutedClient client;
+    private final Findings findings;
+    private final Bucket bucket;
+    private final Key key;
+    private final SortedSet<Long> acknowledged = new TreeSet<>();
+    private final SortedSet<Long> unknown = new TreeSet<>();
+    // Writes with an attempt that may still arrive after later ones.
+    private final SortedSet<Long> straggling = new TreeSet<>();
+    private Bytes context = Bytes.EMPTY;
+    private long writes;
+    private boolean busy;
+
+    MergingSession(RoutedClient client, Findings findings, Bucket bucket, String name) {
+        this.client = client;
+        this.findings = findings;
+        this.bucket = bucket;
+        this.key = new Key(bucket.id(), Bytes.utf8(name));
+    }
+
+    void act(SimRandom random) {
+        if (busy) {
+            return;
+        }
+        if (random.chance(0.6)) {
+            write(++writes);
+        } else {
+            read();
+        }
+    }
+
+    private void write(long number) {
+        busy = true;
+        Bytes seen = context;
+        boolean overwrites = bucket.type() == BucketType.LATEST || bucket.type() == BucketType.SET;
+        client.call(
+                key,
+                overwrites ? CallKind.OVERWRITING : CallKind.BOUND_TO_BOOT,
+                (router, attempt, timeout) -> router.write(message(number, seen, attempt), timeout),
+                call -> {
+                    busy = false;
+                    ClientAnswer answer = call.answer();
+                    if (answer != null) {
+                        acknowledged.add(number);
+                        context = answer.contextToken();
+                    } else if (call.outcome() == null) {
+                        unknown.add(number);
+                    }
+                    if (call.mayStraggle()) {
+                        straggling.add(number);
+                    }
+                });
+    }
+
+    private ClientWrite message(long number, Bytes seen, int attempt) {
+        Bytes text = Bytes.utf8(Long.toString(number));
+        Mutation mutation = switch (bucket.type()) {
+            case COUNTER -> new Mutation.Increment(1);
+            case SET -> new Mutation.SetUpdate(List.of(text), List.of());
+            default -> null;
+        };
+        ClientWrite write = new ClientWrite(
+                bucket.name(),
+                key.bytes(),
+                mutation == null ? text : Bytes.EMPTY,
+                mutation == null ? seen : Bytes.EMPTY,
+                Consistency.DEFAULT,
+                OptionalInt.empty(),
+                OptionalInt.empty(),
+                false,
+                false,
+                Bytes.utf8(key.bytes().utf8() + "-" + number),
+                attempt,
+                null);
+        return mutation == null ? write : write.with(mutation);
+    }
+
+    void read() {
+        busy = true;
+        OptionalInt none = OptionalInt.empty();
+        ClientGet get = new ClientGet(bucket.name(), key.bytes(), Consistency.DEFAULT, none, none, null, null);
+        client.call(key, CallKind.READ, (router, attempt, timeout) -> router.get(get, timeout), call -> {
+            busy = false;
+            ClientAnswer answer = call.answer();
+            if (answer != null && !answer.partial()) {
+                context = answer.contextToken();
+                judge(answer.siblings().stream()
+                        .map(sibling -> Long.valueOf(sibling.value().utf8()))
+                        .toList());
+            }
+        });
+    }
+
+    private void judge(List<Long> shown) {
+        boolean written = shown.stream().allMatch(number -> acknowledged.contains(number) || unknown.contains(number));
+        if (bucket.type() == BucketType.COUNTER) {
+            long extra = (shown.isEmpty() ? 0 : shown.get(0)) - acknowledged.size();
+            require(extra >= 0 && extra <= unknown.size(), "I31", shown);
+        } else if (bucket.type() == BucketType.SET) {
+            require(written && shown.containsAll(acknowledged), "I32", shown);
+        } else if (bucket.type() == BucketType.LATEST) {
+            require(written && shown.size() <= 1 && showsLastWrite(shown), "I30", shown);
+        } else {
+            require(written && showsLastWrite(shown), "I5", shown);
+        }
+    }
+
+    private boolean showsLastWrite(List<Long> shown) {
+        return acknowledged.isEmpty()
+                || shown.stream().anyMatch(number -> number >= acknowledged.last() || straggling.contains(number));
+    }
+
+    private void require(boolean holds, String invariant, List<Long> shown) {
+        if (!holds) {
+            findings.violated(
+                    invariant,
+                    key.bytes().utf8(),
+                    "shows " + shown + " after the acknowledged writes " + acknowledged + " and the unknown ones "
+                            + unknown);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package dev.quorate.simulation;
+
+import static dev.quorate.core.Seeds.runsAllSeeds;
+import static dev.quorate.core.Seeds.seeds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorate.simulation.plan.LimpingPlans;
+import dev.quorate.simulation.world.Subject;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Half-alive nodes are named and hidden from a client that routes as the SDKs do, and its hedges and retries break no guarantee. */
+class LimpingSimulationTest {
+    private static final int SEEDS = 42;
+
+    @Test
+    void callsSucceedInTimeAndOnlyTheSickNodesLimp() {
+        Sweep sweep = new Sweep();
+        for (long seed : seeds(SEEDS)) {
+            RunReport report = Simulation.run(LimpingPlans.plan(seed), new Subject());
+            assertThat(report.violations())
+                    .as(new SimCommand.OfLimping().replay(report.plan()))
+                    .isEmpty();
+            sweep.add(report);
+        }
+        if (runsAllSeeds()) {
+            for (String counter : List.of(
+                    "consensus_batches_proven_total",
+                    "consensus_passed_on_total",
+                    "operations_held_total",
+                    "sim_cut_off_writes_refused_total",
+                    "sim_lease_renewals_total",
+                    "sim_limps_named_total",
+                    "sim_routed_calls_timed_total",
+                    "sim_routed_reads_hedged_total",
+                    "sim_routed_refusals_moved_total",
+                    "sim_routed_writes_caught_total",
+                    "sim_routed_writes_hedged_total")) {
+                assertThat(sweep.counter(counter)).as(counter).isPositive();
+            }
+        }
+    }
+
+    /** All processes pause together. A loop with few calls pings seldom, but must not compare itself with its peers' figures from before the pause. */
+    @Test
+    void oldFiguresOfPeersMakeNoNodeLimp() {
+        assertThat(Simulation.run(LimpingPlans.plan(140), new Subject()).violations())
+                .isEmpty();
+    }
+
+    @Test
+    void aSeedRunsTheSameWayTwice() {
+        RunReport first = Simulation.run(LimpingPlans.plan(6), new Subject());
+
+        assertThat(Simulation.run(LimpingPlans.plan(6), new Subject()))
+                .extracting(RunReport::trace, RunReport::counters)
+                .containsExactly(first.trace(), first.counters());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @PlantedMistake
+    void generatedSeedsCatchAPlantedMistake(LimpingMistake mistake) {
+        long found = CatchingSeeds.of(LimpingSimulationTest.class).find(mistake.name(), mistake::isCaughtBy);
+
+        assertThat(Simulation.run(LimpingPlans.plan(found), new Subject()).violations())
+                .as("seed %d without the mistake", found)
+                .isEmpty();
+    }
+}
