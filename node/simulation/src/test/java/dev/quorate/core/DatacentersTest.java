@@ -126,6 +126,8 @@ class DatacentersTest {
 
     @Test
     void readsAndForwardsGoToNearOwnersFirst() {
+        // Until the shares of new nodes are full, they count for more than the distance.
+        cluster.pass(Duration.ofSeconds(32));
         assertThat(answer(put(4, QUORUM, Mode.STRICT, 1)).report().coordinator())
                 .isIn(nodes(1, 2, 3));
         assertThat(answer(get(1, QUORUM, Mode.STRICT)).report().acknowledged()).containsAll(nodes(1, 2, 3));
