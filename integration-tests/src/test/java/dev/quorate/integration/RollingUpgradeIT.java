@@ -85,6 +85,34 @@ final class RollingUpgradeIT {
         }
     }
 
+    /** Only the new nodes announce shares, so the two releases order a key's owners differently, and its coordinators are rivals. */
+    @Test
+    void aLinearizableKeyCountsOnWhileThePreviousReleaseIsReplacedAndReturns() throws Exception {
+        String previous = FormerRelease.PREVIOUS.classPath();
+        Cluster cluster = Cluster.prepare(folder, ClusterPlan.of(3, Trial.SEED));
+        cluster.nodes().forEach(node -> node.install(previous));
+        try (Trial trial = Trial.start("upgrade from the previous release", cluster, 4);
+                QuorateClient client = cluster.client()) {
+            cluster.administer("bucket", "create", "numbers", "--type", "linearizable");
+            Bucket<byte[]> numbers = client.bucket("numbers");
+            for (int number = 1; number <= 2; number++) {
+                replace(trial, cluster.node(number), Programs.THIS_RELEASE);
+                assertEachKeyCountsTo(number, numbers);
+            }
+            replace(trial, cluster.node(1), previous);
+            assertEachKeyCountsTo(3, numbers);
+            trial.endLoad();
+            trial.awaitEqual(Duration.ofSeconds(90));
+            trial.judge();
+        }
+    }
+
+    private static void assertEachKeyCountsTo(long expected, Bucket<byte[]> numbers) {
+        for (int key = 0; key < 30; key++) {
+            assertThat(numbers.increment("key" + key, 1)).isEqualTo(expected);
+        }
+    }
+
     /** From the oldest release. Afterwards the cluster gets TLS, see {@link Securing}. */
     @Test
     void nodesGoForwardAndBackUntilTheLevelIsRaised() throws Exception {
