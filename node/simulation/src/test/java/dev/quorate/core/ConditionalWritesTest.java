@@ -54,8 +54,6 @@ class ConditionalWritesTest {
 
     @Test
     void theOnlyWriterIsAloneAlsoThroughAnotherNodeAndInItsRetry() {
-        // While the shares of new nodes grow, the retry could be forwarded to another owner.
-        cluster.pass(Duration.ofSeconds(32));
         assertThat(contest(write(world.d, "v", Bytes.EMPTY))).isEqualTo(Contest.ALONE);
         assertThat(contest(ClientCalls.write(
                         cluster, world.d, conditional("v", Bytes.EMPTY, 2, null).inLaterAttempt())))

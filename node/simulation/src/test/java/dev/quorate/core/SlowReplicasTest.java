@@ -134,6 +134,29 @@ class SlowReplicasTest {
                         get -> assertThat(answer(get).report().acknowledged()).containsExactly(first, third));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aForwardedRetryFindsItsFirstAttemptThoughTheSharesHaveChanged(boolean returnedBefore) {
+        List<NodeId> coordinators = new ArrayList<>();
+        for (int attempt = 1; attempt <= 2; attempt++) {
+            if (returnedBefore == (attempt == 1)) {
+                cluster.node(second).storage.fill(true);
+                cluster.pass(Duration.ofSeconds(2));
+                cluster.node(second).storage.fill(false);
+                cluster.pass(Duration.ofSeconds(2));
+            } else {
+                cluster.pass(Duration.ofSeconds(attempt == 1 ? 0 : 32));
+            }
+            for (int id = 0; id < 9; id++) {
+                var put = ClientCalls.write(
+                        cluster, outsider(cluster, "k"), ClientCalls.identified("k", "v", "id" + id, attempt));
+                coordinators.add(answer(put).report().coordinator());
+            }
+        }
+        assertThat(coordinators.subList(9, 18)).isEqualTo(coordinators.subList(0, 9));
+        assertThat(coordinators.contains(second)).isEqualTo(!returnedBefore);
+    }
+
     private void restart(NodeId node) {
         cluster.node(node).breakConnections();
         cluster.deliver();

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Owners in this datacenter come first (rules.md D2), and only they coordinate a local quorum.
  * Owners that are late or on their ramp come last, and a read that waits at such an owner is hedged at the next one.
  * A write that has left this node is never sent again (rules.md A11), unless it is a retry that names a version. A client's
- * retry goes to the same owner, if that is reachable and fit. If every owner has refused a write, nothing was written.
+ * retry goes to the owner of its first attempt, if that is reachable. If every owner has refused a write, nothing was written.
  * Confined to the event loop.
  */
 final class Forwarder {
@@ -52,9 +52,11 @@ final class Forwarder {
     private final Metrics.Counter retried;
     private final Metrics.Counter hedges;
     private final OwnerRanking ranking;
+    private final Detours detours;
 
     Forwarder(LocalReplica local, LocalDatacenter datacenter, OwnerRanking ranking) {
         this.ranking = ranking;
+        this.detours = new Detours(local.node().metrics());
         this.datacenter = datacenter;
         this.local = local;
         this.node = local.node();
@@ -232,7 +234,8 @@ final class Forwarder {
         }
 
         private @Nullable NodeId bestUntried() {
-            for (NodeId owner : ranking.rank(candidates, key)) {
+            boolean mustReturn = ownTurn == null && write != null && write.attempt() > 1;
+            for (NodeId owner : mustReturn ? detours.forRetry(write, candidates) : ranking.rank(candidates, key)) {
                 if (!tried.contains(owner)) {
                     return owner;
                 }
@@ -299,6 +302,8 @@ final class Forwarder {
                         return;
                     }
                     forwarded.increment();
+                } else if (write != null && write.attempt() <= 1 && !owner.equals(candidates.get(0))) {
+                    detours.remember(write, owner);
                 }
                 lookLater(FIRST_LOOK);
                 node.peers().call(owner, request.apply(rowEpoch), Duration.ofNanos(shareNanos), this);
