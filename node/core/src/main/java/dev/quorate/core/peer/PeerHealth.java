@@ -31,6 +31,9 @@ final class PeerHealth {
     /** A peer whose ping is this much overdue, and that has sent nothing else for as long, may be cut off or frozen. */
     private static final long QUIET_NANOS = Duration.ofMillis(50).toNanos();
 
+    /** A process that ends breaks its connections within this time after its last answer. */
+    private static final long DYING_NANOS = Duration.ofMillis(150).toNanos();
+
     /** A request that has waited this long, with nothing else from its peer, is worth a ping. */
     private static final long PING_AFTER_NANOS = Duration.ofMillis(10).toNanos();
 
@@ -219,16 +222,18 @@ final class PeerHealth {
 
     /**
      * Requests over a lost connection cannot be answered any more. A silent peer stays silent, since its next connection may be as
-     * bad. It keeps its last delay too, as this node may be the one that is cut off. A process that ends breaks its connection without a silence.
+     * bad. A peer that had stopped answering before keeps its last delay, as this node may be the one that is cut off.
      */
     void connectionLost(NodeId id) {
         Health peer = peers.get(id);
         if (peer != null) {
+            if (!peer.silent && peer.lag.overdueNanos(awake.nanos()) < DYING_NANOS) {
+                peer.delayNanos = PeerReply.Pong.NO_DELAY;
+            }
             peer.pace.interrupted();
             peer.lag.connectionLost();
         }
         if (peer != null && !peer.silent) {
-            peer.delayNanos = PeerReply.Pong.NO_DELAY;
             peer.waiting = peer.outstanding > 0;
             peer.waitingSinceNanos = clock.nanos();
         }
