@@ -203,11 +203,23 @@ final class MoveWorld extends Testbed<MoveWorld.Node> {
         lose(message -> isClientWrite(message) && chance(losses));
         for (int i = 0; i < steps; i++) {
             step();
+            deliverPings();
             announceOldestRing();
         }
         List<String> problems = settle();
         problems.addAll(0, staleReads);
         return problems;
+    }
+
+    /** A step delivers only a message or two. If pings waited among them, few moves would get far enough to show a mistake. */
+    private void deliverPings() {
+        for (int i = 0; i < onTheWay().size(); ) {
+            if (onTheWay().get(i).request() instanceof PeerRequest.Ping) {
+                deliver(onTheWay().remove(i));
+            } else {
+                i++;
+            }
+        }
     }
 
     private static boolean isClientWrite(SimMessage message) {
