@@ -234,8 +234,10 @@ final class Forwarder {
         }
 
         private @Nullable NodeId bestUntried() {
-            boolean mustReturn = ownTurn == null && write != null && write.attempt() > 1;
-            for (NodeId owner : mustReturn ? detours.forRetry(write, candidates) : ranking.rank(candidates, key)) {
+            List<NodeId> ordered = ownTurn == null && write != null && write.attempt() > 1
+                    ? detours.forRetry(write, candidates)
+                    : ranking.rank(candidates, key);
+            for (NodeId owner : ordered) {
                 if (!tried.contains(owner)) {
                     return owner;
                 }
