@@ -190,7 +190,7 @@ public final class NodeConnection {
     }
 
     StreamLag newStreamLag(Runnable sendPing) {
-        return new StreamLag(loop.awakeClock(), settings.patience().toNanos(), sendPing);
+        return new StreamLag(loop.awakeClock(), settings.patience().toNanos(), sendPing, System.nanoTime());
     }
 
     /** Called twice a second. */

@@ -16,7 +16,11 @@ final class StreamLag {
     /** An abandoned call of its own is never answered, so only a later call can show that a node without pings has recovered. */
     private static final int PATIENCES_UNTIL_NEXT_CHANCE = 10;
 
+    /** A greeting that took longer says more about a slow start than about the distance. */
+    private static final long LONGEST_GREETING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final AwakeClock clock;
+    private final long openedAtNanos;
     private final long patienceNanos;
     private final Runnable sendPing;
 
@@ -31,6 +35,9 @@ final class StreamLag {
     /** The shortest time of a ping, which is the distance to the node; negative before the first pong. */
     private long lowestNanos = -1;
 
+    /** Stands in for the shortest time until the first pong, so that a distant node is not late. */
+    private long greetingNanos;
+
     private long lastLagNanos;
 
     /** Without pings: a call has waited, and nothing has come since {@link #silentSinceNanos}. */
@@ -40,7 +47,8 @@ final class StreamLag {
     private boolean answerOwed;
 
     /** @param patienceNanos the silence that makes a node late if it offers no pings */
-    StreamLag(AwakeClock clock, long patienceNanos, Runnable sendPing) {
+    StreamLag(AwakeClock clock, long patienceNanos, Runnable sendPing, long nowNanos) {
+        this.openedAtNanos = nowNanos;
         this.clock = clock;
         this.patienceNanos = patienceNanos;
         this.sendPing = sendPing;
@@ -49,6 +57,7 @@ final class StreamLag {
     void greeted(boolean pings, long nowNanos) {
         greeted = true;
         offersPings = pings;
+        greetingNanos = Math.min(nowNanos - openedAtNanos, LONGEST_GREETING_NANOS);
         heard(nowNanos);
         if (pings && !ended) {
             ping(nowNanos);
@@ -117,7 +126,8 @@ final class StreamLag {
     }
 
     private long lagOfPing(long nowNanos) {
-        return Math.max(0, clock.nanos(nowNanos) - pingedAtAwakeNanos - Math.max(0, lowestNanos));
+        return Math.max(
+                0, clock.nanos(nowNanos) - pingedAtAwakeNanos - (lowestNanos < 0 ? greetingNanos : lowestNanos));
     }
 
     private void pingIfAllowed(long nowNanos) {

@@ -9,7 +9,7 @@ class StreamLagTest {
 
     private final AwakeClock clock = new AwakeClock();
     private int pings;
-    private final StreamLag lag = new StreamLag(clock, 500 * MS, () -> pings++);
+    private final StreamLag lag = new StreamLag(clock, 500 * MS, () -> pings++, 0);
 
     /** The node is 80 ms away. */
     private void connect() {
@@ -31,6 +31,13 @@ class StreamLagTest {
         connect();
         assertThat(lag.check(60_000 * MS)).isZero();
         assertThat(pings).isEqualTo(1);
+    }
+
+    @Test
+    void theTimeOfTheGreetingStandsInForTheDistanceUntilTheFirstPong() {
+        lag.greeted(true, 80 * MS);
+        assertThat(lag.check(160 * MS)).isZero();
+        assertThat(lag.check(190 * MS)).isEqualTo(30 * MS);
     }
 
     @Test
