@@ -30,6 +30,8 @@ type attempt struct {
 	state atomic.Int32
 	// stream is the pulse of the stream that has taken the attempt. It is nil until then.
 	stream atomic.Pointer[pulse]
+	// waitsFrom is the time from which a sent attempt counts as a waiting call. The lock of its pipeline guards it.
+	waitsFrom time.Duration
 	// done gets one value when outcome is set.
 	done    chan struct{}
 	outcome outcome

@@ -189,6 +189,10 @@ func (p *pipeline) invoke(id uint64, a *attempt, method string, response proto.M
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.expectAnswer()
+	if method != topologyMethod {
+		// A page takes long at a healthy node too, and a watch of a quiet bucket would ping for ever.
+		a.waitsFrom = p.node.client.now() + min(patience, time.Until(a.deadline)/2)
+	}
 	p.invoked[id] = a
 	p.unaryCalls.Go(func() {
 		ctx, cancel := context.WithDeadline(p.ctx, a.deadline)
@@ -265,6 +269,7 @@ func (p *pipeline) deliver(message *kvpb.PipelineResponse) {
 
 // retire lets the node end the stream once it has answered all that was sent.
 func (p *pipeline) retire() {
+	p.pulse.stopPings()
 	// CloseSend reports no errors; the receiving goroutine gets them.
 	_ = p.stream.CloseSend()
 	go p.failUnanswered()

@@ -23,7 +23,8 @@ const (
 // the lag. Times are those of [Client.now]. It is safe for concurrent use.
 type pulse struct {
 	// pingDue gets a value when the stream is to carry a ping.
-	pingDue chan struct{}
+	pingDue  chan struct{}
+	openedAt time.Duration
 
 	// These fields let a call choose a healthy node without the lock.
 	greeted atomic.Bool
@@ -35,7 +36,8 @@ type pulse struct {
 	offersPings bool
 	pingOpen    bool
 	pingedAt    time.Duration
-	// lowest is the time of the fastest ping, which is due to the distance. It is 0 until the first pong.
+	// lowest is the time of the fastest ping, which is due to the distance. Until the first pong, the time
+	// of the greeting stands in for it.
 	lowest   time.Duration
 	measured bool
 	// lastLag is the time of the last answered ping, less the lowest.
@@ -46,7 +48,7 @@ type pulse struct {
 
 // newPulse returns the pulse of a stream that is being opened, and so is owed a greeting.
 func newPulse(now time.Duration) *pulse {
-	p := &pulse{pingDue: make(chan struct{}, 1), quietSince: now}
+	p := &pulse{pingDue: make(chan struct{}, 1), openedAt: now, quietSince: now}
 	p.share.Store(fullShare)
 	p.publish()
 	return p
@@ -57,10 +59,19 @@ func (p *pulse) greet(offersPings bool, now time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.offersPings = offersPings
+	p.lowest = min(now-p.openedAt, silenceLimit)
 	if offersPings {
 		p.sendPing(now)
 	}
 	p.greeted.Store(true)
+}
+
+// stopPings is for a stream that takes no more messages. From then on, only a long silence adds to its lag.
+func (p *pulse) stopPings() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.offersPings, p.pingOpen = false, false
+	p.publish()
 }
 
 // expect records that a node that has owed nothing got a request.

@@ -4,6 +4,8 @@ import (
 	"context"
 	"testing"
 	"time"
+
+	"quorate.dev/sdk-go/internal/kvpb"
 )
 
 func TestAStreamAsksForSharesAndGetsOnePingAfterItsGreeting(t *testing.T) {
@@ -75,6 +77,39 @@ func TestADistantNodeIsNotLate(t *testing.T) {
 		f.get()
 		f.get()
 		f.expectSeen("0", "0")
+	})
+}
+
+func TestADistantNodeIsNotLateDuringItsFirstPing(t *testing.T) {
+	p := newPulse(time.Second)
+	p.greet(true, time.Second+80*ms)
+	expectEqual(t, p.lags(time.Second+160*ms), false)
+	expectEqual(t, p.lag(time.Second+190*ms), 30*ms)
+}
+
+func TestAStreamThatIsRetiredForANewTokenOpensNoPing(t *testing.T) {
+	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].takes(300 * ms)
+		slow := newAttempt(f.client.ring.Load().nodes[0], &kvpb.PutRequest{}, time.Now().Add(time.Minute), nil)
+		slow.node.send(slow)
+		f.pass(ms)
+		retired := slow.node.connection.pipeline
+		retired.retire()
+		f.pass(200 * ms)
+		expectEqual(t, retired.pulse.ails(f.client.now()), false)
+	})
+}
+
+func TestAPageCountsAsAWaitingCallOnlyAfterHalfASecond(t *testing.T) {
+	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].freeze(time.Minute)
+		page := newAttempt(f.client.ring.Load().nodes[0], &kvpb.ChangesRequest{}, time.Now().Add(time.Minute), nil)
+		page.node.send(page)
+		f.pass(patience - ms)
+		expectEqual(t, f.nodes[0].takePings(), 0)
+		expectEqual(t, page.node.ails(f.client.now()), false)
+		f.pass(30 * ms)
+		expectEqual(t, page.node.ails(f.client.now()), true)
 	})
 }
 

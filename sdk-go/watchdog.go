@@ -29,15 +29,16 @@ func (p *pipeline) watch() {
 	limit := client.streamTimeouts.overdue
 	p.mu.Lock()
 	now, awaited := client.now(), false
+	untilAwaited := p.untilAwaited(now)
 	switch {
 	case p.outstanding() == 0 || isClosed(p.ended):
 	case p.stalledSince(time.Now().Add(-limit)):
 		p.cancel(fmt.Errorf("the stream has been silent for %v after the deadline of a request", limit))
-	case p.isAwaited():
+	case untilAwaited == 0:
 		awaited = true
 		p.watchdog.Reset(p.pulse.watch(now))
 	default:
-		p.watchdog.Reset(limit / 4)
+		p.watchdog.Reset(min(limit/4, untilAwaited))
 	}
 	p.watched = awaited
 	p.mu.Unlock()
@@ -50,16 +51,21 @@ func (p *pipeline) watch() {
 	}
 }
 
-// isAwaited reports whether a call still waits for one of the outstanding attempts.
-func (p *pipeline) isAwaited() bool {
+// untilAwaited returns the delay until an outstanding attempt counts as a waiting call, or else never.
+func (p *pipeline) untilAwaited(now time.Duration) time.Duration {
+	delay := never
 	for _, attempts := range []map[uint64]*attempt{p.unanswered, p.invoked} {
 		for _, a := range attempts {
-			if !a.isAbandoned() {
-				return true
+			if a.isAbandoned() {
+				continue
 			}
+			if a.waitsFrom <= now {
+				return 0
+			}
+			delay = min(delay, a.waitsFrom-now)
 		}
 	}
-	return false
+	return delay
 }
 
 // stalledSince reports whether an answer was already due at that time, and no message has come since.
