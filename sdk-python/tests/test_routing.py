@@ -89,6 +89,21 @@ class PingTest(VirtualTestCase):
         await self.default.get("key")
         self.assertEqual(self.counts(), [3, 2, 0])
 
+    async def test_a_page_causes_no_pings_and_no_ticks_for_half_a_second(self) -> None:
+        await self.connected()
+        self.a.freeze()
+        self.later(0.45, self.a.thaw)
+        waits = self.time.waits
+        self.assertEqual([entry async for entry in self.default.scan()], [])
+        self.assertEqual(self.a.pings, [])
+        self.assertLess(self.time.waits - waits, 10)
+
+    async def test_a_page_leaves_a_frozen_node_after_half_a_second(self) -> None:
+        await self.connected()
+        self.a.freeze()
+        self.assertAlmostEqual(await self.seconds_of(anext(self.default.scan(), None)), 0.55, delta=0.03)
+        self.assertEqual(len(self.a.pings), 1)
+
     async def test_a_silent_node_that_owes_no_answer_gets_a_new_connection(self) -> None:
         self.a.offers_pings = False
         await self.connected()

@@ -17,10 +17,17 @@ def is_overdue(attempt: Attempt, now: float) -> bool:
     return attempt.operation == "get" and now - attempt.since >= PATIENCE_SECONDS
 
 
+def _waits_from(attempt: Attempt) -> float:
+    """When the attempt begins to count as a waiting call. If a page did so at once, a watch of a quiet bucket would ping for ever."""
+    if attempt.operation in ("scan", "changes") and attempt.boot is not None:
+        return attempt.since + min(PATIENCE_SECONDS, (attempt.deadline - attempt.since) / 2)
+    return attempt.since
+
+
 class Ticker:
     """Keeps the pulses current, and wakes the calls that are out of time, are overdue, or wait at a troubled node.
 
-    It runs only while a call waits, or a ping is open at a node that is not yet silent.
+    It runs only while a call waits, or a ping is open at a node that is not yet silent. It pauses while only recent pages wait.
     """
 
     def __init__(self) -> None:
@@ -30,6 +37,7 @@ class Ticker:
         self._waiting: dict[Attempt, None] = {}
         self._pinging: set[Pulse] = set()
         self._ticking = False
+        self._pause: asyncio.TimerHandle | None = None
 
     def wait(self, attempt: Attempt) -> asyncio.Future[None]:
         """Returns a future that completes when the attempt ends or needs attention. The caller then calls `clear`."""
@@ -48,6 +56,9 @@ class Ticker:
             self._schedule(TICK_SECONDS)
 
     def _schedule(self, step_seconds: float) -> None:
+        if self._pause:
+            self._pause.cancel()
+            self._pause = None
         self._ticking = True
         self._loop.call_later(TICK_SECONDS, self._tick, time.monotonic() + TICK_SECONDS, step_seconds)
 
@@ -56,7 +67,7 @@ class Ticker:
         self.looked_at = due_at
         for pulse in self._pinging:
             pulse.age_ping(due_at)
-        awaited = {attempt.pulse for attempt in self._waiting if attempt.since + PING_AFTER_SECONDS <= due_at}
+        awaited = {attempt.pulse for attempt in self._waiting if _waits_from(attempt) + PING_AFTER_SECONDS <= due_at}
         for pulse in awaited:
             pulse.awaited(step_seconds, due_at, now)
 
@@ -67,5 +78,7 @@ class Ticker:
 
         self._pinging = {pulse for pulse in self._pinging if pulse.ping_open and not pulse.silent}
         self._ticking = False
-        if self._waiting or self._pinging:
+        if self._pinging or any(_waits_from(attempt) <= now for attempt in self._waiting):
             self._schedule(min(TICK_SECONDS + now - due_at, MAX_STEP_SECONDS))
+        elif self._waiting:
+            self._pause = self._loop.call_later(min(map(_waits_from, self._waiting)) - now, self._schedule, TICK_SECONDS)
