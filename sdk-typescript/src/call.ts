@@ -267,7 +267,7 @@ export class Call<R extends Request> {
     // The same address has a new connection, which a load balancer may have led to a healthy node.
     if (stranded && !node.ailing) return node;
     // A healthy coordinator may wait for a replica that hangs, while another one would choose other replicas.
-    if (waitedMillis > PATIENCE_MILLIS && !isWrite(this.request)) return this.route.choose(ring);
+    if (waitedMillis > PATIENCE_MILLIS && this.request.kind === 'get') return this.route.choose(ring);
     return this.route.betterThan(node, ring);
   }
 

@@ -47,6 +47,8 @@ type Stream = grpc.ServerDuplexStream<{ operations?: Operation[] }, object>;
 export class FakeNode extends EventEmitter {
   /** Every read returns these values. */
   siblings: Sibling[] = [];
+  scans = 0;
+  withholdsPages = false;
   /** Every scan returns these keys, on one page. */
   keys: Buffer[] = [];
   /** A stream with this authorization header fails before its greeting. */
@@ -87,8 +89,10 @@ export class FakeNode extends EventEmitter {
     });
     server.addService(stubs['quorate.kv.v1.KvService'] as grpc.ServiceDefinition, {
       pipeline: (stream: Stream) => this.serve(stream),
-      scan: (_: unknown, answer: grpc.sendUnaryData<object>) =>
-        answer(null, { entries: this.keys.map((key) => ({ key })) }),
+      scan: (_: unknown, answer: grpc.sendUnaryData<object>) => {
+        this.scans++;
+        if (!this.withholdsPages) answer(null, { entries: this.keys.map((key) => ({ key })) });
+      },
     });
     const port = await promisify(server.bindAsync.bind(server))('127.0.0.1:0', grpc.ServerCredentials.createInsecure());
     return `127.0.0.1:${port}`;

@@ -65,6 +65,32 @@ void test('a waiting call causes a ping after 10 ms, and at most one in 100 ms',
   assert.deepEqual(received(), [1, 0, 0], 'a node that answers pings is not late');
 });
 
+void test('a page waits only after 500 ms, and then leaves a frozen node but no healthy one', async (context) => {
+  const { a, b, session, bucket, pass } = await cluster(context);
+  const realTimeout = setTimeout;
+  let endPatience!: () => void;
+  context.mock.method(globalThis, 'setTimeout', (task: () => void, millis: number) => {
+    if (millis !== 500) return realTimeout(task, millis);
+    endPatience = task;
+    return realTimeout(() => undefined, 0);
+  });
+  a.hold();
+  a.withholdsPages = true;
+  const page = bucket('default').scan().next();
+  await until(() => a.scans === 1);
+  await pass(495);
+  assert.deepEqual([a.pings, session.ticker['timer']], [1, undefined]);
+
+  endPatience();
+  await pass(1000);
+  assert.ok(a.pings > 1);
+  assert.equal(b.scans, 0);
+  a.freeze();
+  await pass(500);
+  await page;
+  assert.equal(b.scans, 1);
+});
+
 void test('a frozen node gets one ping and no further calls, until it answers in time again', async (context) => {
   const { a, bucket, pass, running, received } = await cluster(context);
   const notes = bucket('default');

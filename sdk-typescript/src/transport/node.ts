@@ -46,6 +46,8 @@ export class Node implements PipelineOwner, Ticking {
   private readonly queue: Attempt[] = [];
   /** The attempts, queued or sent, for which calls still wait. */
   private readonly waiting = new Set<Attempt>();
+  /** Pages that were sent and do not count as waiting yet, each with the timer that ends this. */
+  private readonly recentPages = new Map<Attempt, NodeJS.Timeout>();
   /** The sum of this node's ticks. */
   private tickedMillis = 0;
   private nextReconnectAt = 0;
@@ -117,7 +119,9 @@ export class Node implements PipelineOwner, Ticking {
 
   /** Notes that no call waits for the attempt any more. */
   release(attempt: Attempt): void {
-    this.waiting.delete(attempt);
+    if (this.waiting.delete(attempt)) return;
+    clearTimeout(this.recentPages.get(attempt));
+    this.recentPages.delete(attempt);
   }
 
   tick(): boolean {
@@ -186,6 +190,19 @@ export class Node implements PipelineOwner, Ticking {
     attempt.nextReviewAt = this.tickedMillis + USUAL_WAIT_MILLIS;
   }
 
+  /** A page takes long at a healthy node too, and a watch of a quiet bucket would ping for ever. */
+  private deferWait(page: Attempt): void {
+    const resume = () => {
+      this.recentPages.delete(page);
+      this.beginWait(page);
+      this.waiting.add(page);
+      this.host.ticker.add(this);
+    };
+    const millis = Math.min(PATIENCE_MILLIS, Math.max(0, page.deadline - performance.now()) / 2);
+    this.waiting.delete(page);
+    this.recentPages.set(page, setTimeout(resume, millis).unref());
+  }
+
   /** The pauses between the reviews of an attempt grow, so that thousands of waiting calls cost little. */
   private reviewWaiting(): void {
     const { ailing } = this;
@@ -223,6 +240,7 @@ export class Node implements PipelineOwner, Ticking {
   private promoteSuccessor(): void {
     if (this.replacingConnection) {
       for (const attempt of this.waiting) attempt.stranded = attempt.boot !== undefined;
+      for (const page of this.recentPages.keys()) page.stranded = true;
     }
     if (this.active) this.retired.add(this.active);
     this.active = this.successor;
@@ -289,6 +307,7 @@ export class Node implements PipelineOwner, Ticking {
       } else if (!attempt.ended) {
         attempt.boot = greeting.boot;
         this.beginWait(attempt);
+        if (attempt.request.kind === 'scan' || attempt.request.kind === 'changes') this.deferWait(attempt);
         bytes += payloadBytes(attempt.request);
         batch.push(attempt);
       }
