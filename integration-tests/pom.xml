@@ -74,6 +74,8 @@
             <id>default</id>
             <configuration>
               <forkCount>${it.forks}</forkCount>
+              <!-- SdkIT is by far the longest. If it began late, the other fork would wait for it. -->
+              <runOrder>reversealphabetical</runOrder>
               <excludedGroups>alone</excludedGroups>
             </configuration>
           </execution>

@@ -154,6 +154,11 @@ final class ConformanceCluster implements AutoCloseable {
         return lastingFailures(situation, drivers, TRIES);
     }
 
+    /** For drivers that are expected to fail, whose further tries would take as long as the first. */
+    Map<String, String> runOnce(Situation situation, Map<String, SdkDriver> drivers) throws Exception {
+        return lastingFailures(situation, drivers, 1);
+    }
+
     /**
      * Counts at the relay also change if the machine stalls, since clients then leave nodes, and a short lease can expire then. Any other wrong value or
      * error is never tried again.

@@ -235,7 +235,8 @@ final class SdkIT {
 
     private void assertCaught(String mutant, SdkDriver driver, Situation catching) throws Exception {
         try (driver) {
-            assertThat(suite.run(catching, Map.of("mutant", driver)).get("mutant"))
+            Map<String, SdkDriver> alone = Map.of("mutant", driver);
+            assertThat((FULL ? suite.run(catching, alone) : suite.runOnce(catching, alone)).get("mutant"))
                     .as("%s", mutant)
                     .contains("gave ");
         }
