@@ -81,6 +81,11 @@ class Pulse:
         elif self.lagging or self._heard_at + PING_AFTER_SECONDS <= looked_at:
             self.ping(now)
 
+    def overdue(self, sent_at: float) -> None:
+        """A get is about to be hedged. No call may be left to wait here then, so a node without pings is judged now."""
+        if self._send_ping is None and self._heard_at <= sent_at:
+            self.lag_millis = math.inf
+
     def age_ping(self, looked_at: float) -> None:
         if self.ping_open:
             overdue = looked_at - self._pinged_at - self._lowest_seconds

@@ -73,6 +73,8 @@ class Ticker:
 
         troubled = {pulse for pulse in awaited if pulse.troubled}
         for attempt in self._waiting:
+            if attempt.boot is not None and is_overdue(attempt, due_at):
+                attempt.pulse.overdue(attempt.since)
             if attempt.deadline <= now or (attempt.review_at <= now and (attempt.pulse in troubled or is_overdue(attempt, due_at))):
                 attempt.wake()
 
