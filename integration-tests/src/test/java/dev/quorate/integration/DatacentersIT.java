@@ -94,7 +94,11 @@ final class DatacentersIT {
 
             cluster.links().distance(ROUND_TRIP, cluster.plan().datacenters());
             compareLevels(cluster, "1+1+1");
-            readsTheNearCopy(cluster.node(1));
+            // East has restarted, and far owners take the keys that a near one does not ask for yet.
+            await("east has its full shares")
+                    .atMost(Duration.ofMinutes(4))
+                    .pollInterval(Duration.ofSeconds(2))
+                    .untilAsserted(() -> readsTheNearCopy(cluster.node(1)));
         }
     }
 
