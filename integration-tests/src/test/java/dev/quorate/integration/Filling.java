@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.QuorateClient;
+import dev.quorate.sdk.WriteOptions;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -14,6 +17,9 @@ import java.util.stream.IntStream;
 /** Writes additional data, which the load does not use. */
 final class Filling {
     private static final int MOST_IN_FLIGHT = 128;
+
+    /** A fresh node on a busy machine refuses what has waited for half of its timeout. */
+    private static final WriteOptions PATIENT = WriteOptions.DEFAULT.withTimeout(Duration.ofSeconds(20));
 
     private Filling() {}
 
@@ -32,11 +38,12 @@ final class Filling {
             Bucket<String> bucket = client.bucket("default", Codec.utf8());
             for (String key : keys) {
                 room.acquireUninterruptibly();
-                CompletableFuture<Void> written = bucket.putAsync(key, value).handle((done, failure) -> {
-                    problem.compareAndSet(null, failure);
-                    room.release();
-                    return null;
-                });
+                CompletableFuture<Void> written = bucket.putAsync(key.getBytes(StandardCharsets.UTF_8), value, PATIENT)
+                        .handle((done, failure) -> {
+                            problem.compareAndSet(null, failure);
+                            room.release();
+                            return null;
+                        });
                 assertThat(written).isNotCompletedExceptionally();
             }
             room.acquireUninterruptibly(MOST_IN_FLIGHT);
