@@ -30,6 +30,8 @@ type attempt struct {
 	state atomic.Int32
 	// stream is the pulse of the stream that has taken the attempt. It is nil until then.
 	stream atomic.Pointer[pulse]
+	// sentAt is the time of [Client.now] at which that stream has taken it.
+	sentAt atomic.Int64
 	// waitsFrom is the time from which a sent attempt counts as a waiting call. The lock of its pipeline guards it.
 	waitsFrom time.Duration
 	// done gets one value when outcome is set.
@@ -86,6 +88,7 @@ func (a *attempt) recycle() {
 // claim reserves the attempt for sending. It returns false if the caller has withdrawn it.
 func (a *attempt) claim(stream *pulse) bool {
 	a.stream.Store(stream)
+	a.sentAt.Store(int64(a.node.client.now()))
 	return a.state.CompareAndSwap(attemptQueued, attemptClaimed)
 }
 

@@ -77,6 +77,11 @@ func (c *connection) serve() error {
 	for !isClosed(c.replaced) {
 		select {
 		case a := <-c.queue:
+			if c.awaitedSuccessor() != nil || isClosed(c.replaced) {
+				c.node.send(a)
+				c.holdQueue()
+				continue
+			}
 			c.presentNewToken()
 			c.pipeline.add(a)
 		case <-c.pipeline.pulse.pingDue:
@@ -95,6 +100,35 @@ func (c *connection) serve() error {
 	}
 	c.pipeline.drain()
 	return c.pipeline.err
+}
+
+// awaitedSuccessor returns nil unless the stream lags and another connection is being opened. A write that is
+// sent to a frozen node has an unknown outcome, so attempts then wait until the returned channel is closed.
+func (c *connection) awaitedSuccessor() <-chan struct{} {
+	now := c.node.client.now()
+	if !c.pipeline.pulse.lags(now) || isClosed(c.replaced) {
+		return nil
+	}
+	if c.pipeline.pulse.isSilent(now) {
+		c.node.seekOtherBackend(now)
+	}
+	return c.node.endOfSeeking()
+}
+
+// holdQueue sends only pings for as long as the attempts wait for another connection.
+func (c *connection) holdQueue() {
+	c.pipeline.flush()
+	for sought := c.awaitedSuccessor(); sought != nil; sought = c.awaitedSuccessor() {
+		select {
+		case <-sought:
+		case <-c.pipeline.pulse.pingDue:
+			c.pipeline.ping()
+		case <-time.After(pingAfter):
+			// The node may have recovered.
+		case <-c.pipeline.ended:
+			return
+		}
+	}
 }
 
 func isClosed(signal <-chan struct{}) bool {

@@ -159,6 +159,8 @@ func TestPutsThatAreNotPlainStaySingle(t *testing.T) {
 		options Options
 	}{
 		"linearizable": {typeLinearizable, Options{}},
+		"a counter":    {typeCounter, Options{}},
+		"a set":        {typeSet, Options{}},
 		"a context":    {typeSiblings, Options{Context: []byte("seen")}},
 		"if current":   {typeSiblings, Options{IfCurrent: true}},
 		"if absent":    {typeSiblings, Options{IfAbsent: true}},

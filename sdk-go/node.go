@@ -40,8 +40,8 @@ type node struct {
 	refusal      *Error
 	refusedToken string
 	connectAt    time.Duration
-	// seeking is true while a second connection waits for its greeting.
-	seeking bool
+	// seeking is nil unless a second connection waits for its greeting. It is closed when that wait ends.
+	seeking chan struct{}
 }
 
 func newNode(client *Client, address string) *node {
@@ -103,18 +103,25 @@ func (n *node) reconnect(now time.Duration) {
 }
 
 // seekOtherBackend replaces the connection to a load balancer, whose next choice may be a fit node. It
-// does so at most once in reconnectInterval, and does not wait. Calls use the present connection until
-// the new one has greeted, and those under way finish there.
+// does so at most once in reconnectInterval, and does not wait. Until the new connection has greeted,
+// calls use the present one unless it lags. Those under way finish there.
 func (n *node) seekOtherBackend(now time.Duration) {
-	if !n.isConnected() || !n.client.ring.Load().isSoleEntrance(n) || !n.claimReconnect(now) {
+	if !n.isConnected() || !n.client.ring.Load().isSoleEntrance(n) {
 		return
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.connection != nil && !n.seeking {
-		n.seeking = true
+	if n.connection != nil && n.seeking == nil && n.claimReconnect(now) {
+		n.seeking = make(chan struct{})
 		go n.replace(n.connection, newConnection(n, n.queue))
 	}
+}
+
+// endOfSeeking returns nil unless a second connection waits for its greeting.
+func (n *node) endOfSeeking() <-chan struct{} {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.seeking
 }
 
 func (n *node) claimReconnect(now time.Duration) bool {
@@ -144,15 +151,17 @@ func (n *node) connect() {
 }
 
 func (n *node) replace(former, next *connection) {
-	err := next.open(n.client.streamTimeouts.successorGreeting)
+	// The load balancer may have chosen the frozen node again, so the wait ends when the next try is due.
+	err := next.open(reconnectInterval)
 	n.mu.Lock()
-	n.seeking = false
 	replaces := err == nil && n.connection == former
 	if replaces {
 		n.connection = next
 		n.pulse.Store(next.firstPulse)
 		close(former.replaced)
 	}
+	close(n.seeking)
+	n.seeking = nil
 	n.mu.Unlock()
 	if !replaces {
 		next.close()

@@ -19,9 +19,9 @@ type round struct {
 	call *call
 	// first and hedge are nil unless they are open.
 	first, hedge *attempt
-	// began is the time at which first was made, and patientUntil the end of its patience.
+	// began is the start of the round, and patientUntil the end of the patience with first.
 	began, patientUntil time.Time
-	// repeatAt is the time from which a hedge with an unknown outcome may be repeated, or else zero.
+	// repeatAt is the time from which a hedge that has failed may be repeated, or else zero.
 	repeatAt time.Time
 	// failure is the one that decides what follows the round.
 	failure outcome
@@ -30,8 +30,7 @@ type round struct {
 // ask makes one round, which begins at the call's node.
 func (c *call) ask(ctx context.Context) outcome {
 	r := round{call: c, began: time.Now()}
-	// A call with little time keeps half of it for another node.
-	r.patientUntil = r.began.Add(min(patience, c.deadline.Sub(r.began)/2))
+	r.patientUntil = c.endOfPatience(r.began)
 	c.attempts++
 	r.first = c.launch(c.node, c.request)
 
@@ -75,6 +74,11 @@ func (c *call) ask(ctx context.Context) outcome {
 	return r.failure
 }
 
+// endOfPatience keeps half of the time for another node, if the call has little.
+func (c *call) endOfPatience(from time.Time) time.Time {
+	return from.Add(min(patience, c.deadline.Sub(from)/2))
+}
+
 func (c *call) launch(n *node, request proto.Message) *attempt {
 	a := newAttempt(n, request, c.deadline, c.pinnedTo)
 	n.send(a)
@@ -100,8 +104,8 @@ func (r *round) failed(result outcome) {
 	}
 }
 
-// hedgeFailed lets the hedge go on while the first attempt is open, whose node may never answer. It does not
-// after OVERLOADED, which asks for less load.
+// hedgeFailed lets the hedge go on while the first attempt is open, whose node may never answer. It goes
+// to an untried owner at once if the failure was that node's own, and else is repeated like any attempt.
 func (r *round) hedgeFailed() {
 	c, hedge := r.call, r.hedge
 	r.hedge = nil
@@ -110,20 +114,20 @@ func (r *round) hedgeFailed() {
 		return
 	}
 	var next *node
-	switch failure := hedge.outcome.failure(); {
+	failure := hedge.outcome.failure()
+	switch {
 	case failure.unreachable():
 		next = c.betterNode(r.first)
 	case failure.sendsAway():
 		next = c.redirect(r.first.node)
-	case failure.mayHaveApplied() && retryable(failure.reason):
-		// The hedge's node may have forwarded it to the ailing one, before it noticed that itself.
-		if c.failures++; c.failures < maxFailures {
-			r.repeatAt = time.Now().Add(max(failure.retryAfter, backoff(c.failures)))
-		}
 	}
 	if next != nil {
 		c.attempts++
 		r.hedge = c.launch(next, hedge.request)
+	} else if retryable(failure.reason) {
+		if c.failures++; c.failures < maxFailures || c.terms.persistent {
+			r.repeatAt = time.Now().Add(max(failure.retryAfter, backoff(c.failures)))
+		}
 	}
 }
 
@@ -169,6 +173,10 @@ func (r *round) look() verdict {
 	if r.first.isUnsent() {
 		r.first = r.moved(r.first)
 		return stay
+	}
+	if r.first != nil {
+		// The time in a queue does not count, since no node could work on the attempt then.
+		r.patientUntil = c.endOfPatience(c.client.created.Add(time.Duration(r.first.sentAt.Load())))
 	}
 	hedges, repeats := c.mayHedge(), !r.repeatAt.IsZero() && !now.Before(r.repeatAt)
 	if r.first == nil || c.hedged && !repeats || !hedges && now.Before(r.patientUntil) {

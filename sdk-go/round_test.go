@@ -137,9 +137,7 @@ func TestTheFailureOfAHedgeCountsOnlyWhenTheFirstAttemptHasEnded(t *testing.T) {
 		unknown            bool
 	}{
 		"the first succeeds":             {"", refused, "", false},
-		"the hedge meets an overload":    {"", ReasonOverloaded, "", false},
 		"both are refused":               {refused, refused, refused, false},
-		"a final refusal is not undone":  {refused, ReasonOverloaded, refused, false},
 		"the first is unknown":           {ReasonQuorumNotMet, refused, ReasonQuorumNotMet, true},
 		"the race is lost":               {refused, unappliedRepetition, refused, false},
 		"the first is taken for a retry": {unappliedRepetition, refused, refused, false},
@@ -224,6 +222,60 @@ func TestAHedgeGoesOnAfterItWasSentAwayOrLost(t *testing.T) {
 			f.expectSeen("0#1", "1#2", last)
 		})
 	}
+}
+
+func TestAHedgeIsRepeatedAfterATemporaryRefusalOfAllOtherOwners(t *testing.T) {
+	for _, reason := range []string{ReasonOverloaded, ReasonNotEnoughReplicasAlive} {
+		inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+			f.nodes[0].freeze(time.Hour)
+			f.nodes[1].refuse(reason)
+			f.nodes[2].refuse(reason)
+			write := start(func() (WriteResult, error) { return WriteResult{}, compareAndSet(t.Context(), f.client) })
+			f.pass(45 * ms)
+			f.nodes[1].refuse("")
+			noError(t, write.wait())
+		})
+	}
+}
+
+func TestTheRepetitionsOfAnOverloadedHedgeAreBoundedAndLeaveTheOutcomeToTheFirstAttempt(t *testing.T) {
+	for _, first := range []string{"", ReasonPreconditionFailed} {
+		inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+			f.nodes[0].freeze(time.Second)
+			f.nodes[0].refuse(first)
+			f.nodes[1].refuse(ReasonOverloaded)
+			f.nodes[2].refuse(ReasonOverloaded)
+			write := start(func() (WriteResult, error) { return WriteResult{}, compareAndSet(t.Context(), f.client) })
+			f.pass(35 * ms)
+			f.expectSeen("0#1", "1#2")
+			if first == "" {
+				noError(t, write.wait())
+			} else {
+				expectRefusal(t, write.wait(), first)
+			}
+			f.expectSeen("2#2", "1#2", "2#2", "1#2")
+			expectEqual(t, f.client.Counters.Retries.Load(), maxFailures)
+		})
+	}
+}
+
+func TestThePatienceOfAWriteBeginsWhenItIsSent(t *testing.T) {
+	inCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.useSeed(f.nodes[1].address())
+		f.nodes[0].freeze(time.Hour)
+		_ = f.client.fetchRing(t.Context(), f.client.ring.Load(), nil)
+		f.pass(time.Second)
+		f.nodes[1].freeze(time.Hour)
+		// The write waits for the first owner's greeting until its patience would be over, and then moves.
+		write := startPut(t.Context(), f.client.Bucket(typeLatest), "value")
+		for len(f.received()) == 0 {
+			f.pass(ms)
+		}
+		f.pass(patience - 2*ms)
+		f.expectSeen()
+		noError(t, write.wait())
+		f.expectSeen("2#2")
+	})
 }
 
 func TestALeaseOfTwoSecondsSurvivesAFaultOfItsFirstOwner(t *testing.T) {

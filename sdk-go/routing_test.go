@@ -206,6 +206,43 @@ func TestBehindALoadBalancerAReadLeavesAFrozenNode(t *testing.T) {
 	})
 }
 
+func TestBehindALoadBalancerAWriteWaitsForTheReplacementOfAFrozenNode(t *testing.T) {
+	for name, test := range map[string]struct {
+		successorFrozen, takes time.Duration
+		at                     string
+	}{
+		"the next node greets late":  {300 * ms, 200 * ms, "1#1"},
+		"the next node never greets": {time.Hour, 930 * ms, "2#1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			behindBalancer(t, func(t *testing.T, f *fakeCluster) {
+				f.nodes[0].freeze(time.Hour)
+				f.nodes[1].freeze(test.successorFrozen)
+				go f.client.Bucket(typeSiblings).Put(t.Context(), "other", "value")
+				f.pass(100 * ms)
+				f.expectSeen("0#1")
+				began := time.Now()
+				noError(t, f.client.Bucket(typeSiblings).Put(t.Context(), "key", "value"))
+				expectWithin(t, time.Since(began), test.takes, test.takes+pingAfter)
+				f.expectSeen(test.at)
+			})
+		})
+	}
+}
+
+func TestBehindALoadBalancerAWaitingWriteGoesToANodeThatRecovers(t *testing.T) {
+	behindBalancer(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].freeze(200 * ms)
+		f.nodes[1].freeze(time.Hour)
+		go f.client.Bucket(typeSiblings).Put(t.Context(), "other", "value")
+		f.pass(100 * ms)
+		began := time.Now()
+		noError(t, f.client.Bucket(typeSiblings).Put(t.Context(), "key", "value"))
+		expectWithin(t, time.Since(began), 100*ms, 250*ms)
+		f.expectSeen("0#1", "0#1")
+	})
+}
+
 func TestBehindALoadBalancerTheClientReconnectsOnceASecondAtMost(t *testing.T) {
 	behindBalancer(t, func(t *testing.T, f *fakeCluster) {
 		for _, m := range f.nodes {
