@@ -52,6 +52,22 @@ class PutTest(VirtualTestCase):
         await asyncio.gather(*(self.default.put("key", value * MAX_SKIPPED_BYTES) for value in "abc"))
         self.assertEqual(self.sent(), "abc" * 6)
 
+    async def test_puts_of_counters_and_sets_are_all_sent(self) -> None:
+        for bucket in (self.views, self.carts):
+            await asyncio.gather(*(bucket.put("key", value) for value in "abc"))
+        self.assertEqual(self.sent(), "abc" * 2)
+
+    async def test_a_group_frees_its_lane_when_all_its_callers_are_cancelled(self) -> None:
+        await self.connected()
+        self.a.work_seconds = 1
+        puts = self.puts("abc")
+        await asyncio.sleep(1.1)
+        self.a.work_seconds = 0
+        for put in puts:
+            put.cancel()
+        self.assertLess(await self.seconds_of(self.default.put("key", "d")), 0.1)
+        self.assertEqual((await outcomes(*puts), self.sent()), (["ok", "CancelledError", "CancelledError"], "acd"))
+
     async def test_the_others_go_on_if_the_last_is_refused(self) -> None:
         self.a.refuse = lambda put: "STORAGE_FULL" if put.value == b"d" else None
         self.assertEqual((await outcomes(*self.puts("abcd")), self.sent()), (["ok", "ok", "ok", "STORAGE_FULL"], "adc"))
@@ -121,6 +137,17 @@ class AddTest(VirtualTestCase):
         self.a.refuse = lambda request: "VALUE_TOO_LARGE" if b"c" in request.add else None
         self.assertEqual(await outcomes(*self.adds("abcd")), ["ok", "ok", "VALUE_TOO_LARGE", "ok"])
         self.assertEqual((self.sent(), len(self.heard)), (["a", "bcd", "b", "c", "d"], 4))
+
+    async def test_a_request_is_not_retried_when_all_its_callers_are_cancelled(self) -> None:
+        await self.connected()
+        for node in self.nodes:
+            node.refuse = lambda request: "OVERLOADED" if b"b" in request.add else None
+        adds = self.adds("abc")
+        await asyncio.sleep(0.1)
+        for add in adds:
+            add.cancel()
+        await asyncio.sleep(5)
+        self.assertEqual(self.counts(), [2, 0, 0])
 
     async def test_an_add_whose_time_ends_during_the_request_has_an_unknown_outcome(self) -> None:
         await self.connected()

@@ -133,6 +133,8 @@ def _start_group(session: Session, holder: _Write) -> bool:
 def _can_skip_puts(session: Session, target: Target) -> bool:
     """A skipped put returns the context of the write before, so there must be one. A linearizable put needs a version of its own."""
     bucket_type = session.state.ring.types.get(target.bucket)
+    if bucket_type in (BucketType.COUNTER, BucketType.SET):
+        return False  # A node checks the values of these types, and a put that it would refuse must not succeed.
     return bucket_type not in (None, BucketType.LINEARIZABLE) and bool(session.state.contexts.get(target.bucket_key))
 
 
@@ -146,7 +148,18 @@ class _Group:
 
     def start(self) -> None:
         serve = self._put_last if self._members[0].operation == "put" else self._add_all
-        self._session.tasks.spawn(serve()).add_done_callback(self._end)
+        task = self._session.tasks.spawn(serve())
+        task.add_done_callback(self._end)
+        waiting = len(self._members)
+
+        def leave(_: object) -> None:
+            nonlocal waiting
+            waiting -= 1
+            if not waiting:
+                task.cancel()
+
+        for member in self._members:
+            member.ready.add_done_callback(leave)
 
     def _waiting(self) -> list[_Write]:
         return [member for member in self._members if not member.ready.done()]
@@ -196,7 +209,7 @@ class _Group:
         return outcome
 
     def _end(self, task: asyncio.Task[None]) -> None:
-        """This also runs if the task is cancelled, because the client closes or its event loop ends."""
+        """This also runs if the task is cancelled, because no member waits, the client closes or its event loop ends."""
         self._session.state.lanes.leave(self._turn)
         defect = None if task.cancelled() else task.exception()
         for member in self._waiting():
