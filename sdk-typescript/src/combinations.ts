@@ -41,7 +41,7 @@ export const PUTS: Combination<{ store: SharedWriter; value: Uint8Array }, Write
   },
 
   // The context may belong to a bucket that was dropped. A put that runs alone then starts afresh.
-  concernsLast: ({ reason }) => reason !== 'CONTEXT_INVALID',
+  concerned: ({ reason }) => (reason === 'CONTEXT_INVALID' ? 'any' : 'last'),
 };
 
 export const ADDS: Combination<{ store: SharedWriter; items: readonly Uint8Array[] }, unknown> = {
@@ -62,6 +62,7 @@ export const ADDS: Combination<{ store: SharedWriter; items: readonly Uint8Array
     return { call, results: result.then((response) => parts.map(() => response)) };
   },
 
-  // Any of the items may be the cause, for example by its size.
-  concernsLast: () => false,
+  // A temporary refusal has had its retries, and more requests would only add to the load. A lasting one may be due to
+  // any of the items, for example to its size.
+  concerned: ({ retryable }) => (retryable ? 'all' : 'any'),
 };

@@ -25,8 +25,8 @@ export interface Combination<P, R> {
   /** Returns how many of these writes, counted from the first, can share a request at this moment. */
   count(scope: Scope, parts: readonly P[]): number;
   send(scope: Scope, parts: readonly P[]): SharedRequest<R>;
-  /** Returns whether this refusal is the last write's own. Otherwise each write must find out for itself. */
-  concernsLast(refusal: QuorateError): boolean;
+  /** Returns which writes this refusal is about. With `any`, each write must find out for itself. */
+  concerned(refusal: QuorateError): 'last' | 'all' | 'any';
 }
 
 /** What the group tells a waiting write. With `done`, the write runs alone, and calls that function afterwards. */
@@ -113,13 +113,13 @@ export class Group<P, R> {
       (await results).forEach((result, place) => dismiss(seats[place]!, { result }));
     } catch (thrown) {
       const error = thrown as QuorateError;
-      const concernsLast = this.combination.concernsLast(error);
+      const concerned = error.outcomeUnknown ? 'all' : this.combination.concerned(error);
       for (const seat of seats) {
-        if (error.outcomeUnknown || (concernsLast && seat === last)) {
+        if (concerned === 'all' || (concerned === 'last' && seat === last)) {
           dismiss(seat, { error });
         } else {
           seat.shared = undefined;
-          seat.mustRunAlone = !concernsLast;
+          seat.mustRunAlone = concerned === 'any';
         }
       }
     }

@@ -98,9 +98,10 @@ export class Store implements SharedWriter {
     return this.remember(scope, await this.send(scope, this.writeRequest(scope, write), rules));
   }
 
-  /** Linearizable puts are never skipped, because each answer has a version of its own. */
+  /** Each linearizable put needs a version of its own, and a node may refuse the value of a counter or a set. */
   contextBeforePuts(scope: Scope): Uint8Array | undefined {
     const type = this.session.ring.typeOf(scope.bucket);
+    if (type === 'counter' || type === 'set') return undefined;
     const context = this.session.contexts.get(scope);
     return type && type !== 'linearizable' && context?.length ? context : undefined;
   }

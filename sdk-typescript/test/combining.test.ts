@@ -51,11 +51,13 @@ void test('a put that a node may refuse for its size is not skipped', async (con
   assert.deepEqual(sent(), ['1', large, '5']);
 });
 
-void test('linearizable puts are never combined', async (context) => {
-  const { put, sent } = await writing(context, 'names');
-  await Promise.all(['1', '2', '3'].map((value) => put(value)));
-  assert.deepEqual(sent(), ['1', '2', '3']);
-});
+for (const [type, bucket] of Object.entries({ linearizable: 'names', counter: 'views', set: 'carts' })) {
+  void test(`puts in a ${type} bucket are never combined`, async (context) => {
+    const { put, sent } = await writing(context, bucket);
+    await Promise.all(['1', '2', '3'].map((value) => put(value)));
+    assert.deepEqual(sent(), ['1', '2', '3']);
+  });
+}
 
 void test('only neighbours with equal options are combined', async (context) => {
   const { notes, put, sent } = await writing(context);
@@ -146,12 +148,21 @@ void test('waiting adds share a request, but not across a removal', async (conte
   assert.deepEqual(added(), ['a', 'bc', 'removal', 'de']);
 });
 
-void test('after a refusal each add is made alone', async (context) => {
+void test('after a lasting refusal each add is made alone', async (context) => {
   const { a, notes, added } = await writing(context, 'carts');
   a.plan = ['', 'VALUE_TOO_LARGE', 'VALUE_TOO_LARGE'];
   const outcomes = await outcomesOf(['a', 'b', 'c', 'd'].map((item) => notes.add('key', [item])));
   assert.deepEqual(outcomes, ['OK', 'VALUE_TOO_LARGE', 'OK', 'OK']);
   assert.deepEqual(added(), ['a', 'bcd', 'b', 'c', 'd']);
+});
+
+void test('after a temporary refusal all adds fail, and none is made alone', async (context) => {
+  const { a, notes, added } = await writing(context, 'carts');
+  a.plan = ['', 'OVERLOADED'];
+  a.retryAfterMillis = 2 * HOUR;
+  const outcomes = await outcomesOf(['a', 'b', 'c', 'd'].map((item) => notes.add('key', [item])));
+  assert.deepEqual(outcomes, ['OK', 'OVERLOADED', 'OVERLOADED', 'OVERLOADED']);
+  assert.deepEqual(added(), ['a', 'bcd']);
 });
 
 void test('a shared add has a bounded number of items and bytes', async (context) => {

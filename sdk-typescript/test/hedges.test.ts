@@ -69,15 +69,17 @@ void test('nothing is hedged without budget', async (context) => {
   assert.deepEqual([get.ended, session.counters.retries], [false, 0]);
 });
 
-void test('a hedge that is refused goes on to the next owner', async (context) => {
-  const { a, b, bucket, pass, received } = await cluster(context);
-  a.freeze();
-  b.plan = ['NODE_STARTING'];
-  const get = bucket('default').get('key');
-  await pass(DETECTION_MILLIS);
-  await get;
-  assert.deepEqual(received(), [1, 1, 1]);
-});
+for (const reason of ['NODE_STARTING', 'OVERLOADED']) {
+  void test(`a hedge that is refused with ${reason} goes on to the next owner`, async (context) => {
+    const { a, b, bucket, pass, received } = await cluster(context);
+    a.freeze();
+    b.plan = [reason];
+    const get = bucket('default').get('key');
+    await pass(DETECTION_MILLIS);
+    await get;
+    assert.deepEqual(received(), [1, 1, 1]);
+  });
+}
 
 void test('a compare-and-set is hedged as attempt 2 of the same request', async (context) => {
   const { a, b, bucket, pass } = await cluster(context);
