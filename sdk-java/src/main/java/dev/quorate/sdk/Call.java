@@ -113,6 +113,9 @@ abstract class Call<A> extends Exchange implements Runnable {
     /** Whether it has had its one hedge. That does not count if an owner has redirected it. */
     boolean hedgeSpent;
 
+    /** Whether the hedge of the present attempt has found another version, so that only this attempt can tell the outcome. */
+    boolean hedgeUnapplied;
+
     /** Times that all nodes have been tried in vain. */
     int rounds;
 

@@ -312,6 +312,7 @@ final class Engine implements Cluster.Listener {
     void queue(Call<?> call, Node node) {
         call.stage = Call.Stage.NODE;
         call.node = node;
+        call.hedgeUnapplied = false;
         call.attemptStartNanos = System.nanoTime();
         long patienceNanos = slowAttempts.patienceNanos(call);
         if (!node.isConnected()) {
@@ -430,6 +431,7 @@ final class Engine implements Cluster.Listener {
         call.hedgeSpent = !RetryPolicy.isRedirect(failure) || cluster.gateways().contains(node.connection);
         boolean possiblyApplied = false;
         if (RetryPolicy.isUnappliedRepetition(failure)) {
+            call.hedgeUnapplied = true;
             noteUnapplied(call, failure);
         } else {
             possiblyApplied = note(call, node, failure);

@@ -22,10 +22,13 @@ final class PutGroup extends WriteGroup<WriteCall<?>> {
 
     /** Null if the put goes alone. */
     static @Nullable PutGroup gather(WriteCall<?> first, WriteLanes.Lane lane) {
-        // Each answer for a linearizable key has a version of its own.
+        // Each answer for a linearizable key has a version of its own, and a node may refuse the value of a counter or
+        // a set.
         if (lane.context().isEmpty()
                 || !first.locate(first.engine.ring())
                 || first.type() == BucketType.LINEARIZABLE
+                || first.type() == BucketType.COUNTER
+                || first.type() == BucketType.SET
                 || first.type() == BucketType.UNKNOWN) {
             return null;
         }

@@ -112,6 +112,11 @@ final class SlowAttempts {
         if (sent ? mustStay(call) : call.resumesAtSameBoot) {
             return;
         }
+        if (sent && call.isWrite() && nowNanos - call.sentAtNanos() < attemptNanos) {
+            // A slow first attempt could undo the caller's next write, so the time before it was sent does not count.
+            call.overdueAtNanos = call.sentAtNanos() + attemptNanos;
+            return;
+        }
         Node other = otherThan(node, call, nowNanos);
         boolean answers = nowNanos - node.connection.lastReceivedNanos() < attemptNanos;
         // If both nodes are merely overloaded, the call would only lose its place in the queue.
@@ -138,14 +143,15 @@ final class SlowAttempts {
 
     /**
      * TCP delivers a write or breaks, so sending it again on the same stream would change nothing. Another owner can only confirm a linearizable write that names
-     * no version, whereas its own node may still decide it.
+     * no version, whereas its own node may still decide it. The same holds once a hedge has found another version, except for a lease, which reads its key after
+     * an unknown outcome and has no time to lose.
      */
     private static boolean mustStay(Call<?> call) {
         if (!call.isWrite()) {
             return false;
         }
         return call.type() == BucketType.LINEARIZABLE
-                ? !call.mayBeHedged() || call.hedge != null
+                ? !call.mayBeHedged() || call.hedge != null || (call.hedgeUnapplied && call.demand != TypeDemand.LEASE)
                 : call.awaitsWordOnDuplicates() || !call.allowsDuplicates();
     }
 

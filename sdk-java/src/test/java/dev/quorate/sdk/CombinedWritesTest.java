@@ -22,6 +22,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes of one key that wait behind a first one. */
 class CombinedWritesTest {
@@ -192,9 +194,10 @@ class CombinedWritesTest {
         assertThat(sent()).containsExactly("first", large, "c");
     }
 
-    @Test
-    void linearizablePutsStaySingle() {
-        cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
+    @ParameterizedTest
+    @ValueSource(strings = {"LINEARIZABLE", "COUNTER", "SET"})
+    void putsOfOtherTypesThanSiblingsAndLatestStaySingle(String type) {
+        cluster.type = BucketType.valueOf("BUCKET_TYPE_" + type);
 
         behindAPut(() -> puts("a", "b", "c")).forEach(CompletableFuture::join);
 

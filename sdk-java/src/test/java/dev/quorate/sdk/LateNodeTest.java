@@ -29,6 +29,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class LateNodeTest {
     private static final Versioned<String> SWAP = Versioned.of("new", Context.of("n1.1.000001".getBytes(UTF_8)));
+    private static final Reaction UNAPPLIED = new Reaction.Refuse(
+            FakeNode.status(Code.UNKNOWN, "OUTCOME_UNKNOWN", "unknown", Map.of("only_earlier_attempts", "true")));
 
     private final FakeCluster cluster = new FakeCluster(2);
     private final FakeNode sick = cluster.owner("k");
@@ -271,6 +273,48 @@ class LateNodeTest {
     }
 
     @Test
+    void theFirstAttemptOutlastsTheAttemptTimeoutIfItsHedgeHasFoundAnotherVersion() {
+        builder.attemptTimeout(Duration.ofSeconds(2));
+        sick.reaction = request -> refusalOnResuming("PRECONDITION_FAILED");
+        fit.reaction = request -> UNAPPLIED;
+        CompletableFuture<Versioned<String>> write = compareAndSet();
+        await().until(() -> !failedAttempts.isEmpty());
+        await().during(Duration.ofMillis(2200)).until(() -> !write.isDone());
+
+        resumed.complete(null);
+
+        assertThat(failureOf(write).reason()).isEqualTo(Reason.PRECONDITION_FAILED);
+        assertThat(fit.count("put")).isEqualTo(1);
+    }
+
+    @Test
+    void aLeaseDoesNotWaitForItsFrozenOwnerIfItsHedgeHasFoundAnotherVersion() {
+        cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
+        builder.attemptTimeout(Duration.ofMillis(500));
+        sick.reaction = request -> request.ifAbsent() ? new Reaction.Serve() : new Reaction.Silence();
+        fit.reaction =
+                request -> request.kind().equals("put") && fit.count("put") == 1 ? UNAPPLIED : new Reaction.Serve();
+        connect();
+        CompletableFuture<Void> renewal = CompletableFuture.runAsync(bucket.lease("k", Duration.ofHours(1))::renew);
+        await().until(() -> sick.count("put") == 2);
+
+        fit.greetsAfter.complete(null);
+
+        renewal.join();
+        assertThat(fit.count("put")).isEqualTo(2);
+    }
+
+    @Test
+    void aCallLeavesItsFrozenNodeAlthoughItsHedgeWasRefusedAsOverloaded() {
+        builder.attemptTimeout(Duration.ofMillis(500));
+        fit.reaction = request ->
+                fit.count("put") == 1 ? FakeNode.refuse(Code.RESOURCE_EXHAUSTED, "OVERLOADED") : new Reaction.Serve();
+
+        assertThat(compareAndSet().join().report().coordinator()).isEqualTo(fit.id);
+        assertThat(fit.count("put")).isEqualTo(2);
+    }
+
+    @Test
     void closingLeavesTheOutcomeUnknownWhileOnlyTheHedgeIsOpen() {
         sick.reaction = request -> refusalOnResuming("PRECONDITION_FAILED");
         fit.reaction = request -> new Reaction.Silence();
@@ -327,6 +371,25 @@ class LateNodeTest {
         sentToSickNode(1, () -> bucket.putAsync("k", "v")).join();
 
         assertThat(fit.received).extracting(FakeNode.Received::attempt).containsExactly(2);
+    }
+
+    @Test
+    void theWaitForAConnectionDoesNotShortenTheAttemptTimeoutOfAWrite() {
+        cluster.type = BucketType.BUCKET_TYPE_LATEST;
+        builder.attemptTimeout(Duration.ofSeconds(1));
+        sick.greetsAfter = new CompletableFuture<>();
+        connect();
+        CompletableFuture<Versioned<String>> write = bucket.putAsync("k", "v");
+        // This read expires while the write waits for the greeting.
+        failureOf(bucket.getAsync("k".getBytes(UTF_8), ReadOptions.DEFAULT.withTimeout(Duration.ofMillis(200))));
+        long greetedNanos = System.nanoTime();
+        sick.greetsAfter.complete(null);
+        await().until(() -> sick.count("put") == 1);
+
+        fit.greetsAfter.complete(null);
+
+        write.join();
+        assertThat(Duration.ofNanos(System.nanoTime() - greetedNanos)).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
     }
 
     @Test

@@ -87,6 +87,11 @@ public abstract class Exchange {
         return sentAtNanos != 0;
     }
 
+    /** Only meaningful if it {@link #wasSent}. */
+    public final long sentAtNanos() {
+        return sentAtNanos;
+    }
+
     final void markSent(long nowNanos, long boot) {
         line = null;
         sentAtNanos = nowNanos;
