@@ -73,6 +73,15 @@ func (a *attempt) isUnsent() bool {
 	return a != nil && a.state.Load() == attemptQueued
 }
 
+// sentTime is only for an attempt that was sent.
+func (a *attempt) sentTime() time.Time {
+	return a.node.client.created.Add(time.Duration(a.sentAt.Load()))
+}
+
+func (a *attempt) unanswered() *Error {
+	return newError(ReasonDeadline, "%s has not answered in time", a.node.address)
+}
+
 func (a *attempt) isAbandoned() bool {
 	return a.state.Load() == attemptAbandoned
 }

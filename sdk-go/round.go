@@ -9,8 +9,8 @@ import (
 	"quorate.dev/sdk-go/internal/kvpb"
 )
 
-// patience is how long a write that is repeated, and not hedged, waits for a node that ails, and how long
-// a get waits for one that seems healthy.
+// patience is how long a hedge, or a write that is repeated and not hedged, waits for a node that ails, and
+// how long a get waits for one that seems healthy.
 const patience = 500 * time.Millisecond
 
 // round is one attempt of a call, together with its hedge if it gets one. The first success wins. A
@@ -25,11 +25,13 @@ type round struct {
 	repeatAt time.Time
 	// failure is the one that decides what follows the round.
 	failure outcome
+	// followsHedge is true if the call was hedged in an earlier round.
+	followsHedge bool
 }
 
 // ask makes one round, which begins at the call's node.
 func (c *call) ask(ctx context.Context) outcome {
-	r := round{call: c, began: time.Now()}
+	r := round{call: c, began: time.Now(), followsHedge: c.hedged}
 	r.patientUntil = c.endOfPatience(r.began)
 	c.attempts++
 	r.first = c.launch(c.node, c.request)
@@ -117,7 +119,7 @@ func (r *round) hedgeFailed() {
 	failure := hedge.outcome.failure()
 	switch {
 	case failure.unreachable():
-		next = c.betterNode(r.first)
+		next = c.betterNode(r.first, nil)
 	case failure.sendsAway():
 		next = c.redirect(r.first.node)
 	}
@@ -140,7 +142,7 @@ func (r *round) abandon(cause *Error) outcome {
 		}
 		err := cause
 		if err == nil {
-			err = newError(ReasonDeadline, "%s has not answered in time", a.node.address)
+			err = a.unanswered()
 		}
 		if result := a.abandon(err); result.err == nil {
 			success = result
@@ -174,15 +176,22 @@ func (r *round) look() verdict {
 		r.first = r.moved(r.first)
 		return stay
 	}
+	if a := r.replaceable(); a != nil && now.Sub(a.sentTime()) >= patience {
+		better := c.betterNode(a, r.first)
+		if better != nil && c.tried[better].count == 0 && (r.first == nil || better != r.first.node) {
+			r.sendHedge(better, a)
+		}
+		return stay
+	}
 	if r.first != nil {
 		// The time in a queue does not count, since no node could work on the attempt then.
-		r.patientUntil = c.endOfPatience(c.client.created.Add(time.Duration(r.first.sentAt.Load())))
+		r.patientUntil = c.endOfPatience(r.first.sentTime())
 	}
 	hedges, repeats := c.mayHedge(), !r.repeatAt.IsZero() && !now.Before(r.repeatAt)
 	if r.first == nil || c.hedged && !repeats || !hedges && now.Before(r.patientUntil) {
 		return stay
 	}
-	better := c.betterNode(r.first)
+	better := c.betterNode(r.first, nil)
 	if better == nil && c.isGet() && !now.Before(r.patientUntil) {
 		// A healthy coordinator may wait for a replica that hangs, while another one would choose other replicas.
 		better = c.untriedOwner(r.first.node)
@@ -190,26 +199,48 @@ func (r *round) look() verdict {
 	switch {
 	case better == nil || c.tried[better].count > 0 && !repeats:
 	case hedges || c.mayRepeatWhileOpen():
-		r.sendHedge(better)
+		r.sendHedge(better, nil)
 	case c.client.budget.available() && c.terms.canRestart():
 		return leave
 	}
 	return stay
 }
 
+// replaceable returns the newest attempt of a hedged call, if it is at a node and may be given up for another
+// owner. With five owners, it can meet a second node that ails while a majority is fit. After a final failure
+// the call only waits to learn its outcome, so the result is nil.
+func (r *round) replaceable() *attempt {
+	newest := r.hedge
+	if newest == nil && r.followsHedge {
+		newest = r.first
+	}
+	if newest == nil || newest.isUnsent() || !r.call.mayHedge() || r.failure.err != nil && !r.failure.err.Retryable {
+		return nil
+	}
+	return newest
+}
+
 // moved returns the attempt that takes the place of one that has not left the process. That costs no budget.
 func (r *round) moved(a *attempt) *attempt {
-	better := r.call.betterNode(a)
+	better := r.call.betterNode(a, nil)
 	if better == nil || r.first != nil && better == r.first.node || !a.withdraw() {
 		return a
 	}
 	return r.call.launch(better, a.request)
 }
 
-func (r *round) sendHedge(n *node) {
+// sendHedge gives the attempt stuck up as an unknown outcome, unless that is nil.
+func (r *round) sendHedge(n *node, stuck *attempt) {
 	c := r.call
 	if !c.client.budget.spend() {
 		return
+	}
+	if stuck != nil {
+		stuck.state.Store(attemptAbandoned)
+		r.failed(outcome{node: stuck.node, err: stuck.unanswered(), sent: true})
+		if stuck == r.first {
+			r.first = nil
+		}
 	}
 	c.client.Counters.Retries.Add(1)
 	c.hedged, r.repeatAt = true, time.Time{}
@@ -226,7 +257,7 @@ func (r *round) untilNextLook() time.Duration {
 	c, now := r.call, time.Now()
 	left, waited := c.deadline.Sub(now), now.Sub(r.began)
 	delay := max(pingAfter, waited/3)
-	switch {
+	switch newest := r.replaceable(); {
 	case c.pinnedTo != nil:
 		return left
 	case waited < pingAfter:
@@ -234,6 +265,10 @@ func (r *round) untilNextLook() time.Duration {
 	case r.first.isUnsent() || r.hedge.isUnsent():
 	case now.Before(r.repeatAt):
 		delay = r.repeatAt.Sub(now)
+	case newest != nil:
+		if untilStuck := patience - now.Sub(newest.sentTime()); untilStuck > 0 {
+			delay = untilStuck
+		}
 	case c.hedged && r.repeatAt.IsZero():
 		return left
 	case c.isGet() && now.Before(r.patientUntil):

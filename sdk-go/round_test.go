@@ -115,7 +115,7 @@ func TestAReadIsHedgedWhenItsNodeAnnouncesTheShareZero(t *testing.T) {
 	})
 }
 
-func TestAHedgeNeedsBudgetAndHappensOnce(t *testing.T) {
+func TestAHedgeNeedsBudgetAndStaysAtANodeThatAnswersPings(t *testing.T) {
 	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
 		f.useUpBudget()
 		f.nodes[0].freeze(time.Second)
@@ -124,10 +124,52 @@ func TestAHedgeNeedsBudgetAndHappensOnce(t *testing.T) {
 	})
 	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
 		f.nodes[0].freeze(time.Second)
-		f.nodes[1].freeze(time.Hour)
+		f.nodes[1].takes(time.Hour)
 		expectEqual(t, f.get(), time.Second)
 		f.expectSeen("0", "1")
 	})
+}
+
+func TestAHedgeAtASecondFrozenNodeIsGivenUpForTheThirdOwner(t *testing.T) {
+	inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+		f.nodes[0].freeze(time.Hour)
+		f.nodes[1].freeze(time.Hour)
+		expectWithin(t, f.get(), patience+30*ms, patience+31*ms)
+		f.expectSeen("0", "1", "2")
+		expectEqual(t, f.client.Counters.Retries.Load(), 2)
+	})
+}
+
+func TestWhatBecomesOfAWriteWhoseHedgeIsStuck(t *testing.T) {
+	const refused = ReasonPreconditionFailed
+	for name, test := range map[string]struct {
+		firstAnswersAfter time.Duration
+		first, third      string
+		unknown           bool
+		seen              []string
+	}{
+		"the third owner succeeds":     {time.Hour, "", "", false, []string{"0#1", "1#2", "2#3"}},
+		"the first was overloaded":     {100 * ms, ReasonOverloaded, "", false, []string{"0#1", "1#2", "2#3"}},
+		"the first can still win":      {time.Second, "", refused, false, []string{"0#1", "1#2", "2#3"}},
+		"no refusal is believed":       {time.Second, refused, refused, true, []string{"0#1", "1#2", "2#3"}},
+		"it gets no new request id":    {time.Second, unappliedRepetition, unappliedRepetition, true, []string{"0#1", "1#2", "2#3"}},
+		"the first has failed finally": {100 * ms, refused, "", true, []string{"0#1", "1#2"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inWarmCluster(t, func(t *testing.T, f *fakeCluster) {
+				f.nodes[0].freeze(test.firstAnswersAfter)
+				f.nodes[0].refuse(test.first)
+				f.nodes[1].freeze(time.Hour)
+				f.nodes[2].refuse(test.third)
+				if err := compareAndSet(t.Context(), f.client); test.unknown {
+					expectUnknown(t, err, ReasonDeadline)
+				} else {
+					noError(t, err)
+				}
+				f.expectSeen(test.seen...)
+			})
+		})
+	}
 }
 
 func TestTheFailureOfAHedgeCountsOnlyWhenTheFirstAttemptHasEnded(t *testing.T) {

@@ -54,7 +54,8 @@ func (c *call) untriedOwner(except *node) *node {
 
 // betterNode returns a node that is likelier to answer than that of an open attempt, or nil. There is none
 // unless the attempt's node is late or has the share 0, so a cluster that is only busy gets no extra load.
-func (c *call) betterNode(a *attempt) *node {
+// The node of the other open attempt, which may be nil, counts as tried.
+func (c *call) betterNode(a, other *attempt) *node {
 	ring, now := c.client.ring.Load(), c.client.now()
 	if !a.node.down.Load() && !a.node.ails(now) {
 		if stream := a.stream.Load(); stream != nil && stream.ails(now) {
@@ -71,8 +72,10 @@ func (c *call) betterNode(a *attempt) *node {
 	}
 	// A node that is no candidate is down, or stands in for owners that answer again.
 	own := slices.IndexFunc(candidates, func(each candidate) bool { return each.node == a.node })
-	if own >= 0 {
-		candidates[own].tries++
+	for i, each := range candidates {
+		if i == own || other != nil && each.node == other.node {
+			candidates[i].tries++
+		}
 	}
 	order := c.order(candidates, ring)
 	best := slices.MinFunc(candidates, order.compare)

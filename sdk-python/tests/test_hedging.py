@@ -36,12 +36,45 @@ class HedgeTest(VirtualTestCase):
             await self.assert_fails(self.default.get("key"), "DEADLINE")
         self.assertEqual(self.counts(), [1, 0, 0])
 
-    async def test_a_call_is_hedged_once_and_its_first_attempt_can_still_win(self) -> None:
+    async def test_a_hedge_stays_at_a_node_that_answers_pings_and_the_first_attempt_can_still_win(self) -> None:
         await self.freeze_the_first_owner()
-        self.b.freeze()
+        self.b.work_seconds = 60
         self.a.values = [b"first"]
         self.later(1, self.a.thaw)
         self.assertEqual((await self.default.get("key"), self.counts()), ("first", [1, 1, 0]))
+
+    async def test_a_hedge_at_a_second_frozen_node_is_given_up_for_the_third_owner(self) -> None:
+        await self.freeze_the_first_owner()
+        self.b.freeze()
+        self.assertAlmostEqual(await self.seconds_of(self.default.get("key")), 0.55, delta=0.02)
+        self.assertEqual((self.counts(), self.client.counters["retries"]), ([1, 1, 1], 2))
+
+    async def write_with_a_stuck_hedge(self, first_answers_after: float, first: str | None, third: str | None) -> None:
+        await self.freeze_the_first_owner()
+        self.b.freeze()
+        self.a.refuse, self.c.refuse = lambda _: first, lambda _: third
+        self.later(first_answers_after, self.a.thaw)
+        await self.names.put("key", "v", context=b"read")
+
+    async def test_a_stuck_hedge_is_replaced_after_a_temporary_failure_of_the_first_attempt(self) -> None:
+        await self.write_with_a_stuck_hedge(0.1, "OVERLOADED", None)
+        self.assertEqual(self.attempts(), [1, 2, 3])
+
+    async def test_a_stuck_hedge_stays_after_a_final_failure_of_the_first_attempt(self) -> None:
+        await self.assert_fails(self.write_with_a_stuck_hedge(0.1, "PRECONDITION_FAILED", None), "DEADLINE", unknown=True)
+        self.assertEqual(self.attempts(), [1, 2])
+
+    async def test_the_first_attempt_can_win_after_its_hedge_was_given_up(self) -> None:
+        await self.write_with_a_stuck_hedge(1, None, "PRECONDITION_FAILED")
+        self.assertEqual(self.attempts(), [1, 2, 3])
+
+    async def test_no_refusal_is_believed_after_a_hedge_was_given_up(self) -> None:
+        await self.assert_fails(self.write_with_a_stuck_hedge(1, "PRECONDITION_FAILED", "PRECONDITION_FAILED"), "DEADLINE", unknown=True)
+        self.assertEqual(self.attempts(), [1, 2, 3])
+
+    async def test_a_write_keeps_its_request_id_after_a_hedge_was_given_up(self) -> None:
+        await self.assert_fails(self.write_with_a_stuck_hedge(1, UNAPPLIED, UNAPPLIED), "DEADLINE", unknown=True)
+        self.assertEqual(self.attempts(), [1, 2, 3])
 
     async def test_a_refused_hedge_goes_on_to_the_next_owner(self) -> None:
         for reason in ("NOT_ENOUGH_REPLICAS_ALIVE", "OVERLOADED"):

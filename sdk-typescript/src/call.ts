@@ -79,6 +79,9 @@ export class Call<R extends Request> {
   private lastFailure: QuorateError | undefined;
   private redirected = false;
   private hedged = false;
+  private newest: NodeAttempt | undefined;
+  /** Whether an attempt has failed for good, so that the call only waits to learn its outcome. */
+  private concluded = false;
   /** Whether the write has gone on under a new request id. */
   private renewed = false;
   /** Whether the call has its answer or its time is up, so that it makes no further attempt. */
@@ -175,6 +178,7 @@ export class Call<R extends Request> {
   /** Only a first attempt gets a clear answer to its condition. No attempt may be open, or may have been applied. */
   private renewRequestId(): void {
     this.renewed = true;
+    this.concluded = false;
     this.request = withRequestId(this.request, Buffer.from(randomUUID()));
     this.proceed(this.route.choose(this.host.ring));
   }
@@ -206,6 +210,7 @@ export class Call<R extends Request> {
     this.route.markTried(node);
     this.attempts++;
     this.open.push(attempt);
+    this.newest = attempt;
     node.send(attempt);
   }
 
@@ -243,6 +248,7 @@ export class Call<R extends Request> {
       repetition: this.repetition(),
       pinned: this.pinnedBoot !== undefined,
       hedged: this.hedged,
+      replaceable: attempt === this.newest && !this.concluded,
       hasBudget: host.budget.available,
     });
     if (action === 'wait' || (action === 'restart-update' && !this.rules.restartable)) return;
@@ -252,6 +258,13 @@ export class Call<R extends Request> {
     if (action === 'move') {
       release(attempt);
       this.open.splice(this.open.indexOf(attempt), 1);
+      this.send(better);
+    } else if (action === 'replace') {
+      if (route.hasTried(better)) return;
+      release(attempt);
+      this.open.splice(this.open.indexOf(attempt), 1);
+      this.recordFailure(attempt, unanswered(attempt.node));
+      this.spendBudget();
       this.send(better);
     } else if (action === 'restart-update') {
       if (this.isRestartable()) attempt.end(unanswered(attempt.node));
@@ -267,7 +280,7 @@ export class Call<R extends Request> {
     // The same address has a new connection, which a load balancer may have led to a healthy node.
     if (stranded && !node.ailing) return node;
     // A healthy coordinator may wait for a replica that hangs, while another one would choose other replicas.
-    if (waitedMillis > PATIENCE_MILLIS && this.request.kind === 'get') return this.route.choose(ring);
+    if (!this.hedged && waitedMillis > PATIENCE_MILLIS && this.request.kind === 'get') return this.route.choose(ring);
     return this.route.betterThan(node, ring);
   }
 
@@ -291,6 +304,7 @@ export class Call<R extends Request> {
 
   private recordFailure({ node, boot }: NodeAttempt, error: QuorateError): Failure {
     const failure = { reason: error.reason, sent: boot !== undefined, retryAfterMillis: error.retryAfter };
+    this.concluded ||= !error.retryable;
     const unapplied = this.isUnappliedRepetition(error);
     if (!unapplied || this.lastFailure?.reason !== 'PRECONDITION_FAILED') this.lastFailure = error;
     if (isWrite(this.request) && mayHaveApplied(failure) && !unapplied) {

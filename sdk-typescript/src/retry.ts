@@ -96,18 +96,22 @@ export interface Wait {
   readonly pinned: boolean;
   /** Whether the call has been hedged before. */
   readonly hedged: boolean;
+  /** Whether this is the call's newest attempt, and no other one has failed for good. */
+  readonly replaceable: boolean;
   readonly hasBudget: boolean;
 }
 
 /**
  * Returns what the call does if it finds a better node. A move withdraws the attempt, a hedge leaves it open, and a
- * restart gives it up if the call belongs to an update that can safely begin again.
+ * restart gives it up if the call belongs to an update that can safely begin again. A hedge is itself given up and
+ * replaced, because with five owners it can meet a second ailing node while a majority is fit.
  */
-export function remedy(wait: Wait): 'wait' | 'move' | 'hedge' | 'restart-update' {
+export function remedy(wait: Wait): 'wait' | 'move' | 'hedge' | 'replace' | 'restart-update' {
   if (wait.pinned) return 'wait';
   if (!wait.sent) return 'move';
-  if (wait.hedged || !wait.hasBudget) return 'wait';
+  if (!wait.hasBudget) return 'wait';
   const overdue = wait.waitedMillis > PATIENCE_MILLIS;
+  if (wait.hedged) return overdue && wait.replaceable && wait.repetition === 'harmless' ? 'replace' : 'wait';
   switch (wait.repetition) {
     case 'harmless':
       return 'hedge';

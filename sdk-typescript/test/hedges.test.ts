@@ -20,7 +20,6 @@ void test('a read at a late node is hedged once, from the budget', async (contex
   assert.equal(session.counters.retries, 0);
   await pass(5);
   await until(() => b.operations.length === 1);
-  b.freeze();
   await pass(1000);
   assert.deepEqual([received(), session.counters.retries, get.ended], [[2, 1, 0], 1, false]);
 
@@ -28,6 +27,53 @@ void test('a read at a late node is hedged once, from the budget', async (contex
   await get.call;
   answer();
 });
+
+void test('a hedge at a second frozen node is given up for the third owner', async (context) => {
+  const { a, b, session, bucket, pass, received } = await cluster(context);
+  a.freeze();
+  b.hold();
+  const get = bucket('default').get('key');
+  await pass(DETECTION_MILLIS);
+  await until(() => b.operations.length === 1);
+  b.freeze();
+  await pass(500);
+  assert.equal(session.counters.retries, 1);
+  await pass(150);
+  assert.deepEqual([received(), session.counters.retries], [[1, 1, 1], 2]);
+  await get;
+});
+
+const STUCK: [first: string, early: boolean, third: string, attempts: number[], succeeds: boolean][] = [
+  ['PRECONDITION_FAILED', false, '', [3], true],
+  ['QUORUM_NOT_MET', true, '', [3], true],
+  ['', false, 'PRECONDITION_FAILED', [3], true],
+  ['PRECONDITION_FAILED', false, 'PRECONDITION_FAILED', [3], false],
+  [UNAPPLIED, false, UNAPPLIED, [3], false],
+  ['PRECONDITION_FAILED', true, '', [], true],
+];
+for (const [first, early, third, attempts, succeeds] of STUCK) {
+  const answers = `${early ? 'an early' : 'a late'} ${first || 'success'} and a third owner's ${third || 'success'}`;
+  void test(`a write with a stuck hedge, ${answers} ${succeeds ? 'succeeds' : 'stays unknown'}`, async (context) => {
+    const { a, b, c, bucket, pass } = await cluster(context);
+    a.freeze();
+    a.plan = [first];
+    c.plan = [third];
+    const answer = b.hold();
+    const put = watched(bucket('names').put('key', 'value', IF_CURRENT));
+    await pass(DETECTION_MILLIS);
+    await until(() => b.operations.length === 1);
+    b.freeze();
+    if (early) a.thaw();
+    await pass(650);
+    const atThird = c.operations.map((operation) => operation.put?.options.attempt);
+    assert.deepEqual(atThird, attempts);
+
+    if (!early) a.thaw();
+    b.thaw();
+    answer();
+    await (succeeds ? put.call : assert.rejects(put.call, { reason: 'DEADLINE', outcomeUnknown: true }));
+  });
+}
 
 void test('a read is hedged when its node announces the share 0', async (context) => {
   const { a, bucket, pass, first, received } = await cluster(context);

@@ -73,12 +73,17 @@ const SLOW: Wait = {
   repetition: 'harmless',
   pinned: false,
   hedged: false,
+  replaceable: true,
   hasBudget: true,
 };
 const OVERDUE = { waitedMillis: 505 };
 const WAITS: [string, Partial<Wait>, ReturnType<typeof remedy>][] = [
   ['a harmless call is hedged', {}, 'hedge'],
   ['a call is hedged only once', { hedged: true }, 'wait'],
+  ['its hedge is replaced after 500 ms', { hedged: true, ...OVERDUE }, 'replace'],
+  ['its first attempt stays open', { hedged: true, replaceable: false, ...OVERDUE }, 'wait'],
+  ['a replacement needs budget', { hedged: true, hasBudget: false, ...OVERDUE }, 'wait'],
+  ['a write that may undo the next one keeps its hedge', { hedged: true, repetition: 'may-undo', ...OVERDUE }, 'wait'],
   ['a hedge needs budget', { hasBudget: false }, 'wait'],
   ['a write that may undo the next one waits', { repetition: 'may-undo', waitedMillis: 500 }, 'wait'],
   ['it is repeated after 500 ms', { repetition: 'may-undo', ...OVERDUE }, 'hedge'],

@@ -65,6 +65,7 @@ class Call(Generic[Response]):
     """One request with its attempts. `decide` chooses each next step, and this class carries it out.
 
     A hedge leaves the attempt under way open, and takes its place as the one that is retried. The first success of either wins.
+    With five owners, the hedge can meet a second troubled node while a majority is fit. It is then given up for an untried owner.
     """
 
     def __init__(self, operation: Operation, request: Message, target: Target, retries: Retries = DEFAULT_RETRIES) -> None:
@@ -163,12 +164,18 @@ class Call(Generic[Response]):
         if now < due_at:
             attempt.review_at = min(attempt.review_at, due_at)
             return None
-        if better is None and is_overdue(attempt, now):
+        if better is None and not self._was_hedged() and is_overdue(attempt, now):
             # A healthy coordinator may wait for a replica that hangs, while another one would choose other replicas.
             other = router.choose(self._route())
             better = None if other in self.tried else other
         if better is None or not router.state.budget.available:
             return None
+        if self._was_hedged():
+            silence = _no_answer(node)
+            attempt.end(silence)
+            self._record(router, node, attempt, silence)
+            self._spend_budget(router)
+            return better
         if isinstance(self._request, _WRITES):
             if not self._may_repeat_anywhere(router):
                 attempt.end(_no_answer(node))  # The update starts over.
@@ -181,18 +188,24 @@ class Call(Generic[Response]):
     def _patience_seconds(self, router: Router, attempt: Attempt) -> float:
         """How long an attempt that was sent has the call to itself, although its node is troubled."""
         request = self._request
-        if self._hedged or self._renewed or self._only_boot is not None:
+        earlier = self._hedged[1].result if self._hedged else None
+        # After a final failure of the earlier attempt, the call only waits to learn its outcome.
+        if self._only_boot is not None or (isinstance(earlier, QuorateError) and not earlier.retryable):
             return math.inf
+        if_harmless = PATIENCE_SECONDS if self._was_hedged() else 0
         if not isinstance(request, _WRITES):
-            return 0
+            return if_harmless
         if router.state.ring.types.get(self.target.bucket) is BucketType.LINEARIZABLE:
             # A version never returns, so at most one attempt of a compare-and-set applies. Another owner could only confirm other writes.
             compares = isinstance(request, pb.PutRequest | pb.DeleteRequest) and request.context and not request.options.carried
-            return 0 if compares and not request.options.if_absent and not self._retries.creates else math.inf
-        if self._may_repeat_anywhere(router) or self._retries.can_start_over():
+            return if_harmless if compares and not request.options.if_absent and not self._retries.creates else math.inf
+        if not self._was_hedged() and (self._may_repeat_anywhere(router) or self._retries.can_start_over()):
             # A first attempt that is only slow could undo the caller's next write, so the node gets much more time.
             return min(PATIENCE_SECONDS, (attempt.deadline - attempt.since) / 2)
         return math.inf
+
+    def _was_hedged(self) -> bool:
+        return self._hedged is not None or self._renewed
 
     def _earlier_has_won(self) -> bool:
         return self._hedged is not None and isinstance(self._hedged[1].result, Message)
@@ -265,7 +278,7 @@ class Call(Generic[Response]):
     def _is_first_linearizable_retry(self, router: Router) -> bool:
         """A node refuses such a retry only if the first attempt was refused. With more attempts, another one may have been applied."""
         linearizable = router.state.ring.types.get(self.target.bucket) is BucketType.LINEARIZABLE
-        return linearizable and not self._hedged and isinstance(self._request, _WRITES) and self._request.options.attempt == 2
+        return linearizable and not self._was_hedged() and isinstance(self._request, _WRITES) and self._request.options.attempt == 2
 
     def _situation(self, router: Router, node: Node) -> Situation:
         pinned = self._only_boot is not None

@@ -110,6 +110,9 @@ abstract class Call<A> extends Exchange implements Runnable {
     /** Whether it has ever had two attempts open. */
     boolean hedged;
 
+    /** Whether the attempt at {@link #node} is newer than its last hedge. */
+    boolean followsHedge;
+
     /** Whether it has had its one hedge. That does not count if an owner has redirected it. */
     boolean hedgeSpent;
 

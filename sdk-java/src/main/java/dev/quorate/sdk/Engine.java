@@ -313,6 +313,7 @@ final class Engine implements Cluster.Listener {
         call.stage = Call.Stage.NODE;
         call.node = node;
         call.hedgeUnapplied = false;
+        call.followsHedge = call.hedged;
         call.attemptStartNanos = System.nanoTime();
         long patienceNanos = slowAttempts.patienceNanos(call);
         if (!node.isConnected()) {
@@ -330,6 +331,7 @@ final class Engine implements Cluster.Listener {
         call.addTried(node);
         call.hedged = true;
         call.hedgeSpent = true;
+        call.followsHedge = false;
         Hedge hedge = new Hedge(call, node, nowNanos);
         call.hedge = hedge;
         node.connection.send(hedge);

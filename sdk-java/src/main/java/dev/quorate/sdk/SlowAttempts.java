@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What becomes of a call that waits at a node. After 10 ms a quiet node is pinged. If the node is late or asks for no keys, an unsent call moves, and a sent one
  * is hedged where that is safe. After the attempt timeout, a get is hedged at any node, and another call that may be repeated anywhere gives its attempt up.
- * Confined to the client's loop.
+ * So does a hedge at a node that is late or asks for no keys. Confined to the client's loop.
  */
 final class SlowAttempts {
     private final Engine engine;
@@ -50,6 +50,9 @@ final class SlowAttempts {
                 waits(call, node, call.attemptStartNanos, nowNanos);
             }
         }
+        if (replacesStuckAttempt(call, node, nowNanos)) {
+            return;
+        }
         if (call.stage == Call.Stage.NODE) {
             if (!leavesUnfitNode(call, node, nowNanos) && overdue && !hedgesOverdueRead(call, node, nowNanos)) {
                 giveUpIfSafe(call, node, nowNanos);
@@ -62,6 +65,45 @@ final class SlowAttempts {
     private void waits(Exchange attempt, Node node, long sinceNanos, long nowNanos) {
         node.connection.lag().waits(attempt, sinceNanos, nowNanos);
         gateways.leaveIfUnfit(node, nowNanos);
+    }
+
+    /** With five owners, the newest attempt of a hedged call can meet a second unfit node while a majority is fit. */
+    private boolean replacesStuckAttempt(Call<?> call, Node node, long nowNanos) {
+        boolean ownIsOpen = call.stage == Call.Stage.NODE;
+        if (ownIsOpen && call.followsHedge) {
+            Node better = call.wasSent() ? replacement(call, node, call.sentAtNanos(), nowNanos) : null;
+            if (better != null) {
+                giveUpAsUnknown(call, call, node, call.attemptStartNanos, nowNanos);
+                engine.send(call, better);
+            }
+            return better != null;
+        }
+        Hedge hedge = call.hedge;
+        // After a final failure of the other attempt, the call only waits to learn its outcome.
+        boolean concluded =
+                !ownIsOpen && call.undecided != null && !RetryPolicy.mayPass(RetryPolicy.reason(call.undecided));
+        if (hedge == null || concluded) {
+            return false;
+        }
+        Node better = replacement(call, hedge.node, hedge.startNanos, nowNanos);
+        if (better == null) {
+            return false;
+        }
+        call.hedge = null;
+        giveUpAsUnknown(call, hedge, hedge.node, hedge.startNanos, nowNanos);
+        if (ownIsOpen) {
+            call.overdueAtNanos = nowNanos + patienceNanos(call);
+            engine.hedge(call, better, nowNanos);
+        } else {
+            engine.send(call, better);
+        }
+        return true;
+    }
+
+    /** The untried node that takes the place of this one, paid from the budget; null if the attempt stays. */
+    private @Nullable Node replacement(Call<?> call, Node node, long sinceNanos, long nowNanos) {
+        Node better = nowNanos - sinceNanos >= attemptNanos ? choice.betterFor(call, node, nowNanos) : null;
+        return better != null && call.triesAt(better) == 0 && budget.tryHedge() ? better : null;
     }
 
     private boolean leavesUnfitNode(Call<?> call, Node node, long nowNanos) {
@@ -127,7 +169,15 @@ final class SlowAttempts {
             call.overdueAtNanos = nowNanos + patienceNanos(call);
             return;
         }
-        Failure silence = giveUp(call, node, call.attemptStartNanos, nowNanos);
+        giveUpAsUnknown(call, call, node, call.attemptStartNanos, nowNanos);
+        if (!engine.leaveToUpdate(call)) {
+            engine.send(call, other);
+        }
+    }
+
+    private void giveUpAsUnknown(Call<?> call, Exchange attempt, Node node, long sinceNanos, long nowNanos) {
+        boolean sent = attempt.wasSent();
+        Failure silence = giveUp(attempt, node, sinceNanos, nowNanos);
         if (sent && call.isWrite() && call.uncertain == null) {
             call.uncertain = silence;
         }
@@ -136,9 +186,6 @@ final class SlowAttempts {
                         call,
                         new QuorateException.Attempt(
                                 silence.node(), silence.address(), silence.text(), sent && call.isWrite()));
-        if (!engine.leaveToUpdate(call)) {
-            engine.send(call, other);
-        }
     }
 
     /**

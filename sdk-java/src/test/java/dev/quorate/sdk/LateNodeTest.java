@@ -165,6 +165,42 @@ class LateNodeTest {
         assertThat(fit.received).hasSize(1);
     }
 
+    /** The hedge's node goes on answering, so only its share says that the call should leave it. */
+    @ParameterizedTest
+    @CsvSource({"false, true", "true, true", "false, false"})
+    void aHedgeAtANodeThatAsksForNoKeysIsGivenUpForTheThirdOwner(boolean firstFailsEarly, boolean succeeds) {
+        FakeNode third = cluster.add("n3");
+        third.greetsAfter = new CompletableFuture<>();
+        cluster.rowWidth = 3;
+        cluster.west = List.of(fit.id, third.id);
+        builder.attemptTimeout(Duration.ofSeconds(1));
+        sick.reaction = request -> refusalOnResuming(firstFailsEarly ? "QUORUM_NOT_MET" : "PRECONDITION_FAILED");
+        fit.offersPings = true;
+        fit.reaction = request -> new Reaction.Silence();
+        if (!succeeds) {
+            third.reaction = request -> FakeNode.refuse(Code.FAILED_PRECONDITION, "PRECONDITION_FAILED");
+        }
+        CompletableFuture<Versioned<String>> write = compareAndSet();
+        await().until(() -> fit.count("put") == 1);
+        if (firstFailsEarly) {
+            resumed.complete(null);
+            await().until(() -> failedAttempts.size() == 1);
+        }
+
+        fit.announceShare(0);
+        third.greetsAfter.complete(null);
+
+        await().until(() -> third.count("put") == 1);
+        if (succeeds) {
+            assertThat(write.join().report().coordinator()).isEqualTo("n3");
+        } else {
+            resumed.complete(null);
+            assertThat(failureOf(write).outcomeUnknown()).isTrue();
+            assertThat(failureOf(write).reason()).isNotEqualTo(Reason.PRECONDITION_FAILED);
+        }
+        assertThat(third.received).extracting(FakeNode.Received::attempt).containsExactly(3);
+    }
+
     @Test
     void hedgesComeFromTheRetryBudget() {
         builder.retryReserve(3);
