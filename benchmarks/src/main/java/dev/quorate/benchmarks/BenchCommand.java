@@ -41,6 +41,7 @@ import picocli.CommandLine.Option;
             BenchCompareCommand.class,
             BenchCassandraCommand.class,
             BenchOutageCommand.class,
+            BenchLimpingCommand.class,
             BenchRestartCommand.class,
             BenchJoinCommand.class,
             BenchOverloadCommand.class,

@@ -1,20 +1,13 @@
 package dev.quorate.benchmarks;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.quorate.certificates.Authority;
-import dev.quorate.cli.Kvctl;
 import dev.quorate.cli.local.ClusterFile;
 import dev.quorate.cli.local.ClusterFolder;
 import dev.quorate.cli.local.SecretFile;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.ExitCode;
-import dev.quorate.cli.terminal.Terminal;
 import dev.quorate.core.ring.Feature;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,6 +16,7 @@ import java.util.Map;
 /** Takes a new local cluster to its {@link ClusterShape}, with the commands that an operator would use. */
 final class ClusterSetup {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENT_TIMEOUT = Duration.ofSeconds(30);
     private static final long PAUSE_MILLIS = 100;
 
     /** One for all clusters of this process: kvctl keeps an administrator's certificate for each folder, and measurements reuse their folders. */
@@ -60,38 +54,34 @@ final class ClusterSetup {
 
     /** Returns the standard output. Repeats a command that fails, since a new cluster refuses changes until its nodes have met. */
     String kvctl(ClusterFile.Node asked, String... arguments) throws InterruptedException {
-        Map<String, String> environment = Map.of(
-                "KVCTL_ENDPOINTS",
-                asked.clientAddress(),
-                "KVCTL_CA",
-                shape.tls() ? folder.authority().toString() : "none",
-                "KVCTL_TIMEOUT",
-                "30s",
-                "XDG_CACHE_HOME",
-                folder.nodeFolder(asked).toString());
         long giveUpAtNanos = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
-            ByteArrayOutputStream out = new ByteArrayOutputStream();
-            ByteArrayOutputStream err = new ByteArrayOutputStream();
-            Terminal terminal = new Terminal(
-                    InputStream.nullInputStream(),
-                    new PrintStream(out, true, UTF_8),
-                    new PrintStream(err, true, UTF_8),
-                    environment,
-                    folder.root(),
-                    false);
-            if (Kvctl.run(terminal, arguments) == 0) {
-                return out.toString(UTF_8);
+            KvctlRun run = once(asked, PATIENT_TIMEOUT, arguments);
+            if (run.exitCode() == 0) {
+                return run.out();
             }
             if (System.nanoTime() > giveUpAtNanos) {
                 throw new CommandFailure(
                         ExitCode.FAILURE,
                         "nothing was measured, because 'kvctl " + String.join(" ", arguments) + "' failed for "
                                 + PATIENCE.toSeconds() + " s: "
-                                + err.toString(UTF_8).strip(),
+                                + run.err(),
                         "try again, or measure without this step: --first-level");
             }
             Thread.sleep(PAUSE_MILLIS);
         }
+    }
+
+    KvctlRun once(ClusterFile.Node asked, Duration timeout, String... arguments) {
+        Map<String, String> environment = Map.of(
+                "KVCTL_ENDPOINTS",
+                asked.clientAddress(),
+                "KVCTL_CA",
+                shape.tls() ? folder.authority().toString() : "none",
+                "KVCTL_TIMEOUT",
+                timeout.toMillis() + "ms",
+                "XDG_CACHE_HOME",
+                folder.nodeFolder(asked).toString());
+        return KvctlRun.of(environment, folder.root(), arguments);
     }
 }

@@ -98,7 +98,7 @@ abstract class OwnNodesCommand extends KvctlCommand {
     }
 
     final RunningCluster prepare(Path folder, int nodes, ClusterShape shape, Path launcher) throws IOException {
-        LocalCluster.Shape size = new LocalCluster.Shape(nodes, heap, false);
+        LocalCluster.Shape size = new LocalCluster.Shape(nodes, heap, breaksNodes());
         return RunningCluster.prepare(new ClusterFolder(folder), size, shape, overrides(), launcher, this::say);
     }
 
@@ -118,6 +118,11 @@ abstract class OwnNodesCommand extends KvctlCommand {
     /** Settings of all nodes, as variables of their environment. */
     Map<String, String> overrides() {
         return Map.of();
+    }
+
+    /** Whether the nodes need the proxy and the disks on which the faults of {@code kvctl dev} act. */
+    boolean breaksNodes() {
+        return false;
     }
 
     /** The default of {@code --heap}. It is asked for during construction, so it must be a constant. */

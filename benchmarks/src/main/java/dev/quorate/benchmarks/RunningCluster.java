@@ -67,8 +67,9 @@ final class RunningCluster implements AutoCloseable {
         }
         ClusterSetup setup = new ClusterSetup(folder, shape);
         setup.writeAuthority();
-        RunningCluster prepared = new RunningCluster(
-                folder, LocalCluster.create(folder, size, launcher, progress).attached(), setup);
+        LocalCluster created = LocalCluster.create(folder, size, launcher, progress);
+        // Nodes behind the proxy are there to be broken, and only detached ones have a disk that can be made slow.
+        RunningCluster prepared = new RunningCluster(folder, size.proxied() ? created : created.attached(), setup);
         prepared.cluster.override(LOOPS_VARIABLE, Integer.toString(shape.loops()));
         overrides.forEach(prepared.cluster::override);
         Runtime.getRuntime().addShutdownHook(prepared.onInterrupt);
@@ -113,6 +114,12 @@ final class RunningCluster implements AutoCloseable {
     /** Runs a command of kvctl that must succeed. */
     void administer(String... arguments) throws InterruptedException {
         setup.kvctl(nodes().get(0), arguments);
+    }
+
+    /** The JSON of {@code kvctl cluster status}, which waits a second for each node. Empty if the first node does not answer. */
+    String status() {
+        return setup.once(nodes().get(0), Duration.ofSeconds(1), "cluster", "status", "-o", "json")
+                .out();
     }
 
     Endpoint asAdmin(String address) {
@@ -207,7 +214,7 @@ final class RunningCluster implements AutoCloseable {
         }
     }
 
-    /** Only after {@link #stop}, and not if an interrupt has removed the cluster. */
+    /** Starts the nodes that do not run, unless an interrupt has removed the cluster. */
     synchronized void startAgain() throws IOException, InterruptedException {
         if (!removed) {
             cluster.startAll(START_PATIENCE);
