@@ -50,6 +50,31 @@ class FullDiskTest {
     }
 
     @Test
+    void theRetryOfAForwardedWriteFollowsItThoughTheDiskHasRoomAgain() {
+        cluster.node(first).storage.refuse(Storage.Pressure.STORAGE_FULL);
+        ClientAnswer written = answer(write(cluster, first, ClientCalls.identified("k", "v", "id-1", 1)));
+        cluster.node(first).storage.refuse(null);
+
+        ClientAnswer retried = answer(write(cluster, first, ClientCalls.identified("k", "v", "id-1", 2)));
+
+        assertThat(retried.report().coordinator()).isEqualTo(written.report().coordinator());
+        assertThat(values(get(cluster, first, 3))).containsExactly("v");
+    }
+
+    @Test
+    void theRetryOfAWriteThatAllOwnersRefusedStaysWithItsOwner() {
+        cluster.owners("k").forEach(owner -> cluster.node(owner).storage.refuse(Storage.Pressure.STORAGE_FULL));
+        assertThat(failure(write(cluster, first, ClientCalls.identified("k", "v", "id-1", 1)))
+                        .kind())
+                .isEqualTo(Failure.Kind.STORAGE_FULL);
+        cluster.owners("k").forEach(owner -> cluster.node(owner).storage.refuse(null));
+
+        ClientAnswer retried = answer(write(cluster, first, ClientCalls.identified("k", "v", "id-1", 2)));
+
+        assertThat(retried.report().coordinator()).isEqualTo(first);
+    }
+
+    @Test
     void aWriteThatWaitedIsForwardedIfTheDiskFilledUpMeanwhile() {
         // Rule A5: a batch committed in spite of a refusal might find no room in the log.
         TestStorage storage = cluster.node(first).storage;

@@ -157,6 +157,23 @@ class SlowReplicasTest {
         assertThat(coordinators.contains(second)).isEqualTo(!returnedBefore);
     }
 
+    @Test
+    void aForwardedRetryFindsItsFirstAttemptThoughBetterOwnersHadRefusedThat() {
+        cluster.node(second).storage.fill(true);
+        cluster.pass(Duration.ofSeconds(2));
+        cluster.node(second).storage.fill(false);
+        cluster.pass(Duration.ofSeconds(2));
+        for (int id = 0; id < 9; id++) {
+            for (int attempt = 1; attempt <= 2; attempt++) {
+                cluster.node(first).storage.fill(attempt == 1);
+                cluster.node(third).storage.fill(attempt == 1);
+                var put = ClientCalls.write(
+                        cluster, outsider(cluster, "k"), ClientCalls.withW("k", "v", "id" + id, attempt, 1));
+                assertThat(answer(put).report().coordinator()).isEqualTo(second);
+            }
+        }
+    }
+
     private void restart(NodeId node) {
         cluster.node(node).breakConnections();
         cluster.deliver();

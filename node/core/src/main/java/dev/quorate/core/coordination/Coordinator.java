@@ -247,9 +247,19 @@ public final class Coordinator {
             });
             return;
         }
-        if (cannotSayAbsent(command, hash)
-                || local.recovering().isUnfenced(ownership.slot(hash)) && owners.size() > 1) {
-            // This node may lack the record that decides the condition, or its acknowledgement would not count yet.
+        if (forwarder.hasForwardedFirstAttempt(command)) {
+            // If no other owner can be asked, this one handles the retry as any owner would that has not seen the first
+            // attempt.
+            forwarder.write(command, owners, timeout, result -> {
+                if (noOwnerCan(result) && mayCoordinate(command, hash, owners)) {
+                    writes.write(command, hash, timeout.minusNanos(node.clock().nanos() - begunNanos), answer);
+                } else {
+                    answer.accept(result);
+                }
+            });
+            return;
+        }
+        if (!mayCoordinate(command, hash, owners)) {
             forwarder.write(identified(command), owners, timeout, answer);
             return;
         }
@@ -264,6 +274,12 @@ public final class Coordinator {
             forwarder.write(
                     identified(command), owners, left, there -> answer.accept(noOwnerCan(there) ? result : there));
         });
+    }
+
+    /** False if this owner may lack the record that decides the condition, or if its acknowledgement would not count yet. */
+    private boolean mayCoordinate(WriteCommand command, KeyHash hash, List<NodeId> owners) {
+        return !cannotSayAbsent(command, hash)
+                && !(local.recovering().isUnfenced(ownership.slot(hash)) && owners.size() > 1);
     }
 
     /** Whether this node may lack a record that another owner has, so that it cannot decide that the key is absent. */

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Remembers the forwarded writes that went to another owner than their request id chooses, because that one was slow or refused. Only the owner of
- * the first attempt recognises a retry. Any other could store a second sibling, or refuse a condition that the write itself has broken. Confined to the
- * event loop.
+ * Remembers the forwarded writes that went to another owner than their request id chooses, because that one was slow or refused, and those that
+ * an owner left to another one. Only the owner of the first attempt recognises a retry. Any other could store a second sibling, or refuse a condition
+ * that the write itself has broken. Confined to the event loop.
  */
 final class Detours {
     private static final int MOST_WRITES = 16_384;
@@ -32,6 +32,15 @@ final class Detours {
             owners.remove(owners.keySet().iterator().next());
             forgotten.increment();
         }
+    }
+
+    /** Call when a first attempt goes to its usual owner, or has written nothing anywhere. */
+    void forget(WriteCommand write) {
+        owners.remove(write.requestId());
+    }
+
+    boolean has(WriteCommand write) {
+        return owners.containsKey(write.requestId());
     }
 
     /** Returns the candidates with the owner of the first attempt in front. */

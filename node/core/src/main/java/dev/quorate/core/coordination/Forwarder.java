@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Forwards a whole operation to an owner, once: the owner coordinates it and never forwards it again. Only owners mint
  * dots, which keeps contexts small.
- * Owners in this datacenter come first (rules.md D2), and only they coordinate a local quorum.
  * Owners that are late or on their ramp come last, and a read that waits at such an owner is hedged at the next one.
+ * Among the others, those in this datacenter come first (rules.md D2). Only owners in this datacenter coordinate a local quorum.
  * A write that has left this node is never sent again (rules.md A11), unless it is a retry that names a version. A client's
  * retry goes to the owner of its first attempt, if that is reachable. If every owner has refused a write, nothing was written.
  * Confined to the event loop.
@@ -94,6 +94,11 @@ final class Forwarder {
                         done,
                         reply -> reply instanceof PeerReply.ForwardedWrite write ? write.result() : null)
                 .begin(null);
+    }
+
+    /** Whether this is the retry of a write that another owner may have applied, and that only that owner would recognise. */
+    boolean hasForwardedFirstAttempt(WriteCommand command) {
+        return command.attempt() > 1 && detours.has(command);
     }
 
     /** For a linearizable key: all nodes rank the owners alike, from the order of the row, so that its requests meet at one (consensus.md P7). */
@@ -229,7 +234,11 @@ final class Forwarder {
                 }
                 new Attempt(owner).begin();
             } else if (open == 0) {
-                finish(Result.failed(verdict != null ? verdict : lastFailure != null ? lastFailure : noOwner()));
+                Failure failure = verdict != null ? verdict : lastFailure != null ? lastFailure : noOwner();
+                if (write != null && write.attempt() <= 1 && failure.kind().nothingWritten()) {
+                    detours.forget(write);
+                }
+                finish(Result.failed(failure));
             }
         }
 
@@ -304,11 +313,20 @@ final class Forwarder {
                         return;
                     }
                     forwarded.increment();
-                } else if (write != null && write.attempt() <= 1 && !owner.equals(candidates.get(0))) {
-                    detours.remember(write, owner);
+                } else if (write != null && write.attempt() <= 1) {
+                    noteWhereRetriesGo(write);
                 }
                 lookLater(FIRST_LOOK);
                 node.peers().call(owner, request.apply(rowEpoch), Duration.ofNanos(shareNanos), this);
+            }
+
+            /** Without a note, a retry goes to the first candidate, or stays on this node if that is an owner. */
+            private void noteWhereRetriesGo(WriteCommand first) {
+                if (owner.equals(candidates.get(0)) && !owners.contains(node.self())) {
+                    detours.forget(first);
+                } else {
+                    detours.remember(first, owner);
+                }
             }
 
             private void lookLater(Duration delay) {
