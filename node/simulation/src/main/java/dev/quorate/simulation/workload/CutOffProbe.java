@@ -50,19 +50,30 @@ final class CutOffProbe {
                         .filter(name -> cluster.owners(new Key(bucket.id(), Bytes.utf8(name)))
                                 .contains(new NodeId(fault.machine())))
                         .findFirst()
-                        .ifPresent(name -> schedule(fault, name));
+                        .ifPresent(name -> schedule(fault, name, noticedWithinNanos(faults)));
             }
         }
     }
 
-    private void schedule(Fault cut, String key) {
+    /** Messages on a slow link still arrive after the cut has begun, and until then the node has no sign of it. */
+    private static long noticedWithinNanos(List<Fault> faults) {
+        long roundTripNanos = faults.stream()
+                .filter(fault -> fault.kind() == Fault.Kind.SLOW_LINKS)
+                .mapToLong(fault -> 2 * new Limp(fault).strengthNanos())
+                .max()
+                .orElse(0);
+        return ProgressCheck.NOTICED_WITHIN_NANOS + roundTripNanos;
+    }
+
+    private void schedule(Fault cut, String key, long noticedWithinNanos) {
         for (int number = 0; number < WRITES; number++) {
             long sinceCutNanos = number * INTERVAL_NANOS;
-            channel.after(cut.atNanos() + sinceCutNanos, () -> write(cut.machine(), key, sinceCutNanos));
+            channel.after(
+                    cut.atNanos() + sinceCutNanos, () -> write(cut.machine(), key, sinceCutNanos, noticedWithinNanos));
         }
     }
 
-    private void write(int node, String key, long sinceCutNanos) {
+    private void write(int node, String key, long sinceCutNanos, long noticedWithinNanos) {
         ClientWrite put = ApiCalls.request(bucket.name(), key, "v", Bytes.EMPTY, false, null);
         channel.call(
                 cluster, node, TIMEOUT.toNanos(), process -> process.router().write(put, TIMEOUT), true, reply -> {
@@ -72,7 +83,7 @@ final class CutOffProbe {
                                             answer -> false,
                                             failure -> failure.kind().nothingWritten())) {
                         stage.calls().met("cut_off_writes_refused");
-                    } else if (sinceCutNanos > ProgressCheck.NOTICED_WITHIN_NANOS) {
+                    } else if (sinceCutNanos > noticedWithinNanos) {
                         stage.findings()
                                 .violated(
                                         Violation.PROGRESS,

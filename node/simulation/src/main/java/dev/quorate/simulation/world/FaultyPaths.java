@@ -6,6 +6,7 @@ import dev.quorate.core.peer.PeerTransport;
 import dev.quorate.core.ring.NodeAddresses;
 import dev.quorate.core.ring.NodeEntry;
 import dev.quorate.core.ring.RingState;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,9 @@ public final class FaultyPaths implements SimNetwork.Paths {
         private double slowness = 1;
         private long delayNanos;
         private long lastArrival;
+
+        /** The messages that wait for the end of a stall; null if there is none. */
+        private @Nullable List<SimMessage> stalled;
 
         Direction(SimRandom random, long usualNanos) {
             this.random = random;
@@ -127,6 +131,10 @@ public final class FaultyPaths implements SimNetwork.Paths {
         double again = random.nextDouble();
         messages++;
         host.sent(message);
+        if (direction.stalled != null) {
+            direction.stalled.add(message);
+            return;
+        }
         if (direction.cut || lossDraw < direction.loss) {
             return;
         }
@@ -140,7 +148,7 @@ public final class FaultyPaths implements SimNetwork.Paths {
             at = Math.max(at, direction.lastArrival + 1);
             direction.lastArrival = at;
         }
-        SimWorld.EventKind kind = message.isRequest() ? SimWorld.EventKind.REQUEST : SimWorld.EventKind.REPLY;
+        SimWorld.EventKind kind = kindOf(message);
         latestArrival = Math.max(latestArrival, at);
         world.at(at, to, kind, message::arrive);
         if (message.mayArriveTwice() && duplicateDraw < direction.duplicates) {
@@ -294,6 +302,29 @@ public final class FaultyPaths implements SimNetwork.Paths {
         }
     }
 
+    /** A cut as TCP makes it appear: what was sent meanwhile arrives after the cut, unless keepalive has broken the connection by then. */
+    void stall(int from, int to, boolean stall) {
+        Direction direction = directions[from][to];
+        if (stall && direction.stalled == null) {
+            direction.stalled = new ArrayList<>();
+        }
+        cut(from, to, stall);
+    }
+
+    private void release(int to, Direction direction) {
+        List<SimMessage> waiting = direction.stalled;
+        direction.stalled = null;
+        for (SimMessage message : waiting == null ? List.<SimMessage>of() : waiting) {
+            direction.lastArrival = Math.max(world.now() + direction.usualNanos, direction.lastArrival + 1);
+            latestArrival = Math.max(latestArrival, direction.lastArrival);
+            world.at(direction.lastArrival, to, kindOf(message), message::arrive);
+        }
+    }
+
+    private static SimWorld.EventKind kindOf(SimMessage message) {
+        return message.isRequest() ? SimWorld.EventKind.REQUEST : SimWorld.EventKind.REPLY;
+    }
+
     /** Cuts or restores the direction from one machine to the other. */
     public void cut(int from, int to, boolean cut) {
         Direction direction = directions[from][to];
@@ -309,10 +340,13 @@ public final class FaultyPaths implements SimNetwork.Paths {
             long keepalive = direction.random.between(300_000_000, 6_000_000_000L);
             world.after(keepalive, from, SimWorld.EventKind.LINK, () -> {
                 if (direction.cut && cutSince[from][to] == since) {
+                    direction.stalled = null;
                     breakIfUp(from, to);
                     breakIfUp(to, from);
                 }
             });
+        } else {
+            release(to, direction);
         }
     }
 

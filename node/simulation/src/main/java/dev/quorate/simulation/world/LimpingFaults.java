@@ -45,7 +45,7 @@ final class LimpingFaults {
     }
 
     void cutFromPeers(Limp limp) {
-        onLinks(limp, (link, on) -> network.cut(link.from(), link.to(), on));
+        onLinks(limp, (link, on) -> network.stall(link.from(), link.to(), on));
     }
 
     private interface ProcessEffect {
