@@ -26,7 +26,7 @@ final class RoutedCall {
 
     static final long TIMEOUT_NANOS = 2_000 * MILLI;
 
-    /** An overwriting write goes to another owner after so long at a late one. */
+    /** An overwriting write, or the hedge of another call, goes to another owner after so long at a late one. */
     private static final long PATIENCE_NANOS = 500 * MILLI;
 
     private static final long BACKOFF_NANOS = 50 * MILLI;
@@ -148,20 +148,40 @@ final class RoutedCall {
             boolean overdue = kind == CallKind.OVERWRITING && client.world.now() - waiting.sentNanos >= PATIENCE_NANOS;
             if (!hedged && !concluded && leftNanos() > 0 && (overdue || client.rules.hedges(kind))) {
                 hedgeIfWorthIt(waiting.node);
+            } else if (isStuckHedge(waiting) && isWorthLeaving(waiting.node)) {
+                client.counts.met("routed_hedges_given_up");
+                waiting.open = false;
+                waiting.ending = "was given up";
+                unknown = unknown == null ? waiting : unknown;
+                send(best());
             }
         }
     }
 
+    /** With five owners, the hedge may meet a second sick node while a majority is still fit. */
+    private boolean isStuckHedge(Attempt waiting) {
+        return hedged
+                && !concluded
+                && leftNanos() > 0
+                && client.rules.hedges(kind)
+                && waiting == attempts.get(attempts.size() - 1)
+                && client.world.now() - waiting.sentNanos >= PATIENCE_NANOS;
+    }
+
     private void hedgeIfWorthIt(int waiting) {
-        int other = best();
-        List<OwnerOrder.Owner> standings = standings(owners);
-        if (triesAt(other) == 0
-                && OwnerOrder.isWorthHedging(
-                        standings.get(owners.indexOf(waiting)), standings.get(owners.indexOf(other)), standings)) {
+        if (isWorthLeaving(waiting)) {
             hedged = true;
             client.counts.met(kind == CallKind.READ ? "routed_reads_hedged" : "routed_writes_hedged");
-            send(other);
+            send(best());
         }
+    }
+
+    private boolean isWorthLeaving(int waiting) {
+        int other = best();
+        List<OwnerOrder.Owner> standings = standings(owners);
+        return triesAt(other) == 0
+                && OwnerOrder.isWorthHedging(
+                        standings.get(owners.indexOf(waiting)), standings.get(owners.indexOf(other)), standings);
     }
 
     /** Without a connection to any owner, the attempt at the best one is refused. */
@@ -203,7 +223,7 @@ final class RoutedCall {
         if (reply instanceof ClientChannel.Reply.Answered) {
             client.watchOf(attempt.node).heard();
         }
-        if (over) {
+        if (over || !attempt.open) {
             return;
         }
         attempt.open = false;
