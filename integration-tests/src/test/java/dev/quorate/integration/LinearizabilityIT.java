@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import dev.quorate.cli.faults.DiskFault;
+import dev.quorate.cli.faults.Disturbance;
+import dev.quorate.cli.faults.Pauses;
 import dev.quorate.proto.admin.v1.StagedChange;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -36,6 +39,7 @@ final class LinearizabilityIT {
     /** After this time a key is used again. It leaves room for a collection, which takes up to six minutes. */
     private static final Duration REST = RIPENING.plusMinutes(8);
 
+    private static final Duration LIMP = Duration.ofMillis(100);
     private static final Duration PATIENCE = Duration.ofMinutes(4);
 
     @TempDir
@@ -141,11 +145,35 @@ final class LinearizabilityIT {
     }
 
     private void eachFault() throws Exception {
+        limp();
         kill(false);
         pause();
         partition();
         kill(true);
         joinReplaceAndLeave();
+    }
+
+    /** One node has all these faults in turn, so that a majority of each key's owners stays fit. */
+    private void limp() throws Exception {
+        ClusterNode node = anyFounder();
+        List<Integer> others = cluster.nodes().stream()
+                .map(ClusterNode::number)
+                .filter(number -> number != node.number())
+                .toList();
+        node.disturb(DiskFault.STALLED);
+        goOn(node.id() + " has a stalled disk");
+        node.disturb(DiskFault.delayedBy(LIMP));
+        goOn(node.id() + " has a slow disk");
+        node.heal();
+        node.pause(new Pauses(LIMP.multipliedBy(2), LIMP.multipliedBy(5)));
+        goOn(node.id() + " pauses again and again");
+        node.heal();
+        cluster.links().disturb(Disturbance.delayedBy(LIMP), List.of(node.number()), others);
+        goOn(node.id() + " is far from its peers");
+        cluster.links().cut(List.of(node.number()), others);
+        goOn(node.id() + " is cut off from its peers");
+        cluster.links().heal();
+        awaitWhole();
     }
 
     private void kill(boolean wiped) throws Exception {
