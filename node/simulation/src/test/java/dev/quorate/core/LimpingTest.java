@@ -219,6 +219,19 @@ class LimpingTest {
     }
 
     @Test
+    void quickSyncsEndTheEffectOfASlowOne() {
+        world.node(A).storage.holdSyncs();
+        ClientCalls.begun(after(300, write(B, "new")));
+        world.node(A).storage.sync();
+        world.pass(Duration.ofMillis(50));
+        Duration before = fitness(A).diskDelay();
+
+        keepWriting(300);
+
+        assertThat(fitness(A).diskDelay()).isLessThan(before);
+    }
+
+    @Test
     void aFullDiskCountsAsStalled() {
         world.node(A).storage.fill(true);
         world.pass(Duration.ofSeconds(2));

@@ -9,6 +9,7 @@ import dev.quorate.simulation.world.Subject;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Half-alive nodes are named and hidden from a client that routes as the SDKs do, and its hedges and retries break no guarantee. */
@@ -43,10 +44,17 @@ class LimpingSimulationTest {
         }
     }
 
-    /** All processes pause together. A loop with few calls pings seldom, but must not compare itself with its peers' figures from before the pause. */
-    @Test
-    void oldFiguresOfPeersMakeNoNodeLimp() {
-        assertThat(Simulation.run(LimpingPlans.plan(140), new Subject()).violations())
+    @ParameterizedTest(name = "{1}")
+    @CsvSource(textBlock = """
+            140, a loop with few calls needs its peers' figures from after a common pause
+            2576, so does a loop whose ping was under way when the pause began
+            2002, a loop without writes must not report its node's slow disk as quick
+            1456, the last slow sync must not count once quick ones have followed
+            1303, a hedge that meets a second sick node moves on
+            """)
+    void aSeedWithARareSituationPasses(long seed, String situation) {
+        assertThat(Simulation.run(LimpingPlans.plan(seed), new Subject()).violations())
+                .as(situation)
                 .isEmpty();
     }
 

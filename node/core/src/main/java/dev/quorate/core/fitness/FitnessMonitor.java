@@ -46,6 +46,7 @@ public final class FitnessMonitor {
     private final PeerGroup group;
     private final SyncTimer syncs;
     private final Delays delays = new Delays();
+    private final LoopDelays ofOtherLoops = new LoopDelays();
     private final ShareRamp share = new ShareRamp();
     private final List<Runnable> shareListeners = new ArrayList<>();
     private final List<Runnable> tickListeners = new ArrayList<>();
@@ -133,7 +134,7 @@ public final class FitnessMonitor {
 
     /** The answer to a peer's ping. */
     public PeerReply.Pong pong() {
-        return timer == null ? PeerReply.Pong.INSTANCE : new PeerReply.Pong(delays.nanos());
+        return timer == null ? PeerReply.Pong.INSTANCE : new PeerReply.Pong(ofOtherLoops.worstNanos(delays.nanos()));
     }
 
     /** The peers that this loop pings regularly. */
@@ -173,6 +174,7 @@ public final class FitnessMonitor {
         Delays.Measurement sample = measure(nowNanos);
         delays.add(sample, nowNanos - tickedAtNanos, TICK.toNanos() + sample.pauseNanos());
         tickedAtNanos = nowNanos;
+        reportDelay();
         if (called || !wasSlow && sample.worstNanos() > OwnerOrder.FLOOR_NANOS) {
             alertUntilNanos = nowNanos + ALERT_NANOS;
         }
@@ -180,11 +182,14 @@ public final class FitnessMonitor {
         long idleNanos = SHORTEST_IDLE_TICK.toNanos();
         schedule(nowNanos, idle ? Duration.ofNanos(idleNanos + node.random().nextInt((int) (2 * idleNanos))) : TICK);
 
-        // A loop that is about to limp needs fresh figures: its peers may have had the same pause.
-        boolean inDoubt = delays.nanos() > OwnerOrder.FLOOR_NANOS && slowTicks < SLOW_TICKS;
-        peers.ping(group.members(), called || inDoubt ? Duration.ZERO : SPARSE_PINGS);
-        called = false;
         judge(nowNanos);
+        if (slowTicks > 0 && slowTicks < SLOW_TICKS) {
+            // A loop that is about to limp needs fresh figures: its peers may have had the same pause.
+            peers.pingAtOnce(group.members());
+        } else {
+            peers.ping(group.members(), called ? Duration.ZERO : SPARSE_PINGS);
+        }
+        called = false;
         updateShare();
         tickListeners.forEach(Runnable::run);
     }
@@ -198,6 +203,19 @@ public final class FitnessMonitor {
                 networkNanos,
                 full,
                 networkNanos >= Delays.CAP_NANOS);
+    }
+
+    private void reportDelay() {
+        Loops ways = loops;
+        long nanos = delays.nanos();
+        if (ways == null || !ofOtherLoops.isNews(nanos)) {
+            return;
+        }
+        for (FitnessMonitor there : ofAllLoops) {
+            if (there.loop != loop) {
+                ways.send(there.loop, () -> there.ofOtherLoops.reported(loop, nanos));
+            }
+        }
     }
 
     private void judge(long nowNanos) {

@@ -6,6 +6,7 @@ import dev.quorate.core.runtime.Watched;
 import dev.quorate.core.storage.Storage;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures how long the writes of one event loop wait for the log, with one barrier at a time. So the writes themselves pay nothing for it. Confined
@@ -24,6 +25,10 @@ final class SyncTimer {
     private long lastNanos;
     private long endedNanos;
 
+    // Of the last sample, if no write was unsynced then.
+    private Storage.@Nullable Durable idleAt;
+    private long idleAtNanos;
+
     SyncTimer(NodeContext node) {
         this.node = node;
         this.clock = node.peers().awakeClock();
@@ -34,7 +39,10 @@ final class SyncTimer {
         long nowNanos = clock.nanos();
         if (!waiting) {
             CompletableFuture<Storage.Durable> synced = node.storage().barrier().toCompletableFuture();
-            if (!synced.isDone()) {
+            if (synced.isDone() && !synced.isCompletedExceptionally()) {
+                foundIdle(synced.getNow(null), nowNanos);
+            } else if (!synced.isDone()) {
+                idleAt = null;
                 waiting = true;
                 begunNanos = nowNanos;
                 Watched.whenComplete(synced, node.loop(), (durable, failure) -> ended());
@@ -42,6 +50,15 @@ final class SyncTimer {
         }
         boolean recent = nowNanos - endedNanos <= Math.min(LONGEST_AFTERMATH_NANOS, AFTERMATH * lastNanos);
         return Math.max(recent ? lastNanos : 0, waiting ? nowNanos - begunNanos : 0);
+    }
+
+    /** Samples seldom meet a quick sync. Without this, the slow one before it would go on counting, and the node would limp after its disk has recovered. */
+    private void foundIdle(Storage.Durable durable, long nowNanos) {
+        if (idleAt != null && !durable.equals(idleAt)) {
+            lastNanos = Math.min(lastNanos, nowNanos - idleAtNanos);
+        }
+        idleAt = durable;
+        idleAtNanos = nowNanos;
     }
 
     private void ended() {

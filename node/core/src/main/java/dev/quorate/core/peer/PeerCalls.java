@@ -224,6 +224,11 @@ public final class PeerCalls {
         health.pingSlowPeers();
     }
 
+    /** Also pings peers that lag, or that have not answered the last ping yet. */
+    public void pingAtOnce(List<NodeId> group) {
+        group.stream().filter(peer -> !health.silent(peer)).forEach(this::ping);
+    }
+
     private void ping(NodeId peer) {
         if (!transport.reachable(peer)) {
             return;

@@ -116,7 +116,7 @@ public interface Storage {
         return false;
     }
 
-    /** The log sequence number up to which everything is on disk. */
+    /** A log sequence number up to which everything is on disk. It grows only with the syncs of the event loop's own writes. */
     record Durable(long lsn) {}
 
     /** The origin of a write. Under pressure, writes of clients are refused first. */

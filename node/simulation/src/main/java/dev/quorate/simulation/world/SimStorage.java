@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +77,10 @@ public final class SimStorage implements Storage {
     private final TreeSet<Bytes> readDamaged = new TreeSet<>();
     private final SimDamage blocks;
     private Consumer<List<Bytes>> onErased = keys -> {};
+    private final long firstLsn;
     private long lsn;
+    // Only looked up. A loop learns of no sync but those of its own writes.
+    private final Map<SimEventLoop, Long> lastLsnByLoop = new IdentityHashMap<>();
     private long unsyncedBytes;
     private boolean syncing;
     private boolean gone;
@@ -111,7 +115,8 @@ public final class SimStorage implements Storage {
         this.lane = lane;
         this.watcher = watcher;
         this.blocks = new SimDamage(world, loop, disk, this::erase);
-        this.lsn = disk.lsn();
+        this.firstLsn = disk.lsn();
+        this.lsn = firstLsn;
         for (Table table : Table.values()) {
             visible.put(table, new TreeMap<>(disk.table(table)));
         }
@@ -191,6 +196,7 @@ public final class SimStorage implements Storage {
             freed++;
         }
         lsn++;
+        lastLsnByLoop.put(loop.current(), lsn);
         unsyncedBytes += bytesOf(batch);
         Unsynced entry = new Unsynced(loop.current(), batch, lsn, new SimFuture<>(world), new ArrayList<>(0));
         unsynced.add(entry);
@@ -290,7 +296,7 @@ public final class SimStorage implements Storage {
     public CompletionStage<Durable> barrier() {
         List<Unsynced> own = of(loop.current(), unsynced);
         if (own.isEmpty()) {
-            return SimFuture.completed(world, new Durable(lsn));
+            return SimFuture.completed(world, new Durable(lastLsnByLoop.getOrDefault(loop.current(), firstLsn)));
         }
         barriersWaited++;
         CompletableFuture<Durable> durable = new SimFuture<>(world);
