@@ -15,10 +15,13 @@ final class OperationWindow {
     static final int LEAST = 64;
 
     /** Operations may always take this long on average. */
-    static final Duration HARMLESS = Duration.ofMillis(25);
+    static final Duration HARMLESS = Duration.ofMillis(10);
 
-    /** Both the greatest growth of a round, and how much slower than their base operations may become. */
+    /** How much slower than their base operations may become. The limit grows by at most its square root in a round. */
     private static final double FACTOR = 1.5;
+
+    /** A loop also seems to have time while it waits for a processor that other processes use, but seldom for so many rounds in a row. */
+    private static final int CONVINCING_ROUNDS = 5;
 
     private final long longestNanos;
     private int limit = LEAST;
@@ -27,6 +30,7 @@ final class OperationWindow {
     /** The average duration of operations that do not wait behind others of this connection. */
     private long baseNanos = Long.MAX_VALUE;
 
+    private int roundsWithTime;
     private boolean slow;
     private boolean endedSinceTick;
 
@@ -62,8 +66,9 @@ final class OperationWindow {
     /** @param loopHadTime whether the loop spent little of the round on clients, so that the operations waited for disks or the network */
     void endRound(boolean loopHadTime) {
         long averageNanos = sumNanos / ended;
+        roundsWithTime = limit == LEAST && loopHadTime ? roundsWithTime + 1 : 0;
         // If the base followed a delay that busy connections cause, they would raise each other's limits without end.
-        if (averageNanos < baseNanos || limit == LEAST && (!wasFull || loopHadTime)) {
+        if (averageNanos < baseNanos || limit == LEAST && !wasFull || roundsWithTime >= CONVINCING_ROUNDS) {
             baseNanos = averageNanos;
         }
         double allowedNanos =
@@ -72,7 +77,8 @@ final class OperationWindow {
         if (slow || wasFull) {
             // If the operations wait behind each other, their duration is proportional to the limit.
             double change = Math.max(0.5, Math.min(FACTOR, allowedNanos / Math.max(1, averageNanos)));
-            limit = Math.max(LEAST, (int) (limit * change));
+            // One quick round may be luck, and a limit that overshoots delays every other client for a round.
+            limit = Math.max(LEAST, (int) (limit * (change > 1 ? Math.sqrt(change) : change)));
         }
         ended = 0;
         sumNanos = 0;
