@@ -214,32 +214,27 @@ final class SdkIT {
 
     @TestFactory
     Stream<DynamicTest> aClientWithoutOneOfItsRulesFails() throws IOException {
-        return SdkMutant.all().stream()
-                .filter(mutant -> isChosen(mutant.sdk().name())
-                        && CHOSEN.test(mutant.catching().name()))
-                .map(mutant -> dynamicTest(mutant.toString(), () -> {
+        MutantRuns runs = new MutantRuns(suite, threads, FULL);
+        for (SdkMutant mutant : SdkMutant.all()) {
+            if (isChosen(mutant.sdk().name()) && CHOSEN.test(mutant.catching().name())) {
+                runs.add(mutant.toString(), mutant.catching(), () -> {
                     assumeThat(firstCarts).containsKey(mutant.sdk());
-                    assertCaught(mutant.toString(), mutant.driver(work(mutant.sdk())), mutant.catching());
-                }));
+                    return mutant.driver(work(mutant.sdk()));
+                });
+            }
+        }
+        return runs.start();
     }
 
     @TestFactory
     Stream<DynamicTest> aJavaClientWithoutOneOfItsRulesFails() throws IOException {
-        return JavaMutant.all().stream()
-                .filter(mutant -> drivers.containsKey("JAVA")
-                        && CHOSEN.test(mutant.catching().name()))
-                .map(mutant -> dynamicTest(
-                        mutant.toString(),
-                        () -> assertCaught(mutant.toString(), mutant.driver(folder), mutant.catching())));
-    }
-
-    private void assertCaught(String mutant, SdkDriver driver, Situation catching) throws Exception {
-        try (driver) {
-            Map<String, SdkDriver> alone = Map.of("mutant", driver);
-            assertThat((FULL ? suite.run(catching, alone) : suite.runOnce(catching, alone)).get("mutant"))
-                    .as("%s", mutant)
-                    .contains("gave ");
+        MutantRuns runs = new MutantRuns(suite, threads, FULL);
+        for (JavaMutant mutant : JavaMutant.all()) {
+            if (drivers.containsKey("JAVA") && CHOSEN.test(mutant.catching().name())) {
+                runs.add(mutant.toString(), mutant.catching(), () -> mutant.driver(folder));
+            }
         }
+        return runs.start();
     }
 
     @Test
