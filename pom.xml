@@ -83,6 +83,10 @@
     <jvm.flags>--add-opens=java.base/java.nio=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED</jvm.flags>
     <!-- A laptop runs Maven, this JVM and the processes that a test starts side by side. -->
     <test.memory>-Xmx1g -XX:+ExitOnOutOfMemoryError</test.memory>
+    <!-- Options that only save time. -->
+    <test.tuning></test.tuning>
+    <!-- For tests that compute and allocate on one thread, and mind no pauses. Only Linux has huge pages. -->
+    <test.throughput>-XX:+UseSerialGC -Xms512m -Xmn256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.throughput>
     <!-- Tests choose their ports by it. As the whole value of a system property, Maven would replace the placeholder with nothing. -->
     <test.fork>-Dfork=${surefire.forkNumber}</test.fork>
     <!-- JUnit tag expressions. Without a profile, unit tests run unless they are tagged "full", and integration tests only if they are tagged "quick". -->
@@ -248,7 +252,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${jvm.flags} ${test.memory} ${test.fork} -Dseeds.factor=${seeds.factor} ${test.sizes}</argLine>
+            <argLine>${jvm.flags} ${test.memory} ${test.tuning} ${test.fork} -Dseeds.factor=${seeds.factor} ${test.sizes}</argLine>
             <groups>${test.tags}</groups>
             <environmentVariables><LC_ALL>${test.locale}</LC_ALL></environmentVariables>
             <trimStackTrace>false</trimStackTrace>
@@ -262,7 +266,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <argLine>${jvm.flags} ${test.memory} ${test.fork} -Dseeds.factor=${seeds.factor} ${test.sizes}</argLine>
+            <argLine>${jvm.flags} ${test.memory} ${test.tuning} ${test.fork} -Dseeds.factor=${seeds.factor} ${test.sizes}</argLine>
             <groups>${it.tags}</groups>
             <environmentVariables><LC_ALL>${test.locale}</LC_ALL></environmentVariables>
             <trimStackTrace>false</trimStackTrace>
@@ -502,6 +506,17 @@
           </plugins>
         </pluginManagement>
       </build>
+    </profile>
+    <!-- For .ci/run: the profile full, without what .ci/background checks at the same time. -->
+    <profile>
+      <id>foreground</id>
+      <properties>
+        <test.tags>${all.tags}</test.tags>
+        <seeds.factor>1</seeds.factor>
+        <it.tags>${all.tags}</it.tags>
+        <!-- These tests run much code, and each part briefly, so the optimising compiler takes more time than it saves. Without it, the room for code would shrink. -->
+        <test.tuning>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.tuning>
+      </properties>
     </profile>
     <!-- All tests at full size, with fresh seeds and with every assertion about latency. It needs an idle machine for many hours. -->
     <profile>

@@ -92,4 +92,22 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>foreground</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <!-- Nodes that a launcher starts end too soon to gain from the optimising compiler, like those that the tests start themselves. -->
+              <environmentVariables><KVNODE_OPTS>-XX:TieredStopAtLevel=1</KVNODE_OPTS></environmentVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

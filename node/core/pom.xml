@@ -14,6 +14,7 @@
   <properties>
     <!-- These tests share neither ports nor files, and each uses one core. -->
     <forkCount>2</forkCount>
+    <test.tuning>${test.throughput}</test.tuning>
   </properties>
 
   <dependencies>
@@ -37,4 +38,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- .ci/background runs these tests. -->
+    <profile>
+      <id>foreground</id>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
+    </profile>
+  </profiles>
 </project>

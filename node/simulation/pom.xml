@@ -13,6 +13,7 @@
   <properties>
     <!-- These tests share neither ports nor files, and each uses one core. -->
     <forkCount>2</forkCount>
+    <test.tuning>${test.throughput}</test.tuning>
   </properties>
 
   <dependencies>
@@ -39,4 +40,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- .ci/background runs these tests. -->
+    <profile>
+      <id>foreground</id>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
+    </profile>
+  </profiles>
 </project>
