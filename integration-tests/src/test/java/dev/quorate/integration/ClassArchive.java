@@ -1,5 +1,7 @@
 package dev.quorate.integration;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorate.core.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -34,6 +36,15 @@ final class ClassArchive {
             }
         }
         return flags;
+    }
+
+    /** Makes the archives of {@code ./kvctl} and {@code ./kvnode} if they are missing. Tests forbid the launchers to build, and so to make them. */
+    static void makeThoseOfTheLaunchers() throws IOException, InterruptedException {
+        String script = "home=$(cd \"$0\" && pwd -P); program=kvctl; . \"$home/cli/src/main/launcher/launcher.sh\";"
+                + " prepare never; make_archives";
+        List<String> command = List.of("sh", "-euc", script, System.getProperty("repository"));
+        Programs.Ended ended = Programs.run(command, Map.of(), Path.of("."), Duration.ofMinutes(5));
+        assertThat(ended.exitCode()).as("%s", ended).isZero();
     }
 
     private static List<String> record() throws IOException, InterruptedException {

@@ -13,10 +13,12 @@ final class DevPorts implements BeforeAllCallback, AfterAllCallback {
     private FileChannel lock;
 
     @Override
-    public void beforeAll(ExtensionContext context) throws IOException {
+    public void beforeAll(ExtensionContext context) throws IOException, InterruptedException {
         lock = FileChannel.open(Path.of("target/dev-ports.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         // Closing the file releases it.
         lock.lock();
+        // These are the tests that use the launchers.
+        ClassArchive.makeThoseOfTheLaunchers();
     }
 
     @Override
