@@ -80,7 +80,7 @@ public final class SimStorage implements Storage {
     private final long firstLsn;
     private long lsn;
     // Only looked up. A loop learns of no sync but those of its own writes.
-    private final Map<SimEventLoop, Long> lastLsnByLoop = new IdentityHashMap<>();
+    private final IdentityHashMap<SimEventLoop, Long> lastLsnByLoop = new IdentityHashMap<>();
     private long unsyncedBytes;
     private boolean syncing;
     private boolean gone;
