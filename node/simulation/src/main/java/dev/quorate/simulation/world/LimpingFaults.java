@@ -1,6 +1,8 @@
 package dev.quorate.simulation.world;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** Faults that leave a machine half alive, in the rhythm of their {@link Limp}. Clients still reach the machine. */
@@ -8,6 +10,7 @@ final class LimpingFaults {
     private final int machines;
     private final ChaosCalendar calendar;
     private final FaultyPaths network;
+    private final Map<Partition.Cut, Integer> cutsByLink = new LinkedHashMap<>();
 
     LimpingFaults(int machines, ChaosCalendar calendar, FaultyPaths network) {
         this.machines = machines;
@@ -45,7 +48,12 @@ final class LimpingFaults {
     }
 
     void cutFromPeers(Limp limp) {
-        onLinks(limp, (link, on) -> network.stall(link.from(), link.to(), on));
+        onLinks(limp, (link, on) -> {
+            // Two machines that are cut off share a link, which works only when both cuts have ended.
+            if (cutsByLink.merge(link, on ? 1 : -1, Integer::sum) == 0 || on) {
+                network.stall(link.from(), link.to(), on);
+            }
+        });
     }
 
     private interface ProcessEffect {
