@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
-import java.util.IdentityHashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -79,8 +79,8 @@ public final class SimStorage implements Storage {
     private Consumer<List<Bytes>> onErased = keys -> {};
     private final long firstLsn;
     private long lsn;
-    // Only looked up. A loop learns of no sync but those of its own writes.
-    private final IdentityHashMap<SimEventLoop, Long> lastLsnByLoop = new IdentityHashMap<>();
+    // A loop learns of no sync but those of its own writes.
+    private final Map<SimEventLoop, Long> lastLsnByLoop = new LinkedHashMap<>();
     private long unsyncedBytes;
     private boolean syncing;
     private boolean gone;
