@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -519,7 +520,7 @@ public final class Bucket<T> {
      * Takes a {@link Lease} on a key of a linearizable bucket.
      *
      * @param ttl how long it outlasts a holder that has died; at least 1 s
-     * @throws QuorateException with {@code PRECONDITION_FAILED} if it has another holder
+     * @throws LeaseHeldException if it has another holder
      */
     public Lease lease(String key, Duration ttl) {
         return lease(key, ttl, Duration.ZERO);
@@ -532,12 +533,32 @@ public final class Bucket<T> {
 
     /** @param timeout of each request of the lease; null for the client's */
     public Lease lease(byte[] key, Duration ttl, Duration wait, @Nullable Duration timeout) {
+        return lease(key, ttl, LeaseOptions.DEFAULT.withWait(wait).withTimeout(timeout));
+    }
+
+    /** A call that fails or is interrupted deletes what it may have written, so that nobody has to wait for its expiry. */
+    public Lease lease(String key, Duration ttl, LeaseOptions options) {
+        return lease(utf8(key), ttl, options);
+    }
+
+    public Lease lease(byte[] key, Duration ttl, LeaseOptions options) {
         requireNonNull(key, "key");
         requireNonNull(ttl, "ttl");
-        if (requireNonNull(wait, "wait").isNegative()) {
-            throw new IllegalArgumentException("wait is " + wait + ", below 0");
-        }
-        return new LeaseAcquisition(new LeaseKey(engine, name(), key.clone(), ttl, timeout)).within(wait);
+        requireNonNull(options, "options");
+        return new LeaseAcquisition(new LeaseKey(engine, name(), key.clone(), ttl, options))
+                .within(options.longestWait());
+    }
+
+    /**
+     * The name that the holder of a lease gave with {@link LeaseOptions#withHolder}, or empty text if it gave none. There is no result if the lease is free. A
+     * holder that has died is named until its lease expires.
+     */
+    public Optional<String> leaseHolder(String key) {
+        return leaseHolder(utf8(key), ReadOptions.DEFAULT);
+    }
+
+    public Optional<String> leaseHolder(byte[] key, ReadOptions options) {
+        return LeaseKey.holderIn(waiting.await(read(key, options, TypeDemand.LEASE, true), options.timeout(), false));
     }
 
     // ---- Many keys ----

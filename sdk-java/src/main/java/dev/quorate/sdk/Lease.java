@@ -1,17 +1,23 @@
 package dev.quorate.sdk;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.quorate.sdk.QuorateException.Reason;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A lock that expires, on a key of a linearizable bucket. The client renews it after each third of its time, until it is released or lost, or the client is
- * closed. Thread-safe.
+ * closed. Time in which the machine is suspended counts. Thread-safe.
  *
  * <p>A program may be suspended just after {@link #isHeld()} was true. So pass {@link #fence()} to whatever the lease protects, and let that refuse a lower
  * number than it has seen.
@@ -23,29 +29,37 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class Lease implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final int MAX_ROUNDS = 5;
+
+    /** Timers stand still while the machine is suspended, so none runs for longer without a look at the clocks. */
+    private static final long LONGEST_TIMER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final LeaseKey key;
     private final long fence;
+    private final List<Consumer<? super LeaseLostException>> callbacks = new ArrayList<>();
 
-    private volatile Context context;
-    private long endNanos;
-    private boolean over;
-    private volatile boolean released;
-    private @Nullable Future<?> nextRenewal;
+    /** When the last successful put left. No node can have started the lease's time before that. */
+    private LeaseMoment renewedAt;
 
-    private Lease(LeaseKey key, Versioned<byte[]> written, long sentNanos) {
+    private @Nullable Throwable renewalFailure;
+    private @Nullable String loss;
+
+    /** Null while the lease is held. */
+    private @Nullable LeaseWithdrawal withdrawal;
+
+    private volatile boolean freed;
+
+    private Lease(LeaseKey key, long fence, LeaseMoment sentAt) {
         this.key = key;
-        this.fence = written.version();
-        this.context = written.context();
-        this.endNanos = sentNanos + key.ttl.toNanos();
+        this.fence = fence;
+        this.renewedAt = sentAt;
     }
 
-    /** @param sentNanos when the put left; no node can have started the lease's time before that */
-    static Lease begin(LeaseKey key, Versioned<byte[]> written, long sentNanos) {
-        Lease lease = new Lease(key, written, sentNanos);
+    static Lease begin(LeaseKey key, long fence, LeaseMoment sentAt) {
+        Lease lease = new Lease(key, fence, sentAt);
         lease.scheduleRenewal(0);
+        lease.watchTheTime();
         return lease;
     }
 
@@ -61,112 +75,168 @@ public final class Lease implements AutoCloseable {
 
     /** How long the lease lasts without another renewal; zero if it is released or lost. */
     public synchronized Duration remaining() {
-        return over ? Duration.ZERO : Duration.ofNanos(Math.max(0, endNanos - System.nanoTime()));
+        LeaseMoment now = LeaseMoment.now();
+        long leftNanos = key.ttl.toNanos() - now.nanosSince(renewedAt);
+        if (withdrawal == null && leftNanos <= 0) {
+            String cause = renewalFailure == null ? "" : " (" + renewalFailure.getMessage() + ")";
+            // An unanswered renewal may have extended the value. Deleting it sooner than it would otherwise have
+            // expired would shorten the time in which the program stops its work.
+            lose("it was not renewed within its " + key.ttl.toMillis() + " ms" + cause)
+                    .attemptAfter(key.storedTtl.toNanos() - (now.nanos() - renewedAt.nanos()));
+        }
+        return withdrawal == null ? Duration.ofNanos(leftNanos) : Duration.ZERO;
+    }
+
+    /**
+     * Runs the callback once if the lease is lost, also if that has happened already. A release is no loss. The callback has a thread of its own, and may use
+     * the client.
+     */
+    public synchronized void onLost(Consumer<? super LeaseLostException> callback) {
+        requireNonNull(callback, "callback");
+        if (isHeld()) {
+            callbacks.add(callback);
+        } else if (loss != null) {
+            start(callback, loss);
+        }
     }
 
     /**
      * Renews the lease now, and so confirms with the cluster that it is held.
      *
-     * @throws QuorateException with {@code PRECONDITION_FAILED} if it is released or lost
+     * @throws LeaseLostException if it is lost
+     * @throws QuorateException with {@code PRECONDITION_FAILED} if it is released
      */
     public void renew() {
-        if (!await(this::extend)) {
-            throw QuorateException.local(
-                    Reason.PRECONDITION_FAILED,
-                    key + " is released or lost; stop the work that it protects, and take a new lease",
-                    null);
-        }
-    }
-
-    /** Frees the key for the next holder, unless it has one already. If this fails, the lease is no longer renewed, and expires. */
-    public void release() {
-        end();
-        if (!released) {
-            await((expected, deadlineNanos) ->
-                    key.delete(expected, deadlineNanos).thenApply(deleted -> true));
-            released = true;
-        }
-    }
-
-    /** The same as {@link #release()}. */
-    @Override
-    public void close() {
-        release();
-    }
-
-    /** A compare-and-set of the key, which gives false if it came too late. */
-    private interface Write {
-        CompletableFuture<Boolean> send(Context expected, long deadlineNanos);
-    }
-
-    private boolean await(Write write) {
         Waiting waiting = new Waiting(key.engine);
         waiting.refuseLoopThread();
-        return waiting.await(whileOwn(write, context, key.deadlineNanos(), 1), key.timeout, true);
+        if (!waiting.await(renewal(), key.timeout, true)) {
+            throw ended();
+        }
     }
 
-    // A refusal does not prove the loss: a renewal of this holder, concurrent or unanswered, changes the version too.
-    private CompletableFuture<Boolean> whileOwn(Write write, Context expected, long deadlineNanos, int round) {
-        return write.send(expected, deadlineNanos).exceptionallyCompose(failure -> {
-            if (!isUnclear(failure) || round == MAX_ROUNDS || System.nanoTime() - deadlineNanos >= 0) {
-                return CompletableFuture.failedFuture(failure);
-            }
-            return key.readOwn(deadlineNanos).thenCompose(own -> {
-                if (own.isPresent()) {
-                    return whileOwn(write, own.get(), deadlineNanos, round + 1);
-                }
-                end();
-                return CompletableFuture.completedFuture(false);
-            });
-        });
+    /**
+     * Frees the key for the next holder, unless it has one already. This also works on an interrupted thread.
+     *
+     * @throws QuorateException if the key could not be freed. The lease has ended all the same, and the client keeps trying until it expires
+     */
+    public void release() {
+        boolean wasHeld;
+        LeaseWithdrawal ending;
+        synchronized (this) {
+            wasHeld = isHeld();
+            ending = end();
+        }
+        if (freed) {
+            return;
+        }
+        CompletableFuture<Boolean> attempt = ending.attempt();
+        Waiting waiting = new Waiting(key.engine);
+        waiting.refuseLoopThread();
+        boolean wasOwn = waiting.awaitCleanUp(attempt, waiting.giveUpAtNanos(key.timeout));
+        freed = true;
+        if (wasHeld && !wasOwn) {
+            LOG.warn("{} was lost before its release: its key was deleted or has another holder", key);
+        }
     }
 
-    private static boolean isUnclear(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof QuorateException known
-                && (known.outcomeUnknown()
-                        || known.reason() == Reason.PRECONDITION_FAILED
-                        || known.reason() == Reason.CONTEXT_INVALID);
+    /** As {@link #release()}, but a failure is only logged, since the lease expires by itself. */
+    @Override
+    public void close() {
+        try {
+            release();
+        } catch (QuorateException failure) {
+            LOG.warn("{} was not released, and ends with its TTL at the latest: {}", key, failure.getMessage());
+        }
     }
 
-    private CompletableFuture<Boolean> extend(Context expected, long deadlineNanos) {
-        long sentNanos = System.nanoTime();
+    /** Gives false if the lease has ended. */
+    private CompletableFuture<Boolean> renewal() {
         return isHeld()
-                ? key.put(expected, deadlineNanos).thenApply(written -> extended(written.context(), sentNanos))
+                ? key.whileOwn(this::extend).whenComplete(this::renewalEnded)
                 : CompletableFuture.completedFuture(false);
     }
 
-    private synchronized boolean extended(Context written, long sentNanos) {
-        context = written;
+    private CompletableFuture<Boolean> extend(Context expected, long deadlineNanos) {
+        LeaseMoment sentAt = LeaseMoment.now();
+        return isHeld()
+                ? key.put(expected, deadlineNanos).thenApply(written -> extended(sentAt))
+                : CompletableFuture.completedFuture(false);
+    }
+
+    private synchronized boolean extended(LeaseMoment sentAt) {
         if (!isHeld()) {
             return false;
         }
-        endNanos = sentNanos + key.ttl.toNanos();
+        renewedAt = sentAt;
         return true;
     }
 
-    private synchronized void scheduleRenewal(long leastNanos) {
+    private synchronized void renewalEnded(@Nullable Boolean renewed, @Nullable Throwable failure) {
+        renewalFailure = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (Boolean.FALSE.equals(renewed) && isHeld()) {
+            lose("its key was deleted or has another holder");
+        }
+    }
+
+    private long nanosUntilRenewal() {
+        return remaining().toNanos() - key.ttl.toNanos() / 3 * 2;
+    }
+
+    private void scheduleRenewal(long leastNanos) {
         if (!isHeld()) {
             return;
         }
-        long dueNanos = remaining().toNanos() - key.ttl.toNanos() / 3 * 2;
+        long delayNanos = Math.max(leastNanos, Math.min(nanosUntilRenewal(), LONGEST_TIMER_NANOS));
         try {
-            nextRenewal = key.engine.schedule(this::renewInBackground, Math.max(leastNanos, dueNanos));
+            var unused = key.engine.schedule(this::renewIfDue, delayNanos);
         } catch (RejectedExecutionException clientClosed) {
-            nextRenewal = null; // the lease runs out
+            // The lease runs out.
         }
     }
 
-    private void renewInBackground() {
-        var unused = whileOwn(this::extend, context, key.deadlineNanos(), 1)
-                .whenComplete((held, failure) -> scheduleRenewal(failure == null ? 0 : RETRY_NANOS));
+    private void renewIfDue() {
+        if (nanosUntilRenewal() > 0) {
+            scheduleRenewal(0);
+        } else {
+            var unused = renewal().whenComplete((held, failure) -> scheduleRenewal(failure == null ? 0 : RETRY_NANOS));
+        }
     }
 
-    private synchronized void end() {
-        over = true;
-        if (nextRenewal != null) {
-            nextRenewal.cancel(false);
+    // This uses the JVM's timer, so that the loss is reported even if the client is closed or its thread is blocked.
+    private void watchTheTime() {
+        long delayNanos = Math.min(remaining().toNanos(), LONGEST_TIMER_NANOS);
+        if (delayNanos > 0) {
+            CompletableFuture.delayedExecutor(delayNanos, TimeUnit.NANOSECONDS, Runnable::run)
+                    .execute(this::watchTheTime);
         }
+    }
+
+    private synchronized LeaseWithdrawal lose(String cause) {
+        String message = key + " was lost: " + cause + "; stop the work that it protects, and take a new lease";
+        loss = message;
+        LOG.warn("{}", message);
+        callbacks.forEach(callback -> start(callback, message));
+        return end();
+    }
+
+    private synchronized LeaseWithdrawal end() {
+        callbacks.clear();
+        if (withdrawal == null) {
+            withdrawal = new LeaseWithdrawal(key, false);
+        }
+        return withdrawal;
+    }
+
+    private synchronized QuorateException ended() {
+        return loss != null
+                ? new LeaseLostException(loss)
+                : QuorateException.local(Reason.PRECONDITION_FAILED, key + " was released; take a new lease", null);
+    }
+
+    private static void start(Consumer<? super LeaseLostException> callback, String message) {
+        Thread thread = new Thread(() -> callback.accept(new LeaseLostException(message)), "quorate-lease-lost");
+        thread.setDaemon(true);
+        thread.start();
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.quorate.sdk.routing.BucketType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
@@ -13,11 +14,20 @@ final class LeaseAcquisition {
     /** The tries that follow an unclear one even when the time to wait is over. */
     private static final int MAX_LATE_TRIES = 2;
 
+    /** How long a failed call waits for the deletion of its value, in case the program exits next. */
+    private static final long WITHDRAWAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final LeaseKey key;
     private final Waiting waiting;
 
     /** An earlier put may have left this holder's value. */
     private boolean mayHaveWritten;
+
+    /** A put has ended with an unknown outcome. */
+    private volatile boolean putInDoubt;
+
+    /** An interrupted thread leaves it running. */
+    private CompletableFuture<?> lastPut = CompletableFuture.completedFuture(null);
 
     LeaseAcquisition(LeaseKey key) {
         this.key = key;
@@ -26,6 +36,17 @@ final class LeaseAcquisition {
 
     Lease within(Duration wait) {
         waiting.refuseLoopThread();
+        try {
+            return keepTrying(wait);
+        } catch (QuorateException failure) {
+            if (mayHaveWritten) {
+                withdraw();
+            }
+            throw explained(failure);
+        }
+    }
+
+    private Lease keepTrying(Duration wait) {
         long startNanos = System.nanoTime();
         int lateTries = 0;
         for (int tries = 1; ; tries = Math.min(tries + 1, 10)) {
@@ -34,8 +55,9 @@ final class LeaseAcquisition {
             } catch (QuorateException failure) {
                 mayHaveWritten |= failure.outcomeUnknown();
                 long leftNanos = TimeUnit.NANOSECONDS.convert(wait) - (System.nanoTime() - startNanos);
-                if (!mayPass(failure) || (leftNanos <= 0 && (!mayHaveWritten || ++lateTries > MAX_LATE_TRIES))) {
-                    throw explained(failure);
+                if (!LeaseKey.mayPass(failure)
+                        || (leftNanos <= 0 && (!mayHaveWritten || ++lateTries > MAX_LATE_TRIES))) {
+                    throw failure;
                 }
                 waiting.pause(
                         Math.min(leftNanos, ThreadLocalRandom.current().nextLong(RetryPolicy.backoffNanos(tries))),
@@ -50,14 +72,14 @@ final class LeaseAcquisition {
                 ? waiting.await(key.readOwn(key.deadlineNanos()), key.timeout, true)
                         .orElse(Context.EMPTY)
                 : Context.EMPTY;
-        long sentNanos = System.nanoTime();
-        Versioned<byte[]> written = waiting.await(key.put(expected, key.deadlineNanos()), key.timeout, true);
+        LeaseMoment sentAt = LeaseMoment.now();
+        Versioned<byte[]> written = waiting.await(put(expected), key.timeout, true);
         if (written.version() == 0) {
             // The topology was behind. Only one other type takes conditions, and there they exclude nobody.
             waiting.await(key.delete(written.context(), key.deadlineNanos()), key.timeout, true);
             throw TypeDemand.LEASE.refusal(key.bucket(), BucketType.SIBLINGS);
         }
-        long tookNanos = System.nanoTime() - sentNanos;
+        long tookNanos = LeaseMoment.now().nanosSince(sentAt);
         if (tookNanos > key.ttl.toNanos() / 2) {
             throw new QuorateException(
                     Reason.DEADLINE,
@@ -69,25 +91,47 @@ final class LeaseAcquisition {
                     Map.of(),
                     null);
         }
-        return Lease.begin(key, written, sentNanos);
+        return Lease.begin(key, written.version(), sentAt);
     }
 
-    private static boolean mayPass(QuorateException failure) {
-        return failure.retryable()
-                || failure.reason() == Reason.PRECONDITION_FAILED
-                || failure.reason() == Reason.OUTCOME_UNKNOWN;
+    private CompletableFuture<Versioned<byte[]>> put(Context expected) {
+        CompletableFuture<Versioned<byte[]>> put = key.put(expected, key.deadlineNanos())
+                .whenComplete((written, failure) -> {
+                    if (LeaseKey.failedWith(failure, QuorateException::outcomeUnknown)) {
+                        putInDoubt = true;
+                    }
+                });
+        lastPut = put;
+        return put;
+    }
+
+    // A deletion that overtook the put would find nothing.
+    private void withdraw() {
+        CompletableFuture<Boolean> attempt = lastPut.handle((written, failure) -> new LeaseWithdrawal(key, putInDoubt))
+                .thenCompose(LeaseWithdrawal::attempt);
+        try {
+            waiting.awaitCleanUp(attempt, System.nanoTime() + WITHDRAWAL_NANOS);
+        } catch (QuorateException unfinished) {
+            // It goes on in the background.
+        }
+    }
+
+    /** Empty if the holder has no name, has left meanwhile, or cannot be read. */
+    private String otherHolder() {
+        try {
+            return LeaseKey.holderIn(waiting.await(key.read(key.deadlineNanos()), key.timeout, false))
+                    .orElse("");
+        } catch (QuorateException unread) {
+            return "";
+        }
     }
 
     private QuorateException explained(QuorateException failure) {
         if (failure.reason() == Reason.PRECONDITION_FAILED) {
-            return new QuorateException(
-                    failure.reason(),
-                    key + " has another holder; try again later, or wait longer for it",
-                    false,
-                    false,
-                    List.of(),
-                    failure.details(),
-                    failure);
+            String holder = otherHolder();
+            String named = holder.isEmpty() ? "" : ", '" + holder + "'";
+            return new LeaseHeldException(
+                    key + " has another holder" + named + "; try again later, or wait longer for it", holder);
         }
         return mayHaveWritten && !failure.outcomeUnknown()
                 ? new QuorateException(

@@ -39,6 +39,10 @@ final class Options {
                 Math.max(SHORTEST_LIFETIME.toSeconds(), Math.min(seconds, LONGEST_LIFETIME.toSeconds())));
     }
 
+    static Duration cappedLifetime(Duration lifetime) {
+        return lifetime.compareTo(LONGEST_LIFETIME) > 0 ? LONGEST_LIFETIME : lifetime;
+    }
+
     /** For a read that prepares this write. */
     static ReadOptions readingLike(WriteOptions writing) {
         return ReadOptions.DEFAULT.withConsistency(writing.consistency()).withMode(writing.mode());

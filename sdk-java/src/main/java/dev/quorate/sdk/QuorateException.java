@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Why a call has no answer. The message is complete on its own: what was missing, which nodes were tried at which addresses, and what each
  * said.
  */
-public final class QuorateException extends RuntimeException {
+public sealed class QuorateException extends RuntimeException permits LeaseHeldException, LeaseLostException {
     private static final long serialVersionUID = 1L;
 
     /**

@@ -68,6 +68,18 @@ final class Waiting {
         return await(future, timeout, true);
     }
 
+    /** As {@link #await}, for a write that matters most on a thread that has been interrupted. The thread stays so. */
+    <A> A awaitCleanUp(CompletableFuture<A> future, long giveUpAtNanos) {
+        boolean interrupted = Thread.interrupted();
+        try {
+            return await(future, giveUpAtNanos, true);
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
     void pause(long nanos, boolean mayHaveWritten) {
         try {
             TimeUnit.NANOSECONDS.sleep(nanos);

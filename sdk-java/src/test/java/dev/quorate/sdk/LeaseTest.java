@@ -34,7 +34,19 @@ class LeaseTest {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> locks.lease("k", Duration.ofSeconds(1), Duration.ofSeconds(-1)))
                     .withMessageStartingWith("wait");
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> LeaseOptions.DEFAULT.withHolder("é".repeat(129)))
+                    .withMessageStartingWith("holder has 258 bytes");
             assertThat(cluster.nodes.get(0).count("put")).isZero();
         }
+    }
+
+    @Test
+    void timeInSuspendCountsAndAClockThatIsSetBackDoesNot() {
+        LeaseMoment start = new LeaseMoment(1_000, 50_000);
+
+        assertThat(new LeaseMoment(1_007, 110_000).nanosSince(start))
+                .isEqualTo(Duration.ofMinutes(1).toNanos());
+        assertThat(new LeaseMoment(1_007, 20_000).nanosSince(start)).isEqualTo(7);
     }
 }

@@ -6,6 +6,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.quorate.proto.kv.v1.BucketType;
 import java.lang.reflect.Executable;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -59,6 +60,7 @@ class NullArgumentsTest {
                         ScanOptions.DEFAULT,
                         ScanToken.START,
                         WatchOptions.DEFAULT,
+                        LeaseOptions.DEFAULT,
                         Consistency.DEFAULT,
                         Mode.DEFAULT,
                         Transport.PIPELINE,
@@ -73,6 +75,7 @@ class NullArgumentsTest {
                         1L,
                         true)
                 .forEach(sample -> samples.put(sample.getClass(), sample));
+        samples.put(Lease.class, client.bucket("default").lease("sample", Duration.ofDays(1)));
         samples.put(Path.class, Path.of("ca.crt"));
         samples.put(String[].class, new String[] {"item"});
         samples.put(int.class, 1);
@@ -99,6 +102,7 @@ class NullArgumentsTest {
         int tried = 0;
         try (FakeCluster cluster = new FakeCluster(1);
                 QuorateClient client = cluster.client()) {
+            cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
             Map<Class<?>, Object> samples = samples(client);
             for (Executable executable : publicApi()) {
                 for (int i = 0; i < executable.getParameterCount(); i++) {

@@ -1,0 +1,17 @@
+package dev.quorate.sdk;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A moment on two clocks, by which a lease measures its time. The monotonic clock stands still while the machine is suspended, and the wall clock can be set
+ * back, so the one that has advanced more counts.
+ */
+record LeaseMoment(long nanos, long wallMillis) {
+    static LeaseMoment now() {
+        return new LeaseMoment(System.nanoTime(), System.currentTimeMillis());
+    }
+
+    long nanosSince(LeaseMoment earlier) {
+        return Math.max(nanos - earlier.nanos, TimeUnit.MILLISECONDS.toNanos(wallMillis - earlier.wallMillis));
+    }
+}
