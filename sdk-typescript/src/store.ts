@@ -68,7 +68,8 @@ export class Store implements SharedWriter {
 
   /** Increments commute and carry no context, so they need no lane. */
   async increment(scope: Scope, amount: bigint): Promise<bigint> {
-    const message = { bucket: scope.bucket, key: scope.keyBytes, amount, options: this.mutationOptions(scope) };
+    const options = this.mutationOptions(scope);
+    const message = { bucket: scope.bucket, key: scope.keyBytes, amount, options, ensureExpiry: false };
     const { value = 0n } = await this.send(scope, { kind: 'increment', message });
     return value;
   }

@@ -134,7 +134,7 @@ class ReadOptions(_message.Message):
     def __init__(self, consistency: _Optional[_Union[Consistency, str]] = ..., r: _Optional[int] = ..., pr: _Optional[int] = ..., mode: _Optional[_Union[Mode, str]] = ...) -> None: ...
 
 class WriteOptions(_message.Message):
-    __slots__ = ("consistency", "w", "pw", "return_siblings", "if_absent", "request_id", "attempt", "mode", "expire_after", "if_current", "carried", "kept_expiry")
+    __slots__ = ("consistency", "w", "pw", "return_siblings", "if_absent", "request_id", "attempt", "mode", "expire_after", "if_current", "carried", "kept_expiry", "expire_time")
     CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
     W_FIELD_NUMBER: _ClassVar[int]
     PW_FIELD_NUMBER: _ClassVar[int]
@@ -147,6 +147,7 @@ class WriteOptions(_message.Message):
     IF_CURRENT_FIELD_NUMBER: _ClassVar[int]
     CARRIED_FIELD_NUMBER: _ClassVar[int]
     KEPT_EXPIRY_FIELD_NUMBER: _ClassVar[int]
+    EXPIRE_TIME_FIELD_NUMBER: _ClassVar[int]
     consistency: Consistency
     w: int
     pw: int
@@ -159,7 +160,8 @@ class WriteOptions(_message.Message):
     if_current: bool
     carried: bool
     kept_expiry: KeptExpiry
-    def __init__(self, consistency: _Optional[_Union[Consistency, str]] = ..., w: _Optional[int] = ..., pw: _Optional[int] = ..., return_siblings: _Optional[bool] = ..., if_absent: _Optional[bool] = ..., request_id: _Optional[bytes] = ..., attempt: _Optional[int] = ..., mode: _Optional[_Union[Mode, str]] = ..., expire_after: _Optional[_Union[Duration, _Mapping]] = ..., if_current: _Optional[bool] = ..., carried: _Optional[bool] = ..., kept_expiry: _Optional[_Union[KeptExpiry, _Mapping]] = ...) -> None: ...
+    expire_time: Timestamp
+    def __init__(self, consistency: _Optional[_Union[Consistency, str]] = ..., w: _Optional[int] = ..., pw: _Optional[int] = ..., return_siblings: _Optional[bool] = ..., if_absent: _Optional[bool] = ..., request_id: _Optional[bytes] = ..., attempt: _Optional[int] = ..., mode: _Optional[_Union[Mode, str]] = ..., expire_after: _Optional[_Union[Duration, _Mapping]] = ..., if_current: _Optional[bool] = ..., carried: _Optional[bool] = ..., kept_expiry: _Optional[_Union[KeptExpiry, _Mapping]] = ..., expire_time: _Optional[_Union[Timestamp, _Mapping]] = ...) -> None: ...
 
 class KeptExpiry(_message.Message):
     __slots__ = ("expire_time",)
@@ -180,18 +182,20 @@ class GetRequest(_message.Message):
     def __init__(self, bucket: _Optional[str] = ..., key: _Optional[bytes] = ..., options: _Optional[_Union[ReadOptions, _Mapping]] = ..., touch: _Optional[_Union[Duration, _Mapping]] = ...) -> None: ...
 
 class GetResponse(_message.Message):
-    __slots__ = ("siblings", "context", "report", "weak_not_found", "partial")
+    __slots__ = ("siblings", "context", "report", "weak_not_found", "partial", "time")
     SIBLINGS_FIELD_NUMBER: _ClassVar[int]
     CONTEXT_FIELD_NUMBER: _ClassVar[int]
     REPORT_FIELD_NUMBER: _ClassVar[int]
     WEAK_NOT_FOUND_FIELD_NUMBER: _ClassVar[int]
     PARTIAL_FIELD_NUMBER: _ClassVar[int]
+    TIME_FIELD_NUMBER: _ClassVar[int]
     siblings: _containers.RepeatedCompositeFieldContainer[Sibling]
     context: bytes
     report: Report
     weak_not_found: bool
     partial: bool
-    def __init__(self, siblings: _Optional[_Iterable[_Union[Sibling, _Mapping]]] = ..., context: _Optional[bytes] = ..., report: _Optional[_Union[Report, _Mapping]] = ..., weak_not_found: _Optional[bool] = ..., partial: _Optional[bool] = ...) -> None: ...
+    time: Timestamp
+    def __init__(self, siblings: _Optional[_Iterable[_Union[Sibling, _Mapping]]] = ..., context: _Optional[bytes] = ..., report: _Optional[_Union[Report, _Mapping]] = ..., weak_not_found: _Optional[bool] = ..., partial: _Optional[bool] = ..., time: _Optional[_Union[Timestamp, _Mapping]] = ...) -> None: ...
 
 class PutRequest(_message.Message):
     __slots__ = ("bucket", "key", "value", "context", "options")
@@ -242,26 +246,32 @@ class DeleteResponse(_message.Message):
     def __init__(self, context: _Optional[bytes] = ..., siblings: _Optional[_Iterable[_Union[Sibling, _Mapping]]] = ..., report: _Optional[_Union[Report, _Mapping]] = ...) -> None: ...
 
 class IncrementRequest(_message.Message):
-    __slots__ = ("bucket", "key", "amount", "options")
+    __slots__ = ("bucket", "key", "amount", "options", "ensure_expiry")
     BUCKET_FIELD_NUMBER: _ClassVar[int]
     KEY_FIELD_NUMBER: _ClassVar[int]
     AMOUNT_FIELD_NUMBER: _ClassVar[int]
     OPTIONS_FIELD_NUMBER: _ClassVar[int]
+    ENSURE_EXPIRY_FIELD_NUMBER: _ClassVar[int]
     bucket: str
     key: bytes
     amount: int
     options: WriteOptions
-    def __init__(self, bucket: _Optional[str] = ..., key: _Optional[bytes] = ..., amount: _Optional[int] = ..., options: _Optional[_Union[WriteOptions, _Mapping]] = ...) -> None: ...
+    ensure_expiry: bool
+    def __init__(self, bucket: _Optional[str] = ..., key: _Optional[bytes] = ..., amount: _Optional[int] = ..., options: _Optional[_Union[WriteOptions, _Mapping]] = ..., ensure_expiry: _Optional[bool] = ...) -> None: ...
 
 class IncrementResponse(_message.Message):
-    __slots__ = ("value", "version", "report")
+    __slots__ = ("value", "version", "report", "expire_time", "time")
     VALUE_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
     REPORT_FIELD_NUMBER: _ClassVar[int]
+    EXPIRE_TIME_FIELD_NUMBER: _ClassVar[int]
+    TIME_FIELD_NUMBER: _ClassVar[int]
     value: int
     version: int
     report: Report
-    def __init__(self, value: _Optional[int] = ..., version: _Optional[int] = ..., report: _Optional[_Union[Report, _Mapping]] = ...) -> None: ...
+    expire_time: Timestamp
+    time: Timestamp
+    def __init__(self, value: _Optional[int] = ..., version: _Optional[int] = ..., report: _Optional[_Union[Report, _Mapping]] = ..., expire_time: _Optional[_Union[Timestamp, _Mapping]] = ..., time: _Optional[_Union[Timestamp, _Mapping]] = ...) -> None: ...
 
 class UpdateSetRequest(_message.Message):
     __slots__ = ("bucket", "key", "add", "remove", "options")

@@ -28,6 +28,7 @@ export interface WriteOptions {
   ifCurrent: boolean;
   carried: boolean;
   keptExpiry?: KeptExpiry | undefined;
+  expireTime?: Timestamp | undefined;
 }
 
 export interface KeptExpiry {
@@ -47,6 +48,7 @@ export interface GetResponse {
   report?: Report | undefined;
   weakNotFound: boolean;
   partial: boolean;
+  time?: Timestamp | undefined;
 }
 
 export interface PutRequest {
@@ -82,12 +84,15 @@ export interface IncrementRequest {
   key: Uint8Array;
   amount: bigint;
   options?: WriteOptions | undefined;
+  ensureExpiry: boolean;
 }
 
 export interface IncrementResponse {
   value?: bigint | undefined;
   version: bigint;
   report?: Report | undefined;
+  expireTime?: Timestamp | undefined;
+  time?: Timestamp | undefined;
 }
 
 export interface UpdateSetRequest {
@@ -281,6 +286,7 @@ function createBaseWriteOptions(): WriteOptions {
     ifCurrent: false,
     carried: false,
     keptExpiry: undefined,
+    expireTime: undefined,
   };
 }
 
@@ -321,6 +327,9 @@ export const WriteOptions: MessageFns<WriteOptions> = {
     }
     if (message.keptExpiry !== undefined) {
       KeptExpiry.encode(message.keptExpiry, writer.uint32(98).fork()).join();
+    }
+    if (message.expireTime !== undefined) {
+      Timestamp.encode(message.expireTime, writer.uint32(106).fork()).join();
     }
     return writer;
   },
@@ -432,6 +441,14 @@ export const WriteOptions: MessageFns<WriteOptions> = {
             }
 
             message.keptExpiry = KeptExpiry.decode(reader, reader.uint32());
+            continue;
+          }
+          case 13: {
+            if (tag !== 106) {
+              break;
+            }
+
+            message.expireTime = Timestamp.decode(reader, reader.uint32());
             continue;
           }
         }
@@ -573,7 +590,14 @@ export const GetRequest: MessageFns<GetRequest> = {
 };
 
 function createBaseGetResponse(): GetResponse {
-  return { siblings: [], context: new Uint8Array(0), report: undefined, weakNotFound: false, partial: false };
+  return {
+    siblings: [],
+    context: new Uint8Array(0),
+    report: undefined,
+    weakNotFound: false,
+    partial: false,
+    time: undefined,
+  };
 }
 
 export const GetResponse: MessageFns<GetResponse> = {
@@ -592,6 +616,9 @@ export const GetResponse: MessageFns<GetResponse> = {
     }
     if (message.partial !== false) {
       writer.uint32(40).bool(message.partial);
+    }
+    if (message.time !== undefined) {
+      Timestamp.encode(message.time, writer.uint32(50).fork()).join();
     }
     return writer;
   },
@@ -647,6 +674,14 @@ export const GetResponse: MessageFns<GetResponse> = {
             }
 
             message.partial = reader.bool();
+            continue;
+          }
+          case 6: {
+            if (tag !== 50) {
+              break;
+            }
+
+            message.time = Timestamp.decode(reader, reader.uint32());
             continue;
           }
         }
@@ -988,7 +1023,7 @@ export const DeleteResponse: MessageFns<DeleteResponse> = {
 };
 
 function createBaseIncrementRequest(): IncrementRequest {
-  return { bucket: "", key: new Uint8Array(0), amount: 0n, options: undefined };
+  return { bucket: "", key: new Uint8Array(0), amount: 0n, options: undefined, ensureExpiry: false };
 }
 
 export const IncrementRequest: MessageFns<IncrementRequest> = {
@@ -1007,6 +1042,9 @@ export const IncrementRequest: MessageFns<IncrementRequest> = {
     }
     if (message.options !== undefined) {
       WriteOptions.encode(message.options, writer.uint32(34).fork()).join();
+    }
+    if (message.ensureExpiry !== false) {
+      writer.uint32(40).bool(message.ensureExpiry);
     }
     return writer;
   },
@@ -1056,6 +1094,14 @@ export const IncrementRequest: MessageFns<IncrementRequest> = {
             message.options = WriteOptions.decode(reader, reader.uint32());
             continue;
           }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.ensureExpiry = reader.bool();
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -1070,7 +1116,7 @@ export const IncrementRequest: MessageFns<IncrementRequest> = {
 };
 
 function createBaseIncrementResponse(): IncrementResponse {
-  return { value: undefined, version: 0n, report: undefined };
+  return { value: undefined, version: 0n, report: undefined, expireTime: undefined, time: undefined };
 }
 
 export const IncrementResponse: MessageFns<IncrementResponse> = {
@@ -1089,6 +1135,12 @@ export const IncrementResponse: MessageFns<IncrementResponse> = {
     }
     if (message.report !== undefined) {
       Report.encode(message.report, writer.uint32(26).fork()).join();
+    }
+    if (message.expireTime !== undefined) {
+      Timestamp.encode(message.expireTime, writer.uint32(34).fork()).join();
+    }
+    if (message.time !== undefined) {
+      Timestamp.encode(message.time, writer.uint32(42).fork()).join();
     }
     return writer;
   },
@@ -1128,6 +1180,22 @@ export const IncrementResponse: MessageFns<IncrementResponse> = {
             }
 
             message.report = Report.decode(reader, reader.uint32());
+            continue;
+          }
+          case 4: {
+            if (tag !== 34) {
+              break;
+            }
+
+            message.expireTime = Timestamp.decode(reader, reader.uint32());
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.time = Timestamp.decode(reader, reader.uint32());
             continue;
           }
         }

@@ -44,13 +44,15 @@ public enum Feature {
     /** Nodes keep their records in sorted runs instead of one B-tree. */
     RUNS(7),
     /** Buckets can have a change feed. */
-    CHANGES(7);
+    CHANGES(7),
+    /** Linearizable values expire to the millisecond, a write can name the time of its expiry, and an increment can give a number one. */
+    EXACT_EXPIRY(8);
 
     /** Of every first ring, and of releases that know no levels. */
     public static final int FIRST_LEVEL = 1;
 
     /** The highest level that this release supports. */
-    public static final int LATEST_LEVEL = 7;
+    public static final int LATEST_LEVEL = 8;
 
     private final int level;
 
