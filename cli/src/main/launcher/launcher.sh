@@ -13,6 +13,9 @@ launcher_sources="pom.xml proto/kv/pom.xml proto/pom.xml proto/src/main node/pom
     node/simulation/pom.xml node/simulation/src/main node/server/pom.xml node/server/src/main/java
     node/server/src/main/resources sdk-java/pom.xml sdk-java/src/main cli/pom.xml cli/src/main/java
     certificates/pom.xml certificates/src/main benchmarks/pom.xml benchmarks/src/main"
+# The caller may have variables of these names.
+unpacked=
+waited=
 
 # $1 what is wrong, $2 the next step, $3 the exit code when it is not 1
 die() {

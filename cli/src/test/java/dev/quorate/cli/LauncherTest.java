@@ -3,6 +3,7 @@ package dev.quorate.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorate.cli.program.InvokingMain;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,7 +11,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -327,6 +330,37 @@ class LauncherTest {
         assertThat(run(importing).output())
                 .startsWith("-XX:SharedArchiveFile=")
                 .contains("/gson.jar:" + lib + "/jedis-1.jar\n");
+    }
+
+    /** One value is larger than a single variable of the copy may be. */
+    @Test
+    void theCommandOfLockGetsTheVariablesOfTheCaller() throws Exception {
+        Path command = installed();
+        Files.writeString(
+                folder.resolve("jdk/bin/java"),
+                "#!/bin/sh\nexec '%s/bin/java' -cp \"$(cat '%s')\" %s env -0\n"
+                        .formatted(
+                                System.getProperty("java.home"),
+                                Files.writeString(folder.resolve("classpath"), System.getProperty("java.class.path")),
+                                InvokingMain.class.getName()));
+        List<String> variables = new ArrayList<>(List.of(
+                "PATH=" + System.getenv("PATH"),
+                "JAVA_HOME=" + folder.resolve("jdk"),
+                "KVCTL_BUILD=never",
+                "LC_ALL=C",
+                "log.level=debug",
+                "empty=",
+                "large=" + "x".repeat(120_000)));
+        for (String name : "name value home flags program java self classpath caller part parts IFS".split(" ", -1)) {
+            variables.add(name + "='two'\nlines = $HOME");
+        }
+        List<String> words = new ArrayList<>(List.of("env", "-i"));
+        words.addAll(variables);
+        words.addAll(List.of(command.toString(), "lock"));
+
+        Result result = sh(Map.of(), words.toArray(String[]::new));
+
+        assertThat(result.output().split("\0")).containsExactlyInAnyOrderElementsOf(variables);
     }
 
     @Test

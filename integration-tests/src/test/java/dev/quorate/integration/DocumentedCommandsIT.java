@@ -59,7 +59,8 @@ final class DocumentedCommandsIT {
     }
 
     private static List<String> unknownWords(String line) {
-        List<String> words = List.of(line.split(" +"));
+        // What follows -- is another program.
+        List<String> words = List.of(line.replaceFirst(" -- .*", "").split(" +"));
         CommandLine command = PROGRAMS.get(words.get(0));
         List<String> unknown = new ArrayList<>();
         for (String word : words.subList(1, words.size())) {

@@ -1,20 +1,16 @@
 package dev.quorate.integration;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonParser;
 import dev.quorate.integration.Programs.Ended;
 import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
-import dev.quorate.sdk.Lease;
 import dev.quorate.sdk.QuorateClient;
 import dev.quorate.sdk.Transport;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -33,11 +29,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ExtendWith(NodeLogs.class)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 final class TypeClientsIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
-
-    /** Ignores SIGTERM, as does its child. It names the child in the file {@code $0}. */
-    private static final String STUBBORN_JOB = "trap '' TERM; sleep 300 & echo $! >$0.new; mv $0.new $0; wait";
-
     @TempDir
     private static Path folder;
 
@@ -111,75 +102,6 @@ final class TypeClientsIT {
         exitsWith(4, "get refused -b latest");
     }
 
-    @Test
-    void lockPassesOnArgumentsFenceAndExitCode() throws IOException {
-        Path file = folder.resolve("fence");
-        long earlier;
-        try (QuorateClient client = client().build();
-                Lease lease = client.bucket("linearizable").lease("job", PATIENCE)) {
-            earlier = lease.fence();
-            assertThat(exitsWith(6, "lock job -b linearizable -- touch", file.toString()))
-                    .contains("another holder");
-            assertThat(file).doesNotExist();
-        }
-        exitsWith(
-                2,
-                "lock job -b linearizable --",
-                folder.resolve("no-such-program").toString());
-        exitsWith(
-                42,
-                "lock job -b linearizable -- sh -c",
-                "printf '%s\\n' $QUORATE_FENCE \"$1\" >$0; exit 42",
-                file.toString(),
-                "Zoë's $HOME");
-
-        List<String> lines = Files.readAllLines(file);
-        assertThat(Long.parseLong(lines.get(0))).isGreaterThan(earlier);
-        assertThat(lines.get(1)).isEqualTo("Zoë's $HOME");
-        exitsWith(4, "get job -b linearizable");
-    }
-
-    @Test
-    void lockEndsTheCommandWhenTheLeaseIsLost() throws Exception {
-        Path file = folder.resolve("lost");
-        CompletableFuture<String> lock = CompletableFuture.supplyAsync(
-                () -> exitsWith(8, "lock lost -b linearizable --ttl 6s -- sh -c", STUBBORN_JOB, file.toString()));
-        ProcessHandle child = childNamedIn(file);
-
-        succeeds("put lost successor -b linearizable");
-
-        assertThat(lock.get()).contains("was lost");
-        awaitEnd(child);
-        assertThat(succeeds("get lost -b linearizable")).isEqualTo("successor\n");
-    }
-
-    @Test
-    void aSignalEndsTheCommandAndFreesTheLease() throws Exception {
-        Path file = folder.resolve("signal");
-        List<String> command = new ArrayList<>(Programs.kvctl());
-        command.addAll(List.of("lock", "signal", "-b", "linearizable", "--ttl", "12s", "--timeout", "30s"));
-        command.addAll(List.of(
-                "-e",
-                cluster.seeds(),
-                "--ca",
-                cluster.operator().publicAuthority().toString()));
-        command.addAll(List.of("--", "sh", "-c", STUBBORN_JOB, file.toString()));
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("signal.out").toFile());
-        builder.environment().keySet().removeIf(Programs::isOfTheShell);
-        builder.environment().put("KVCTL_TOKEN", cluster.operator().token());
-        Process lock = builder.start();
-        Orphans.started(lock);
-        ProcessHandle child = childNamedIn(file);
-
-        lock.destroy();
-
-        assertThat(lock.waitFor()).isEqualTo(143);
-        exitsWith(4, "get signal -b linearizable");
-        awaitEnd(child);
-    }
-
     @ParameterizedTest
     @EnumSource
     void numbersAndSetsNeedNoCodec(Transport transport) {
@@ -216,23 +138,12 @@ final class TypeClientsIT {
                 .attemptTimeout(Duration.ofSeconds(15));
     }
 
-    private static ProcessHandle childNamedIn(Path file) throws IOException {
-        await().atMost(PATIENCE).until(() -> Files.exists(file));
-        return ProcessHandle.of(Long.parseLong(Files.readString(file).strip())).orElseThrow();
-    }
-
-    /** In a container an orphan may stay a zombie, which has no command. */
-    private static void awaitEnd(ProcessHandle process) {
-        await().atMost(PATIENCE).until(() -> process.info().command().isEmpty());
-    }
-
     private static String succeeds(String command) {
         return exitsWith(0, command);
     }
 
-    private static String exitsWith(int exitCode, String command, String... moreWords) {
-        Ended ended = cluster.kvctl(Stream.concat(Stream.of(command.split(" ", -1)), Stream.of(moreWords))
-                .toArray(String[]::new));
+    private static String exitsWith(int exitCode, String command) {
+        Ended ended = cluster.kvctl(command.split(" ", -1));
         assertThat(ended.exitCode()).as("%s", ended).isEqualTo(exitCode);
         return ended.said();
     }

@@ -1,6 +1,7 @@
 package dev.quorate.cli.local;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +19,8 @@ public record ProcStat(char state, long majorFaults, long cpuTicks, int threads,
     public static final int TICKS_PER_SECOND = 100;
 
     public static ProcStat of(long pid) throws IOException {
-        return parse(Files.readString(Path.of("/proc", Long.toString(pid), "stat")));
+        // The system cuts the command's name after 15 bytes, also within a character.
+        return parse(Files.readString(Path.of("/proc", Long.toString(pid), "stat"), StandardCharsets.ISO_8859_1));
     }
 
     /** The command's name is in parentheses and may itself hold spaces and parentheses: fields count from the last one. */

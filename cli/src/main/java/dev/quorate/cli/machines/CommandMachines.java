@@ -1,5 +1,7 @@
 package dev.quorate.cli.machines;
 
+import dev.quorate.cli.program.ExitHook;
+import dev.quorate.cli.program.Invocation;
 import dev.quorate.cli.terminal.CommandFailure;
 import dev.quorate.cli.terminal.DurationConverter;
 import dev.quorate.cli.terminal.ExitCode;
@@ -87,7 +89,7 @@ public final class CommandMachines implements Machines {
         List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(arguments);
         try {
-            return new ProcessBuilder(command)
+            return Invocation.of(command)
                     .redirectInput(new File("/dev/null"))
                     .redirectOutput(out.toFile())
                     .redirectError(err.toFile())
@@ -103,7 +105,7 @@ public final class CommandMachines implements Machines {
 
     private int await(Process process, String words, Path out, Path err) throws IOException, InterruptedException {
         long giveUpAtNanos = System.nanoTime() + timeLimit.toNanos();
-        try {
+        try (ExitHook ignored = new ExitHook(process)) {
             while (true) {
                 boolean ended = process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
                 if (Files.size(out) + Files.size(err) > MOST_OUTPUT_BYTES) {

@@ -1,4 +1,4 @@
-package dev.quorate.cli.key;
+package dev.quorate.cli.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,7 +19,8 @@ final class ProcessTreeTest {
         Process cat = pipeline.get(1);
         assertThat(cat.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("started");
         ProcessTree tree = new ProcessTree();
-        tree.addWithDescendants(shell.toHandle());
+        tree.add(shell.toHandle());
+        assertThat(tree.look()).hasSize(2);
         shell.destroyForcibly().waitFor();
 
         tree.stop(Duration.ZERO);
