@@ -54,6 +54,23 @@ class WatchCommandTest {
     }
 
     @Test
+    void aPageIsRepeatedUntilItsCommandSucceeds() throws IOException {
+        Path handled = folder.resolve("handled");
+        Path handler = Files.writeString(folder.resolve("handler"), "cat >>" + handled + "; exit $1");
+        watch("");
+        node.feed.add("a", "new");
+
+        Run failed = watch(" -- sh " + handler + " 3");
+        assertThat(failed.exitCode()).isEqualTo(1);
+        assertThat(failed.err()).contains("sh exited with 3", "the same command continues without a gap");
+        assertThat(watch(" -- sh " + handler + " 0")).isEqualTo(new Run(0, "", ""));
+        assertThat(watch(" -- sh " + handler + " 3")).as("without changes").isEqualTo(new Run(0, "", ""));
+
+        assertThat(handled).hasContent("put\ta\tnew\nput\ta\tnew\n");
+        assertThat(watch(" carts").err()).contains("unexpected argument 'carts'");
+    }
+
+    @Test
     void anExpiredCursorIsReportedAndKept() throws IOException {
         assertThat(watch("").out()).isEmpty();
         String stored = Files.readString(cursor);

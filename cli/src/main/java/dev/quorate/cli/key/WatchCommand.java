@@ -31,8 +31,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** Prints each page of a bucket's change feed, and only then stores its cursor. So a kill can repeat lines, but loses none. */
+/** Prints each page of a bucket's change feed or gives it to a command, and only then stores its cursor. So a kill can repeat lines, but loses none. */
 @Command(
         name = "watch",
         description = "Print the keys of a bucket as they change.",
@@ -42,16 +43,26 @@ import picocli.CommandLine.Option;
                     + " printed at least once. Each value is a line with put, the key, the value and its expiry, as in 'kvctl scan'."
                     + " A key that was deleted or has expired is a line with del and the key. With -o json, each key is one document.",
             "",
-            "Exits with 6 if the bucket has no feed or the cursor has expired.",
+            "A COMMAND runs once for each page that has changes, with the lines on its standard input. The cursor moves only"
+                    + " if it exits with 0. A pipe gives no such confirmation, so a reader that crashes loses lines.",
+            "",
+            "Exits with 6 if the bucket has no feed or the cursor has expired, and with 1 if the command fails.",
             "",
             "Examples:",
             "  kvctl watch --bucket carts --prefix eu/",
-            "  kvctl watch --bucket carts --existing --cursor-file carts.cursor -o json"
+            "  kvctl watch --bucket carts --existing --cursor-file carts.cursor -o json",
+            "  kvctl watch --bucket carts --cursor-file carts.cursor -- ./update-index"
         })
 public final class WatchCommand extends KeyCommand {
     private static final Duration WAIT = Duration.ofSeconds(1);
     private static final Pattern PART = Pattern.compile("(\\d{1,9})/(\\d{1,9})");
     private static final int HASH_BITS = 128;
+
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "COMMAND",
+            description = "A program that handles each page, and its arguments. Write -- before them.")
+    private List<String> command = List.of();
 
     @Option(names = "--prefix", paramLabel = "KEY", description = "Only keys that begin with these bytes.")
     private @Nullable String prefix;
@@ -90,6 +101,13 @@ public final class WatchCommand extends KeyCommand {
 
     @Override
     protected ExitCode run() throws InterruptedException {
+        // Else 'kvctl watch carts' would watch the bucket default, and fail only at its first change.
+        if (!command.isEmpty()
+                && !spec().commandLine().getParseResult().originalArgs().contains("--")) {
+            throw CommandFailure.usage(
+                    "unexpected argument '" + command.get(0) + "'",
+                    "name a bucket with --bucket, and write -- before a command");
+        }
         ChangesRequest filters = filters();
         Pace pace = Pace.retrying(retries);
         try (ClusterConnection cluster = connect()) {
@@ -140,9 +158,7 @@ public final class WatchCommand extends KeyCommand {
         FeedPosition position = stored == null ? FeedPosition.start(existing) : stored;
         for (boolean ended = false; !ended; ) {
             Page page = read(cluster, filters, position);
-            print(page.entries().stream().map(this::lines).collect(Collectors.joining()));
-            // The reader has closed the pipe, or the disk is full. The cursor stays before this page.
-            if (terminal().out().checkError()) {
+            if (!deliver(page.entries().stream().map(this::lines).collect(Collectors.joining()))) {
                 return;
             }
             ended = untilComplete && page.complete();
@@ -154,6 +170,31 @@ public final class WatchCommand extends KeyCommand {
             }
             position = page.position();
         }
+    }
+
+    /** @return false if the reader has closed the pipe, or the disk is full */
+    private boolean deliver(String lines) throws InterruptedException {
+        if (!command.isEmpty()) {
+            if (!lines.isEmpty()) {
+                new PageHandler(command).handle(lines, continuation());
+            }
+            return true;
+        }
+        print(lines);
+        boolean printed = !terminal().out().checkError();
+        if (!printed && cursorFile != null) {
+            say(
+                    "warning: standard output is closed or full. " + cursorFile
+                            + " continues after the pages that were printed, also if their reader has not handled them\n"
+                            + "next: to have a page repeated until it is handled, name the handler: kvctl watch ... -- COMMAND");
+        }
+        return printed;
+    }
+
+    private String continuation() {
+        return cursorFile == null
+                ? "only a watch with --cursor-file can continue without a gap"
+                : "the same command continues without a gap";
     }
 
     private Page read(RotatingConnection cluster, ChangesRequest filters, FeedPosition from)
@@ -206,10 +247,7 @@ public final class WatchCommand extends KeyCommand {
                         ? "a cursor is valid only with the cluster, --bucket, --prefix and --part of the watch that stored it"
                         : failure.nextStep();
             case UNAVAILABLE, DEADLINE, CANNOT_CONNECT ->
-                "check the nodes with 'kvctl cluster status'; "
-                        + (cursorFile == null
-                                ? "only a watch with --cursor-file can continue without a gap"
-                                : "the same command continues without a gap");
+                "check the nodes with 'kvctl cluster status'; " + continuation();
             default -> failure.nextStep();
         };
     }
