@@ -9,6 +9,7 @@ import dev.quorate.cli.cert.CertGroup;
 import dev.quorate.cli.cluster.ClusterGroup;
 import dev.quorate.cli.cluster.PingCommand;
 import dev.quorate.cli.connect.NetworkThread;
+import dev.quorate.cli.connect.QuorumAdvice;
 import dev.quorate.cli.dev.DevGroup;
 import dev.quorate.cli.hints.HintsGroup;
 import dev.quorate.cli.key.DelCommand;
@@ -140,7 +141,7 @@ public final class Kvctl {
         try {
             exitCode = run(terminal, ProcessArguments.typed(arguments));
         } catch (CommandFailure unreadable) {
-            exitCode = report(unreadable, terminal.err());
+            exitCode = report(unreadable, terminal.err(), CommandSpec.create());
         }
         terminal.out().flush();
         if (out.failure().isPresent()) {
@@ -302,7 +303,7 @@ public final class Kvctl {
 
         @Override
         public int handleExecutionException(Exception failure, CommandLine command, ParseResult parsed) {
-            return failed(failure, options);
+            return failed(failure, options, command.getCommandSpec());
         }
     }
 
@@ -337,12 +338,12 @@ public final class Kvctl {
                 .anyMatch(name -> spec.findOption(name) == null);
     }
 
-    private static int failed(Exception failure, GlobalOptions options) {
+    private static int failed(Exception failure, GlobalOptions options, CommandSpec command) {
         PrintStream err = options.terminal().err();
         options.terminal().out().flush();
         ExitCode exitCode = ExitCode.FAILURE;
         if (failure instanceof CommandFailure expected) {
-            report(expected, err);
+            report(expected, err, command);
             exitCode = expected.exitCode();
         } else if (failure instanceof InterruptedException) {
             exitCode = ExitCode.INTERRUPTED;
@@ -361,10 +362,10 @@ public final class Kvctl {
     }
 
     /** @return the exit code */
-    private static int report(CommandFailure failure, PrintStream err) {
+    private static int report(CommandFailure failure, PrintStream err, CommandSpec command) {
         err.println("kvctl: " + withoutSecrets(failure.text()));
         if (failure.nextStep() != null) {
-            err.println("next: " + failure.nextStep());
+            err.println("next: " + QuorumAdvice.fitted(failure.nextStep(), command.optionsMap()::containsKey));
         }
         return failure.exitCode().number();
     }

@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class RpcFailure extends Exception {
     private static final long serialVersionUID = 1L;
-    private static final String UNLESS_LINEARIZABLE = ", unless the bucket is linearizable";
 
     /** How gRPC begins to describe an answer that is not gRPC. The headers and the whole page follow. */
     private static final Pattern HTTP_STATUS = Pattern.compile("HTTP status code (\\d+)");
@@ -170,14 +169,11 @@ final class RpcFailure extends Exception {
         return switch (info.getReason()) {
             case "QUORUM_NOT_MET" ->
                 effect == Effect.WRITES
-                        ? "the write is not rolled back: read the key before you write again; or require fewer replicas"
-                                + " with --w" + UNLESS_LINEARIZABLE
-                        : "find the missing nodes with 'kvctl cluster status'; or require fewer replicas with --r"
-                                + UNLESS_LINEARIZABLE;
+                        ? "the write is not rolled back: read the key before you write again" + QuorumAdvice.with("--w")
+                        : "find the missing nodes with 'kvctl cluster status'" + QuorumAdvice.with("--r");
             case "NOT_ENOUGH_REPLICAS_ALIVE" ->
                 (effect == Effect.WRITES ? "nothing was written; " : "")
-                        + "find the missing nodes with 'kvctl cluster status'; or require fewer replicas with -c one"
-                        + UNLESS_LINEARIZABLE;
+                        + "find the missing nodes with 'kvctl cluster status'" + QuorumAdvice.with("-c one");
             case "WRONG_BUCKET_TYPE" -> "list the buckets and their types with 'kvctl bucket ls'";
             case "OUTCOME_UNKNOWN" -> doubt(effect);
             // A full set or counter has a cause, which says what to do.
