@@ -70,7 +70,7 @@ type Client struct {
 
 	config         Config
 	streamTimeouts streamTimeouts
-	leaseClock     func() time.Time
+	leaseClock     func() moment
 	dialOptions    []grpc.DialOption
 	created        time.Time
 	// lifetime ends when the client is closed.
@@ -94,7 +94,8 @@ func New(config Config) *Client {
 	config.Writer = cmp.Or(config.Writer, rand.Text()[:randomWriterLength])
 	config.Seeds = splitSeeds(config.Seeds)
 
-	c := &Client{config: config, streamTimeouts: defaultStreamTimeouts, leaseClock: time.Now}
+	c := &Client{config: config, streamTimeouts: defaultStreamTimeouts}
+	c.leaseClock = c.moment
 	c.created, c.dialOptions = time.Now(), dialOptions(config.TLS)
 	c.spareAttempts.New = func() any { return &attempt{done: make(chan struct{}, 1)} }
 	c.timers.New = func() any { return time.NewTimer(time.Hour) }

@@ -45,6 +45,12 @@ func (e *Error) Unwrap() error {
 	return e.cause
 }
 
+// Is makes [errors.Is] recognise [ErrLeaseHeld] and [ErrLeaseLost].
+func (e *Error) Is(target error) bool {
+	state := e.Details["lease"]
+	return target == ErrLeaseHeld && state == "held" || target == ErrLeaseLost && state == "lost"
+}
+
 func (e *Error) hasReason(reasons ...string) bool {
 	return slices.Contains(reasons, e.Reason)
 }

@@ -128,7 +128,21 @@ func ExampleBucket_Lease() {
 		log.Fatal(err)
 	}
 	defer lease.Release(ctx)
-	slog.InfoContext(lease.Context(), "exporting", "fence", lease.Fence())
+	work, cancel := lease.WorkContext(ctx)
+	defer cancel()
+	slog.InfoContext(work, "exporting", "fence", lease.Fence())
+}
+
+func ExampleBucket_AwaitLease() {
+	names := client.Bucket("names").With(quorate.Options{Holder: "10.0.0.7:8080"})
+	lease, err := names.AwaitLease(ctx, "gopher-leader", 10*time.Second)
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer lease.Release(ctx)
+	lease.OnLost(func(err error) { slog.Error("deposed", "error", err) })
+	leader, held, err := names.LeaseHolder(ctx, "gopher-leader") // Any process can ask this.
+	fmt.Println(leader, held, err)
 }
 
 func ExampleBucket_With() {

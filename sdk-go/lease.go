@@ -1,105 +1,58 @@
 package quorate
 
 import (
-	"bytes"
-	"cmp"
 	"context"
-	cryptorand "crypto/rand"
 	"errors"
-	"math/rand/v2"
+	"fmt"
+	"log/slog"
 	"sync"
 	"time"
 )
 
 const (
-	maxLeaseTries  = 3
 	renewalsPerTTL = 3
-	maxLeasePoll   = 250 * time.Millisecond
+	// maxLeaseTimer is the longest time without a look at the clocks, since timers stand still while the
+	// machine is suspended.
+	maxLeaseTimer = time.Second
+)
+
+// With [errors.Is], these tell two errors apart that both have [ReasonPreconditionFailed].
+var (
+	// ErrLeaseHeld means that a lease has another holder. The entry "holder" of [Error.Details] has its name.
+	ErrLeaseHeld = errors.New("quorate: the lease has another holder")
+	// ErrLeaseLost means that a lease has ended without being released, and may have another holder.
+	ErrLeaseLost = errors.New("quorate: the lease was lost")
 )
 
 // Lease is the exclusive right to a key. The client renews it in the background until it is released.
-// It is lost when its time has passed since the last successful renewal was sent. It is safe for
-// concurrent use.
+// It is lost when its time has passed since the last successful renewal was sent, and time in which the
+// machine is suspended counts. It is safe for concurrent use.
 type Lease struct {
-	// bucket has the lease's time as its only option.
-	bucket Bucket[[]byte]
-	key    string
-	// value is random, so that a read tells whether the key still belongs to this lease.
-	value []byte
-	fence uint64
-	// written is the context of the value. The key's lane guards it.
-	written []byte
-
+	claim    *claim
 	lifetime context.Context
-	end      context.CancelFunc
+	end      context.CancelCauseFunc
 
-	mu     sync.Mutex
-	endsAt time.Time
-	expiry *time.Timer
+	mu sync.Mutex
+	// renewedAt is when the last successful put left. No node can have started the lease's time before that.
+	renewedAt      moment
+	renewalFailure error
+	// ending is nil while the lease is held.
+	ending    error
+	callbacks []func(error)
 }
 
-// Lease takes the exclusive right to a key in a linearizable bucket. It fails with
-// [ReasonPreconditionFailed] if another holder has it. The lease expires ttl after its last renewal.
-// The context limits only this call, and the bucket's options do not apply.
-//
-// If the outcome of its write is unknown, Lease reads the key, and if half of ttl has passed, it renews
-// the lease. Each can outlast the context by [Config.Timeout].
-func (b Bucket[T]) Lease(ctx context.Context, key string, ttl time.Duration) (*Lease, error) {
-	if ttl < time.Second {
-		return nil, invalidRequest(key, "a lease lasts at least 1s, not %v; nothing was written", ttl)
-	}
-	l := &Lease{
-		bucket: NewBucket(b.client, b.name, Bytes()).With(Options{TTL: ttl}),
-		key:    key,
-		value:  []byte(cryptorand.Text()),
-	}
-	if err := l.checkType(ctx); err != nil {
-		return nil, err
-	}
-	l.endsAt = l.now().Add(ttl)
-	var err error
-	if l.fence, err = l.create(ctx); err != nil {
-		return nil, err
-	}
-	if l.fence == 0 {
-		return nil, keyError(key, ReasonWrongBucketType,
-			errors.New("the bucket was replaced by one that is not linearizable; no lease is held"))
-	}
-	if l.timeLeft() < ttl/2 {
-		if err := l.restart(context.WithoutCancel(ctx)); err != nil {
-			return nil, err
-		}
-	}
-	l.lifetime, l.end = context.WithCancel(b.client.lifetime)
-	l.expiry = time.AfterFunc(l.endsAt.Sub(l.now()), l.end)
+func beginLease(c *claim) *Lease {
+	l := &Lease{claim: c, renewedAt: c.takenAt}
+	l.lifetime, l.end = context.WithCancelCause(c.bucket.client.lifetime)
 	go l.keep()
-	return l, nil
-}
-
-// AwaitLease is like [Bucket.Lease], but tries until it has the lease or the context ends. It completes
-// the try that is under way then, because an abandoned one could occupy the key for ttl.
-func (b Bucket[T]) AwaitLease(ctx context.Context, key string, ttl time.Duration) (*Lease, error) {
-	if err := b.client.interruption(ctx); err != nil {
-		err.Key, err.cause = key, ctx.Err()
-		return nil, err
-	}
-	for {
-		lease, err := b.Lease(context.WithoutCancel(ctx), key, ttl)
-		failure, failed := errors.AsType[*Error](err)
-		if !failed || !(failure.hasReason(ReasonPreconditionFailed) || failure.Retryable || failure.OutcomeUnknown) {
-			return lease, err
-		}
-		if !b.client.sleep(ctx, rand.N(maxLeasePoll)) {
-			failure.cause = ctx.Err()
-			return nil, failure
-		}
-	}
+	go l.watchTheTime()
+	return l
 }
 
 // Fence returns a number that is higher for each later holder. Pass it to the resource that the lease
 // protects, which must refuse lower ones.
 func (l *Lease) Fence() uint64 {
-	return l.fence
+	return l.claim.fence
 }
 
 // Context returns a context that ends when the lease is lost or released, or the client is closed.
@@ -107,148 +60,154 @@ func (l *Lease) Context() context.Context {
 	return l.lifetime
 }
 
+// WorkContext returns a child of ctx that also ends with [Lease.Context]. If the loss of the lease has ended
+// it, [context.Cause] matches [ErrLeaseLost]. Its end does not release the lease, since the work may need
+// time to stop.
+func (l *Lease) WorkContext(ctx context.Context) (context.Context, context.CancelFunc) {
+	work, cancel := context.WithCancelCause(ctx)
+	follow := func() { cancel(l.check()) }
+	if !l.Held() {
+		follow()
+	}
+	stop := context.AfterFunc(l.lifetime, follow)
+	return work, func() {
+		stop()
+		cancel(nil)
+	}
+}
+
 // Held reports whether the lease has been neither released nor lost. Once it is false, it stays so.
 func (l *Lease) Held() bool {
-	return l.lifetime.Err() == nil && l.timeLeft() > 0
+	return l.check() == nil
 }
 
-// Renew starts the lease's time anew now. It fails with [ReasonPreconditionFailed] if the lease has ended.
+// OnLost calls the function once, in a goroutine of its own, if the lease is lost or has been lost already.
+// A release is no loss, but closing the client without one is.
+func (l *Lease) OnLost(callback func(error)) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if err := l.checkLocked(); err == nil {
+		l.callbacks = append(l.callbacks, callback)
+	} else if errors.Is(err, ErrLeaseLost) {
+		go callback(err)
+	}
+}
+
+// Renew starts the lease's time anew now. It fails with [ErrLeaseLost] if the lease is lost, and with
+// [ReasonPreconditionFailed] if it is released.
 func (l *Lease) Renew(ctx context.Context) error {
-	if l.Held() {
-		endsAt := l.now().Add(l.bucket.options.TTL)
-		own, err := l.replace(ctx, mutation{key: l.key, value: l.value})
-		if err != nil || own && l.extend(endsAt) {
-			return err
-		}
+	if err := l.check(); err != nil {
+		return err
 	}
-	l.end()
-	return keyError(l.key, ReasonPreconditionFailed, errors.New("the lease has ended; stop the work that it protects"))
-}
-
-// Release frees the key, unless another holder has it by now. If it fails, the lease expires by itself.
-// The context must not be that of the lease, which ends first.
-func (l *Lease) Release(ctx context.Context) error {
-	l.end()
-	_, err := l.replace(ctx, mutation{key: l.key, deletes: true})
-	return err
-}
-
-func (l *Lease) checkType(ctx context.Context) error {
-	b := l.bucket
-	if b.client.ring.Load().typeOf(b.name) == typeLinearizable {
-		return nil
-	}
-	seen, err := b.Read(ctx, l.key)
-	if err == nil {
-		_, err = b.checkType(ctx, seen, leaseDemand)
-	}
-	return err
-}
-
-// create stores the value and returns its version. A put with an unknown outcome may take effect at any
-// time, so each later failure needs a read too.
-func (l *Lease) create(ctx context.Context) (uint64, error) {
-	var unsettled error
-	for try := 1; ; try++ {
-		response, err := l.write(ctx, mutation{key: l.key, value: l.value}, Options{IfAbsent: true})
-		if err == nil || unsettled == nil && !outcomeUnknown(err) {
-			return versionOf(response), err
-		}
-		unsettled = cmp.Or(unsettled, err)
-		version, readErr := l.ownVersion(context.WithoutCancel(ctx))
-		switch {
-		case version != 0:
-			return version, nil
-		case readErr != nil || ctx.Err() != nil:
-			return 0, unsettled
-		case !outcomeUnknown(err) || try == maxLeaseTries:
-			return 0, err
-		}
-	}
-}
-
-// restart renews a lease that was granted late, and so may have another holder already.
-func (l *Lease) restart(ctx context.Context) error {
-	ctx, cancel := context.WithDeadline(ctx, l.bucket.client.deadline(ctx))
+	work, cancel := l.WorkContext(ctx)
 	defer cancel()
-	ttl := l.bucket.options.TTL
-	l.endsAt = l.now().Add(ttl)
-	own, cause := l.replace(ctx, mutation{key: l.key, value: l.value})
-	if own && l.timeLeft() >= ttl/2 {
-		return nil
+	sentAt := l.claim.now()
+	own, err := l.claim.extend(work)
+
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	switch {
+	case l.checkLocked() != nil:
+	case err != nil:
+		l.renewalFailure = err
+		return err
+	case own:
+		l.renewedAt, l.renewalFailure = sentAt, nil
+	default:
+		l.lose("its key was deleted or has another holder")
 	}
-	err := newError(ReasonDeadline, "taking the lease used over half of its %v; choose a longer ttl", ttl)
-	err.Key, err.OutcomeUnknown, err.cause = l.key, true, cause
+	return l.ending
+}
+
+// Release frees the key, unless another holder has it by now. It does so even if the context has ended, and
+// may take [Config.Timeout] for that. After a failure, which it also logs, the client keeps trying until the
+// lease expires.
+func (l *Lease) Release(ctx context.Context) error {
+	l.mu.Lock()
+	wasHeld := l.checkLocked() == nil
+	if wasHeld {
+		l.ending = keyError(l.claim.key, ReasonPreconditionFailed, fmt.Errorf("%v was released; take a new lease", l.claim))
+		l.end(l.ending)
+	}
+	l.mu.Unlock()
+
+	client := l.claim.bucket.client
+	timeout := max(time.Until(client.deadline(ctx)), client.config.Timeout)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
+	defer cancel()
+	err := l.claim.withdraw(ctx)
+	if wasHeld && err != nil {
+		slog.Warn(fmt.Sprintf("quorate: %v was not released, and ends with its TTL at the latest", l.claim), "error", err)
+	} else if wasHeld && !l.claim.mayHaveDeleted.Load() {
+		slog.Warn(fmt.Sprintf("quorate: %v was lost before its release: its key was deleted or has another holder", l.claim))
+	}
 	return err
-}
-
-// replace writes the value again, or deletes it. It returns false if the key no longer holds it.
-func (l *Lease) replace(ctx context.Context, m mutation) (bool, error) {
-	_, leave, err := l.bucket.client.enterLane(ctx, bucketKey{l.bucket.name, l.key})
-	if err != nil {
-		return false, err
-	}
-	defer leave()
-	for range maxLeaseTries {
-		_, err = l.write(ctx, m, Options{IfCurrent: true})
-		if !outcomeUnknown(err) && !refused(err, ReasonPreconditionFailed) {
-			return err == nil, err
-		}
-		// A refusal may be due to an earlier renewal whose answer was lost, so only the value tells who
-		// holds the lease.
-		if version, err := l.ownVersion(ctx); version == 0 {
-			return false, err
-		}
-	}
-	return false, err
-}
-
-func (l *Lease) write(ctx context.Context, m mutation, condition Options) (writeResponse, error) {
-	b := l.bucket.With(condition)
-	m.context = l.written
-	response, err := b.send(ctx, b.writeRequest(m), retryTerms{persistent: true})
-	if err == nil {
-		l.written = response.GetContext()
-	}
-	return response, err
-}
-
-// ownVersion returns 0 unless the key holds this lease's value.
-func (l *Lease) ownVersion(ctx context.Context) (uint64, error) {
-	seen, err := l.bucket.read(ctx, l.key, l.bucket.getRequest(l.key), retryTerms{persistent: true})
-	if !seen.Found() || !bytes.Equal(seen.siblings[0].GetValue(), l.value) {
-		return 0, err
-	}
-	l.written = seen.Context
-	return seen.Version(), nil
 }
 
 func (l *Lease) keep() {
-	defer l.expiry.Stop()
-	ttl := l.bucket.options.TTL
-	for l.bucket.client.sleep(l.lifetime, max(l.timeLeft()-ttl+ttl/renewalsPerTTL, maxLeasePoll)) {
+	client := l.claim.bucket.client
+	for pause := time.Duration(0); client.sleep(l.lifetime, pause); {
+		pause = min(l.claim.ttl/renewalsPerTTL-l.age(), maxLeaseTimer)
 		// A failed renewal is tried again for as long as the lease lasts.
-		_ = l.Renew(l.lifetime)
+		if pause <= 0 && l.Renew(context.Background()) != nil {
+			pause = maxLeasePoll
+		}
 	}
 }
 
-func (l *Lease) now() time.Time {
-	return l.bucket.client.leaseClock()
-}
-
-func (l *Lease) timeLeft() time.Duration {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.endsAt.Sub(l.now())
-}
-
-// extend returns false if the lease has ended before the answer to its renewal.
-func (l *Lease) extend(endsAt time.Time) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.lifetime.Err() != nil || l.endsAt.Sub(l.now()) <= 0 {
-		return false
+func (l *Lease) watchTheTime() {
+	for l.Held() {
+		l.claim.bucket.client.sleep(l.lifetime, min(l.claim.ttl-l.age(), maxLeaseTimer))
 	}
-	l.endsAt = endsAt
-	return l.expiry.Reset(endsAt.Sub(l.now()))
+}
+
+func (l *Lease) age() time.Duration {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.claim.now().since(l.renewedAt)
+}
+
+// check returns why the lease has ended, or nil. It reports the loss if the time has run out.
+func (l *Lease) check() error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.checkLocked()
+}
+
+func (l *Lease) checkLocked() error {
+	c, now := l.claim, l.claim.now()
+	client := c.bucket.client
+	switch {
+	case l.ending != nil:
+	case client.lifetime.Err() != nil:
+		l.lose("its client was closed")
+	case now.since(l.renewedAt) >= c.ttl:
+		cause := fmt.Sprintf("it was not renewed within its %v", c.ttl)
+		if l.renewalFailure != nil {
+			cause += fmt.Sprintf(" (%v)", l.renewalFailure)
+		}
+		l.lose(cause)
+		// An unanswered renewal may have extended the value. Deleting it sooner than it would otherwise have
+		// expired would shorten the time in which the program stops its work.
+		delay := c.bucket.options.TTL - (now.monotonic - l.renewedAt.monotonic)
+		go func() {
+			if client.sleep(client.lifetime, delay) {
+				_ = c.withdraw(client.lifetime) // After a failure, it goes on in the background.
+			}
+		}()
+	}
+	return l.ending
+}
+
+// lose ends the lease. The caller holds the lock.
+func (l *Lease) lose(cause string) {
+	err := newError(ReasonPreconditionFailed,
+		"%v was lost: %s; stop the work that it protects, and take a new lease", l.claim, cause)
+	err.Key, err.Details = l.claim.key, map[string]string{"lease": "lost"}
+	l.ending = err
+	l.end(err)
+	slog.Warn("quorate: " + err.Message)
+	for _, callback := range l.callbacks {
+		go callback(err)
+	}
 }

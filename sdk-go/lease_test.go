@@ -1,6 +1,9 @@
 package quorate
 
 import (
+	"context"
+	"errors"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -32,7 +35,7 @@ func TestALeaseIsAwaitedAndNeverTakesTheValueOfAnother(t *testing.T) {
 	noError(t, err)
 
 	n.hold(&kvpb.Sibling{Value: []byte("rival"), Version: 9})
-	n.fail(2, ReasonPreconditionFailed)
+	n.fail(1, ReasonPreconditionFailed)
 	expectRefusal(t, lease.Renew(ctx), ReasonPreconditionFailed)
 	expectEqual(t, lease.Held(), false)
 	noError(t, lease.Release(ctx))
@@ -59,7 +62,7 @@ func TestALeaseThatWasGrantedLateIsRenewedBeforeItsUse(t *testing.T) {
 		},
 	}.start(t, Config{})
 	// The first put takes an hour.
-	names.client.leaseClock = func() time.Time { return time.Now().Add(time.Duration(min(puts.Load(), 1)) * time.Hour) }
+	names.client.leaseClock = func() moment { return moment{monotonic: time.Duration(min(puts.Load(), 1)) * time.Hour} }
 	lease, err := names.Lease(t.Context(), "key", time.Hour)
 	noError(t, err)
 	expectEqual(t, lease.Held(), true)
@@ -88,4 +91,97 @@ func TestALeaseIsRenewedInTheBackground(t *testing.T) {
 	case <-lease.Context().Done():
 		t.Error("the lease has ended without a renewal")
 	}
+}
+
+func (n *typedNode) awaitNoValue(t *testing.T) {
+	t.Helper()
+	for giveUp := time.After(time.Minute); ; {
+		n.mu.Lock()
+		count := len(n.siblings)
+		n.mu.Unlock()
+		if count == 0 {
+			return
+		}
+		select {
+		case <-giveUp:
+			t.Fatal("the key still has its value")
+		case <-time.After(10 * time.Millisecond):
+		}
+	}
+}
+
+func TestAReleaseIgnoresTheEndOfItsContext(t *testing.T) {
+	n, client := startTyped(t)
+	ctx, cancel := context.WithCancel(t.Context())
+	lease, err := client.Bucket("names").Lease(ctx, "key", time.Hour)
+	noError(t, err)
+	work, stop := lease.WorkContext(ctx)
+	defer stop()
+	cancel()
+	expectEqual(t, work.Err(), context.Canceled)
+	expectEqual(t, lease.Held(), true)
+	noError(t, lease.Release(ctx))
+	n.awaitNoValue(t)
+	expectEqual(t, errors.Is(lease.Renew(t.Context()), ErrLeaseLost), false)
+}
+
+func TestAFailedReleaseIsTriedAgain(t *testing.T) {
+	t.Parallel()
+	n, client := startTyped(t)
+	lease, err := client.Bucket("names").Lease(t.Context(), "key", time.Hour)
+	noError(t, err)
+	n.fail(maxLeaseTries, ReasonOutcomeUnknown)
+	expectEqual(t, outcomeUnknown(lease.Release(t.Context())), true)
+	n.awaitNoValue(t)
+}
+
+func TestAPutThatLandsAfterTheCallHasFailedIsTakenBack(t *testing.T) {
+	t.Parallel()
+	n, client := startTyped(t)
+	n.fail(maxLeaseTries, ReasonOutcomeUnknown)
+	var late *claim
+	_, err := client.Bucket("names").acquire(t.Context(), "key", time.Hour, func(c *claim) error {
+		late = c
+		return c.take(t.Context())
+	})
+	expectEqual(t, outcomeUnknown(err), true)
+	n.hold(&kvpb.Sibling{Value: late.value, Version: 1})
+	n.awaitNoValue(t)
+}
+
+func TestTimeInSuspendCountsForGood(t *testing.T) {
+	t.Parallel()
+	n, client := startTyped(t)
+	var suspended atomic.Int64
+	client.leaseClock = func() moment {
+		return moment{client.now(), time.Now().Round(0).Add(time.Duration(suspended.Load()))}
+	}
+	lease, err := client.Bucket("names").Lease(t.Context(), "key", time.Hour)
+	noError(t, err)
+	work, cancel := lease.WorkContext(t.Context())
+	defer cancel()
+	losses := make(chan error, 1)
+	lease.OnLost(func(err error) { losses <- err })
+
+	suspended.Store(int64(time.Hour))
+	expectEqual(t, errors.Is(<-losses, ErrLeaseLost), true)
+	<-work.Done()
+	expectEqual(t, errors.Is(context.Cause(work), ErrLeaseLost), true)
+	suspended.Store(0)
+	expectEqual(t, lease.Held(), false)
+	noError(t, lease.Release(t.Context()))
+	n.awaitNoValue(t)
+}
+
+func TestARefusalNamesTheHolder(t *testing.T) {
+	n, client := startTyped(t)
+	names := client.Bucket("names")
+	_, err := names.With(Options{Holder: "web 1"}).Lease(t.Context(), "key", time.Hour)
+	noError(t, err)
+	n.fail(1, ReasonPreconditionFailed)
+	_, err = names.Lease(t.Context(), "key", time.Hour)
+	expectEqual(t, errors.Is(err, ErrLeaseHeld), true)
+	expectEqual(t, strings.Contains(err.Error(), `has another holder, "web 1"`), true)
+	_, err = names.With(Options{Holder: strings.Repeat("é", 129)}).Lease(t.Context(), "key", time.Hour)
+	expectRefusal(t, err, ReasonRequestInvalid)
 }

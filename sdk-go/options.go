@@ -44,6 +44,10 @@ type Options struct {
 
 	// Mode says whether fallback nodes count towards R and W. Scans are always strict.
 	Mode Mode
+
+	// Holder is the name under which Lease and AwaitLease take a lease, such as this process's address. It
+	// has at most 256 bytes, and others read it with [Bucket.LeaseHolder]. Equal names do not share a lease.
+	Holder string
 }
 
 // With returns a copy of the bucket with these options added. Fields that are not set keep their
@@ -61,6 +65,7 @@ func (b Bucket[T]) With(options Options) Bucket[T] {
 	b.options.R = cmp.Or(options.R, b.options.R)
 	b.options.W = cmp.Or(options.W, b.options.W)
 	b.options.Mode = cmp.Or(options.Mode, b.options.Mode)
+	b.options.Holder = cmp.Or(options.Holder, b.options.Holder)
 	return b
 }
 

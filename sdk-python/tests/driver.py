@@ -2,6 +2,7 @@
 
 import asyncio
 import json
+import math
 import sys
 import time
 from collections.abc import Callable
@@ -16,6 +17,7 @@ CODECS |= {"text": quorate.TEXT, "set": quorate.SET, "map": quorate.MAP, "counte
 clients: dict[str, Any] = {}
 heard: dict[str, list[quorate.CallEvent]] = {}
 leases: dict[tuple[str, str], Any] = {}
+losses: dict[tuple[str, str], list[quorate.LeaseLostError]] = {}
 watches: dict[str, Any] = {}
 
 
@@ -142,11 +144,16 @@ async def perform(step: dict[str, Any]) -> dict[str, Any]:
         case "members":
             return {"members": await call(bucket.members, key_of(step), **options)}
         case "lease":
-            lease = await call(bucket.lease, key_of(step), options["ttl"], wait=step.get("wait", 0) / 1000, timeout=options["timeout"])
-            leases[step["client"], step["key"]] = lease
+            terms = {"wait": math.inf if "forever" in step else step.get("wait", 0) / 1000, "holder": step.get("holder", "")}
+            lease = await call(bucket.lease, key_of(step), options["ttl"], **terms, timeout=options["timeout"])
+            leases[step["client"], step["key"]], losses[step["client"], step["key"]] = lease, []
+            if "onLost" in step:
+                lease.on_lost(losses[step["client"], step["key"]].append)
             return {"fence": str(lease.fence)}
         case "held":
-            return {"held": leases[step["client"], step["key"]].held}
+            return {"held": leases[step["client"], step["key"]].held, "losses": len(losses[step["client"], step["key"]])}
+        case "holder":
+            return {"holder": await call(bucket.lease_holder, key_of(step), timeout=options["timeout"])}
         case "renew" | "release":
             await call(getattr(leases[step["client"], step["key"]], step["op"]))
         case "race":
@@ -172,6 +179,7 @@ async def main() -> None:
             result = await perform(json.loads(line))
         except quorate.QuorateError as error:
             result = {"error": error.reason, "unknown": error.outcome_unknown, "retryable": error.retryable, "details": error.details}
+            result["message"] = str(error)
         except ExceptionGroup as group:
             result = {"errors": {error.key: error.reason for error in group.exceptions if isinstance(error, quorate.QuorateError)}}
         print(json.dumps(result, default=sorted), flush=True)

@@ -90,17 +90,18 @@ class TypesTest(NodeTestCase):
         self.node.refusals = ["PRECONDITION_FAILED"] * 2
         lease = await self.names.lease("key", HOUR, wait=PATIENCE_SECONDS)
         self.node.siblings[b"key"] = [pb.Sibling(value=b"rival", version=9)]
-        self.node.refusals = ["PRECONDITION_FAILED", "PRECONDITION_FAILED", "OUTCOME_UNKNOWN", "PRECONDITION_FAILED"]
-        await self.assert_fails(lease.renew(), "PRECONDITION_FAILED")
+        self.node.refusals = ["PRECONDITION_FAILED", "OUTCOME_UNKNOWN", "PRECONDITION_FAILED"]
+        with self.assertLogs("quorate", "WARNING"):
+            await self.assert_fails(lease.renew(), "PRECONDITION_FAILED")
         self.assertFalse(lease.held)
         await lease.release()
         await self.assert_fails(self.names.lease("key", HOUR), "PRECONDITION_FAILED")
         self.assertEqual(len(self.node.writes), 1)
 
     async def test_a_lease_that_was_granted_late_is_renewed_before_its_use(self) -> None:
-        with mock.patch("quorate._lease.time") as clock:
+        with mock.patch("quorate._moment.time") as clock:
             # The first put takes an hour.
-            clock.monotonic = lambda: HOUR if self.node.writes else 0
+            clock.monotonic = clock.time = lambda: HOUR if self.node.writes else 0
             lease = await self.names.lease("key", HOUR)
             self.assertTrue(lease.held)
             self.assertEqual(len(self.node.writes), 2)
@@ -109,7 +110,8 @@ class TypesTest(NodeTestCase):
     async def test_a_lease_ends_when_it_cannot_be_renewed(self) -> None:
         lease = await self.names.lease("key", 1, wait=PATIENCE_SECONDS)
         self.node.refusals = ["STORAGE_FULL"] * 1000
-        await asyncio.wait_for(lease.ended(), PATIENCE_SECONDS)
+        with self.assertLogs("quorate", "WARNING"):
+            await asyncio.wait_for(lease.ended(), PATIENCE_SECONDS)
         self.assertFalse(lease.held)
 
     def test_a_blocking_client_renews_in_the_background(self) -> None:

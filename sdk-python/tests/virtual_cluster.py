@@ -82,7 +82,12 @@ class VirtualNode:
             status.details.add(type_url="type.googleapis.com/google.rpc.RetryInfo", value=delay.SerializeToString())
             return {"error": status}
         if kind == "get":
-            return {"get": {"context": b"read", "siblings": [{"value": value} for value in self.values]}}
+            return {
+                "get": {
+                    "context": b"read",
+                    "siblings": [{"value": value, "version": int(request.bucket == "names")} for value in self.values],
+                }
+            }
         if kind == "put":
             return {"put": {"context": b"after " + request.value, "version": int(request.bucket == "names"), "report": {"alone": True}}}
         if kind == "delete":

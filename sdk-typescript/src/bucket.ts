@@ -3,11 +3,12 @@ import { int64, MAX_TIMEOUT_MILLIS, millis } from './arguments.js';
 import { type AnyCodec, counter, isMerged } from './codecs.js';
 import { decodeItems, encodeItems, encodeValue, oldestFirst, resolveValue } from './coding.js';
 import { DELETE, Deletion } from './deletion.js';
-import { MEMBERS } from './demands.js';
+import { LEASE, MEMBERS } from './demands.js';
 import { invalidRequest, QuorateError } from './errors.js';
 import { encodeKey, type Key } from './key.js';
 import type { Lease, LeaseOptions } from './lease.js';
-import { acquire } from './operations/lease.js';
+import { acquire } from './operations/acquire.js';
+import { holderIn } from './operations/claim.js';
 import { forEachKey } from './operations/many.js';
 import { Scan } from './operations/scan.js';
 import { Update } from './operations/update.js';
@@ -195,17 +196,27 @@ export class Bucket<T, K extends Key = string> {
   }
 
   /**
-   * Takes the exclusive right to a key in a linearizable bucket. It rejects with PRECONDITION_FAILED if another holder
+   * Takes the exclusive right to a key in a linearizable bucket. It rejects with a `LeaseHeldError` if another holder
    * has it.
    *
    * @param ttl The milliseconds after its last renewal at which the lease expires.
    * @example
-   * const lease = await locks.lease('nightly', 30_000);
-   * await writeReport(lease.fence, lease.signal).finally(() => lease.release());
+   * await using lease = await locks.lease('nightly', 30_000);
+   * await writeReport(lease.fence, lease.signal);
    */
   async lease(key: K, ttl: number, options: LeaseOptions = {}): Promise<Lease> {
-    const { wait = 0, ...ofRequests } = checkedLeaseOptions(options);
-    return acquire(this.store, this.scope(key, ofRequests), millis('ttl', ttl, MAX_TIMEOUT_MILLIS) ?? 0, wait);
+    const { wait = 0, holder = '', ...ofRequests } = checkedLeaseOptions(options);
+    const terms = { ttl: millis('ttl', ttl, MAX_TIMEOUT_MILLIS) ?? 0, wait, holder };
+    return acquire(this.store, this.scope(key, ofRequests), terms);
+  }
+
+  /**
+   * Returns the name that the holder of a lease gave, which may be empty, or undefined if the lease is free. A holder
+   * that has died is named until its lease expires.
+   */
+  async leaseHolder(key: K, options: Options = {}): Promise<string | undefined> {
+    const { seen } = await this.store.readFor(LEASE, this.readScope(key, options));
+    return holderIn(seen);
   }
 
   /**

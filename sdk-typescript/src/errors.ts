@@ -33,6 +33,31 @@ export class QuorateError extends Error {
 }
 brand(QuorateError, 'QuorateError');
 
+/** A lease could not be taken, because it has another holder. The reason is PRECONDITION_FAILED. */
+export class LeaseHeldError extends QuorateError {
+  /** @param holder The other holder's name. It is empty if that holder gave none, or if it could not be read. */
+  constructor(
+    message: string,
+    readonly holder: string,
+    key?: string,
+  ) {
+    super('PRECONDITION_FAILED', message, key);
+    this.details = { lease: 'held', holder };
+  }
+}
+brand(LeaseHeldError, 'LeaseHeldError');
+
+/** A lease has ended without being released, and may have another holder. The reason is PRECONDITION_FAILED. */
+export class LeaseLostError extends QuorateError {
+  constructor(message: string, key?: string) {
+    super('PRECONDITION_FAILED', message, key);
+    this.details = { lease: 'lost' };
+  }
+  // Without a member of its own, the compiler would take every QuorateError for one of these.
+  declare private readonly lost: never;
+}
+brand(LeaseLostError, 'LeaseLostError');
+
 /**
  * The failure of a call for many keys. `errors` has one error for each key that failed, and `values` has what `getMany`
  * found for the others.

@@ -3,7 +3,7 @@ export { Client } from './client.js';
 export { bytes, type Codec, counter, json, latest, map, type Merged, set, text } from './codecs.js';
 export type { Counters } from './counters.js';
 export { DELETE } from './deletion.js';
-export { ManyKeysError, QuorateError } from './errors.js';
+export { LeaseHeldError, LeaseLostError, ManyKeysError, QuorateError } from './errors.js';
 export type { Key } from './key.js';
 export type { Lease, LeaseOptions } from './lease.js';
 export type { CallEvent, CallListener } from './listener.js';

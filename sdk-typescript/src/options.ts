@@ -61,6 +61,7 @@ export interface WatchOptions {
 const MODES = ['strict', 'sloppy'] as const;
 const CONSISTENCIES = ['one', 'quorum', 'all', 'local_quorum'] as const;
 const MAX_TTL_MILLIS = 1e12;
+const MAX_HOLDER_BYTES = 256;
 const WRITE_OPTIONS = ['ttl', 'keepTtl', 'context', 'ifAbsent', 'ifCurrent'] as const;
 const SPELL_CHECKED = ['consistency', 'timeout', 'signal', ...WRITE_OPTIONS];
 /** Matches the names that other stores give to conditions and expiries. */
@@ -78,7 +79,7 @@ const WATCH_OPTIONS: Vocabulary = {
   names: ['existing', 'cursor', 'part', 'timeout', 'signal'],
   isMistake: () => true,
 };
-const LEASE_OPTIONS: Vocabulary = { noun: 'option', names: ['wait', 'timeout', 'signal'], isMistake: () => true };
+const LEASE_OPTIONS: Vocabulary = { noun: 'option', names: ['wait', 'holder', 'timeout', 'signal'], isMistake: () => true };
 
 /** Returns a checked copy, since the program may change its object while the call waits. */
 export function checkedOptions(given: Options, vocabulary = OPTIONS): Options {
@@ -132,8 +133,14 @@ export function checkedWatchOptions(given: WatchOptions): WatchOptions {
 
 export function checkedLeaseOptions(given: LeaseOptions): LeaseOptions {
   checkNames(given, LEASE_OPTIONS);
+  const holder = given.holder ?? '';
+  if (typeof holder !== 'string') throw new TypeError(`holder must be a string, not of type ${typeof holder}`);
+  if (Buffer.byteLength(holder) > MAX_HOLDER_BYTES) {
+    throw new RangeError(`holder has ${Buffer.byteLength(holder)} bytes, more than ${MAX_HOLDER_BYTES}`);
+  }
   return {
-    wait: millis('wait', given.wait, MAX_TTL_MILLIS),
+    wait: given.wait === Infinity ? Infinity : millis('wait', given.wait, MAX_TTL_MILLIS),
+    holder,
     timeout: millis('timeout', given.timeout, MAX_TIMEOUT_MILLIS),
     signal: given.signal,
   };

@@ -54,6 +54,9 @@ interface Step extends Omit<Settings, 'listener'>, Omit<ScanOptions, 'context'>,
   by?: string;
   items: unknown[];
   wait?: number;
+  forever?: boolean;
+  holder?: string;
+  onLost?: boolean;
 }
 
 const toHex = (data: Uint8Array) => Buffer.from(data).toString('hex');
@@ -64,6 +67,12 @@ const hex: Codec<string> = {
 const codecs: Record<string, unknown> = { json: json(), latest: json(latest), text, hex, set, map, counter };
 const watches = new Map<string, AsyncGenerator<WatchPage<unknown>, never>>();
 const clients = new Map<string, { client: Client; heard: CallEvent[]; leases: Map<string, Lease> }>();
+const losses = new WeakMap<Lease, number>();
+
+// The suite takes any printed warning for a fault, but its situations lose leases on purpose.
+process.removeAllListeners('warning').on('warning', (warning) => {
+  if (!warning.message.startsWith('the lease ')) console.error(warning);
+});
 
 function connect(step: Step): void {
   const { ca, token, certificate, writer, datacenter, timeout } = step;
@@ -178,12 +187,16 @@ async function perform(step: Step): Promise<object | void> {
     case 'members':
       return { members: await bucketOf(step).members(keyOf(step), options) };
     case 'lease': {
-      const lease = await bucketOf(step).lease(keyOf(step), step.ttl!, { wait: step.wait, timeout: step.timeout });
+      const { wait = step.forever ? Infinity : 0, holder, timeout } = step;
+      const lease = await bucketOf(step).lease(keyOf(step), step.ttl!, { wait, holder, timeout });
+      if (step.onLost) lease.onLost(() => losses.set(lease, (losses.get(lease) ?? 0) + 1));
       leases.set(step.key, lease);
       return { fence: String(lease.fence) };
     }
     case 'held':
-      return { held: leases.get(step.key)!.held };
+      return { held: leases.get(step.key)!.held, losses: losses.get(leases.get(step.key)!) ?? 0 };
+    case 'holder':
+      return { holder: (await bucketOf(step).leaseHolder(keyOf(step), { timeout: step.timeout })) ?? null };
     case 'renew':
     case 'release':
       return leases.get(step.key)![step.op]();
@@ -218,7 +231,8 @@ function describe(error: unknown): object {
     };
   }
   if (!(error instanceof QuorateError)) throw error;
-  return { error: error.reason, unknown: error.outcomeUnknown, retryable: error.retryable, details: error.details };
+  const { reason, outcomeUnknown, retryable, details, message } = error;
+  return { error: reason, unknown: outcomeUnknown, retryable, details, message };
 }
 
 for await (const line of createInterface(process.stdin)) {

@@ -3,12 +3,13 @@ import { once } from 'node:events';
 import { test, type TestContext } from 'node:test';
 import { Topology, Topology_Bucket, Topology_Node } from '../src/generated/quorate/kv/v1/topology_service.js';
 import { BucketType } from '../src/generated/quorate/kv/v1/types.js';
-import { Client } from '../src/index.js';
+import { Client, LeaseHeldError, LeaseLostError } from '../src/index.js';
 import { EMPTY } from '../src/protocol.js';
 import { Ring } from '../src/ring.js';
 import { Route } from '../src/route.js';
 import { Session } from '../src/session.js';
 import { Node } from '../src/transport/node.js';
+import { until } from './fake-cluster.js';
 import { FakeNode, type Operation, refusal } from './fake-node.js';
 
 const HOUR = 3_600_000;
@@ -18,11 +19,13 @@ const ANSWER_LOST = 'applied, but answered with OUTCOME_UNKNOWN';
 class TypedNode extends FakeNode {
   /** The next writes fail for these reasons. */
   plan: string[] = [];
+  lastPut: Operation['put'];
 
   protected override perform(operation: Operation, authorization: string): object {
     const { id, put, increment } = operation;
     if (increment) return { id, increment: { value: 2 * increment.amount } };
     if (!put && !operation.delete) return super.perform(operation, authorization);
+    this.lastPut = put ?? this.lastPut;
     const reason = this.plan.shift();
     if (reason && reason !== ANSWER_LOST) return refusal(id, reason);
     const outcome = super.perform(operation, authorization);
@@ -112,7 +115,7 @@ void test('a lease is awaited, and never takes the value of another', async (con
   node.plan = ['PRECONDITION_FAILED', 'PRECONDITION_FAILED'];
   const lease = await names.lease('key', HOUR, { wait: HOUR });
   node.siblings = [{ value: Buffer.from('rival'), version: 9 }];
-  node.plan = ['PRECONDITION_FAILED', 'PRECONDITION_FAILED', 'OUTCOME_UNKNOWN', 'PRECONDITION_FAILED'];
+  node.plan = ['PRECONDITION_FAILED', 'OUTCOME_UNKNOWN', 'PRECONDITION_FAILED'];
   await assert.rejects(lease.renew(), { reason: 'PRECONDITION_FAILED' });
   assert.equal(lease.signal.aborted, true);
   await lease.release();
@@ -142,7 +145,56 @@ void test('a lease is renewed in the background', async (context) => {
   const { node, names } = await upgraded(context);
   const { signal } = await names.lease('key', 9000);
   await once(node, 'batch', { signal });
-  assert.equal(node.writes[1]?.options.expireAfter?.seconds, 9);
+  assert.equal(node.writes[1]?.options.expireAfter?.seconds, 10);
+});
+
+void test('a call that is aborted as the lease is granted gives it back', async (context) => {
+  const { node, names } = await upgraded(context);
+  await names.leaseHolder('key');
+  const abort = new AbortController();
+  node.once('batch', () => abort.abort());
+  await assert.rejects(names.lease('key', HOUR, { wait: Infinity, signal: abort.signal }), { reason: 'INTERRUPTED' });
+  await until(() => node.writes.length === 2);
+  assert.deepEqual(node.siblings, []);
+});
+
+void test('a put that lands after the call has failed is taken back', async (context) => {
+  const { node, names } = await upgraded(context);
+  node.plan = Array<string>(3).fill('OUTCOME_UNKNOWN');
+  await assert.rejects(names.lease('key', HOUR), { outcomeUnknown: true });
+  node.siblings = [{ value: node.lastPut!.value!, version: 1 }];
+  await until(() => node.siblings.length === 0);
+});
+
+void test('a failed release hides no error of its block, and is tried again', async (context) => {
+  const { node, names } = await upgraded(context);
+  const warned = context.mock.method(process, 'emitWarning', () => undefined);
+  await assert.rejects(async () => {
+    await using lease = await names.lease('key', HOUR);
+    node.plan = Array<string>(3).fill('OUTCOME_UNKNOWN');
+    throw new RangeError(String(lease.fence));
+  }, RangeError);
+  assert.match(String(warned.mock.calls[0]?.arguments[0]), /was not released/);
+  await until(() => node.siblings.length === 0);
+});
+
+void test('time in suspend counts for good', async (context) => {
+  const { names } = await upgraded(context);
+  const lease = await names.lease('key', HOUR);
+  const lost = new Promise((resolve) => lease.onLost(resolve));
+  const now = Date.now.bind(Date);
+  const suspend = context.mock.method(Date, 'now', () => now() + HOUR);
+  assert.ok((await lost) instanceof LeaseLostError);
+  suspend.mock.restore();
+  assert.equal(lease.held, false);
+});
+
+void test('a refusal names the holder', async (context) => {
+  const { node, names } = await upgraded(context);
+  await names.lease('key', HOUR, { holder: 'web 1' });
+  node.plan = ['PRECONDITION_FAILED'];
+  await assert.rejects(names.lease('key', HOUR), (error) => error instanceof LeaseHeldError && error.holder === 'web 1');
+  await assert.rejects(names.lease('key', HOUR, { holder: 'é'.repeat(129) }), /258 bytes/);
 });
 
 void test('a wider ring adds owners, but a linearizable key stays at its first', () => {

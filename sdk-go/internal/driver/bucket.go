@@ -50,7 +50,14 @@ func onBucket[T any](s step, codec quorate.Codec[T], change func(T) (T, error)) 
 	case "lease":
 		return lease(ctx, s, bucket)
 	case "held":
-		return result{"held": clients[s.Client].leases[s.Key].Held()}, nil
+		taken := clients[s.Client].leases[s.Key]
+		return result{"held": taken.Held(), "losses": taken.losses.Load()}, nil
+	case "holder":
+		name, held, err := bucket.LeaseHolder(ctx, s.parseKey(s.Key))
+		if !held {
+			return result{"holder": nil}, err
+		}
+		return result{"holder": name}, nil
 	case "renew":
 		return result{}, clients[s.Client].leases[s.Key].Renew(ctx)
 	case "release":
@@ -161,12 +168,18 @@ func lease[T any](ctx context.Context, s step, bucket quorate.Bucket[T]) (result
 		waiting, cancel := context.WithTimeout(context.Background(), millis(s.Wait))
 		defer cancel()
 		ctx, take = waiting, bucket.AwaitLease
+	} else if s.Forever {
+		ctx, take = context.Background(), bucket.AwaitLease
 	}
 	taken, err := take(ctx, s.parseKey(s.Key), millis(s.TTL))
 	if err != nil {
 		return nil, err
 	}
-	clients[s.Client].leases[s.Key] = taken
+	kept := &takenLease{Lease: taken}
+	if s.OnLost {
+		taken.OnLost(func(error) { kept.losses.Add(1) })
+	}
+	clients[s.Client].leases[s.Key] = kept
 	return result{"fence": fmt.Sprint(taken.Fence())}, nil
 }
 

@@ -10,6 +10,7 @@ import (
 	"log"
 	"os"
 	"sync"
+	"sync/atomic"
 
 	quorate "quorate.dev/sdk-go"
 )
@@ -19,13 +20,18 @@ type result = map[string]any
 // client is a client of the SDK, with the calls that its listener has heard.
 type client struct {
 	*quorate.Client
-	leases map[string]*quorate.Lease
+	leases map[string]*takenLease
 	// nextPage continues the latest watch.
 	nextPage func() (result, error)
 
 	mu           sync.Mutex
 	heard        []string
 	lastAttempts int
+}
+
+type takenLease struct {
+	*quorate.Lease
+	losses atomic.Int64
 }
 
 var clients = map[string]*client{}
@@ -81,7 +87,7 @@ func perform(s step) (result, error) {
 }
 
 func connect(s step) *client {
-	c := &client{heard: []string{}, leases: map[string]*quorate.Lease{}}
+	c := &client{heard: []string{}, leases: map[string]*takenLease{}}
 	config := quorate.Config{Seeds: s.Seeds, Token: s.Token, Datacenter: s.Datacenter}
 	//lint:ignore SA1019 The deprecated counter needs it.
 	config.Writer = s.Writer
@@ -111,7 +117,7 @@ func describe(err error) result {
 		return result{"errors": reasons}
 	}
 	e := sdkError(err)
-	return result{"error": e.Reason, "unknown": e.OutcomeUnknown, "retryable": e.Retryable, "details": e.Details}
+	return result{"error": e.Reason, "unknown": e.OutcomeUnknown, "retryable": e.Retryable, "details": e.Details, "message": e.Message}
 }
 
 func reasonOrOK(err error) string {

@@ -37,7 +37,10 @@ type step struct {
 	By    string
 	Items json.RawMessage
 	Apart bool
-	Wait  int
+
+	Wait            int
+	Holder          string
+	Forever, OnLost bool
 
 	Prefix, Resume  string
 	KeysOnly        bool
@@ -69,6 +72,7 @@ func bucketOf[T any](s step, clientName string, codec quorate.Codec[T]) quorate.
 		TTL:         millis(s.TTL),
 		Touch:       millis(s.Touch),
 		KeepTTL:     s.KeepTTL,
+		Holder:      s.Holder,
 	}
 	if s.Context != nil {
 		options.Context = must(hex.DecodeString(*s.Context))

@@ -11,7 +11,7 @@ import pkgutil
 from ._aio import AsyncBucket, AsyncClient
 from ._blocking import Bucket, Client
 from ._codecs import BYTES, COUNTER, JSON, MAP, SET, TEXT, Codec, json_codec, latest, text_codec
-from ._errors import ManyKeysError, QuorateError
+from ._errors import LeaseHeldError, LeaseLostError, ManyKeysError, QuorateError
 from ._lease import AsyncLease, Lease
 from ._listener import CallEvent
 from ._options import Options, Settings
@@ -39,6 +39,8 @@ __all__ = [
     "Client",
     "Codec",
     "Lease",
+    "LeaseHeldError",
+    "LeaseLostError",
     "ManyKeysError",
     "Options",
     "QuorateError",

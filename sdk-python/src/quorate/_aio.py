@@ -1,5 +1,6 @@
 """The API for programs that use asyncio."""
 
+import math
 import time
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Generic, Self, Unpack, overload
@@ -7,11 +8,13 @@ from typing import Any, Generic, Self, Unpack, overload
 from . import _combining as combining
 from . import _messages as pb
 from . import _writes as writes
+from ._acquisition import acquire
 from ._call import Target
+from ._claim import Claim, holder_in
 from ._codecs import COUNTER, TEXT, Codec, Merged, T, decode, encode
 from ._creation import create
 from ._keys import Key, key_bytes, key_text
-from ._lease import AsyncLease, acquire
+from ._lease import AsyncLease
 from ._many import K, for_each_key
 from ._options import (
     Options,
@@ -19,6 +22,7 @@ from ._options import (
     check_amount,
     check_count,
     check_flag,
+    check_holder,
     check_seconds,
     checked_options,
     checked_settings,
@@ -30,7 +34,7 @@ from ._results import Versioned, WriteResult, oldest_first, to_report
 from ._scan import AsyncScan, Cursor
 from ._sessions import Sessions
 from ._state import ClientState
-from ._types import MEMBERS, read_for, resolve_empty_context
+from ._types import LEASE, MEMBERS, read_for, resolve_empty_context
 from ._update import DELETE, Change, Update
 from ._watch import AsyncWatch, Feed, hash_range
 from ._watch_position import WatchPosition, parse_cursor
@@ -158,14 +162,21 @@ class AsyncBucket(Generic[T]):
         seen, _ = await read_for(MEMBERS, self._sessions.current(), get_call(target))
         return [decode(self._codec, target.key, [item]) for item in sorted({sibling.value for sibling in seen.siblings})]
 
-    async def lease(self, key: Key, ttl: float, *, wait: float = 0, timeout: float | None = None) -> AsyncLease:  # noqa: ASYNC109
-        """Takes the exclusive right to a key in a linearizable bucket, or raises PRECONDITION_FAILED after `wait` seconds."""
+    async def lease(self, key: Key, ttl: float, *, wait: float = 0, holder: str = "", timeout: float | None = None) -> AsyncLease:  # noqa: ASYNC109
+        """Takes the exclusive right to a key in a linearizable bucket, or raises LeaseHeldError after `wait` seconds."""
         check_seconds("ttl", ttl)
-        check_seconds("wait", wait)
+        if wait != math.inf:
+            check_seconds("wait", wait)
+        check_holder(holder)
         key, options = key_bytes(key), Options() if timeout is None else Options(timeout=timeout)
         if ttl < 1:
             raise self._target(key, options).error("REQUEST_INVALID", f"a lease lasts at least 1 second, not {ttl}; nothing was written")
-        return await acquire(self._sessions, lambda: self._target(key, options), ttl, wait)
+        return await acquire(Claim(self._sessions, lambda: self._target(key, options), ttl, holder), wait)
+
+    async def lease_holder(self, key: Key, **options: Unpack[Options]) -> str | None:
+        """Returns the name that the holder of a lease gave, which may be empty, or None if the lease is free."""
+        seen, _ = await read_for(LEASE, self._sessions.current(), get_call(self._read_target(key, options)))
+        return holder_in(seen)
 
     async def get_many(self, keys: Iterable[K], **options: Unpack[Options]) -> dict[K, T]:
         """Reads keys concurrently, and leaves out the absent ones. Raises ManyKeysError if any fail."""

@@ -83,8 +83,8 @@ class _LoopThread:
 _thread = PerProcess(_LoopThread)
 
 
-def run(work: Coroutine[Any, Any, T]) -> T:
-    """Runs a coroutine with the caller's context variables, and waits for it. Interrupting the wait cancels the coroutine."""
+def run(work: Coroutine[Any, Any, T], *, cancel_if_interrupted: bool = True) -> T:
+    """Runs a coroutine with the caller's context variables, and waits for it."""
     try:
         loop = _thread.get().loop()
     except BaseException:
@@ -104,7 +104,8 @@ def run(work: Coroutine[Any, Any, T]) -> T:
     try:
         finished.wait()
     except BaseException:
-        loop.call_soon_threadsafe(lambda: task.cancel())
+        if cancel_if_interrupted:
+            loop.call_soon_threadsafe(lambda: task.cancel())
         raise
     for action in deferred:
         action()

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any, Generic, Self, Unpack, overload
 
 from . import _background as background
+from ._acquisition import acquire_blocking
 from ._aio import AsyncBucket, AsyncClient
 from ._codecs import TEXT, Codec, Merged, T
 from ._keys import Key
@@ -138,16 +139,24 @@ class Bucket(Generic[T]):
         """Returns each item of a set once, in the order of the stored bytes. An absent key has none."""
         return background.run(self._bucket.members(key, **options))
 
-    def lease(self, key: Key, ttl: float, *, wait: float = 0, timeout: float | None = None) -> Lease:
+    def lease(self, key: Key, ttl: float, *, wait: float = 0, holder: str = "", timeout: float | None = None) -> Lease:
         """Takes the exclusive right to a key in a linearizable bucket. It expires `ttl` seconds after its last renewal.
 
-        If another holder still has the key after `wait` seconds, this raises PRECONDITION_FAILED. `timeout` applies to each request.
+        If another holder still has the key after `wait` seconds, this raises LeaseHeldError. `wait=math.inf` has no limit. `holder` is
+        a name of at most 256 bytes, which others read with `lease_holder`. `timeout` applies to each request.
 
         Example:
             with locks.lease("nightly", ttl=30) as lease:
                 write_report(fence=lease.fence)
         """
-        return Lease(background.run(self._bucket.lease(key, ttl, wait=wait, timeout=timeout)))
+        return acquire_blocking(lambda: self._bucket.lease(key, ttl, wait=wait, holder=holder, timeout=timeout))
+
+    def lease_holder(self, key: Key, **options: Unpack[Options]) -> str | None:
+        """Returns the name that the holder of a lease gave, which may be empty, or None if the lease is free.
+
+        A holder that has died is named until its lease expires.
+        """
+        return background.run(self._bucket.lease_holder(key, **options))
 
     def get_many(self, keys: Iterable[K], **options: Unpack[Options]) -> dict[K, T]:
         """Reads keys concurrently, and leaves out the absent ones. Raises ManyKeysError if any fail."""

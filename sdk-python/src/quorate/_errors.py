@@ -36,6 +36,19 @@ class QuorateError(Exception):
         return f"{self.args[1]} ({self.reason}{caveat})"
 
 
+class LeaseHeldError(QuorateError):
+    """A lease could not be taken, because it has another holder. The reason is PRECONDITION_FAILED."""
+
+    @property
+    def holder(self) -> str:
+        """The other holder's name. It is empty if that holder gave none, or if it could not be read."""
+        return self.details.get("holder", "")
+
+
+class LeaseLostError(QuorateError):
+    """A lease has ended without being released, and may have another holder. The reason is PRECONDITION_FAILED."""
+
+
 class ManyKeysError(ExceptionGroup[Exception]):
     """The failures of some keys in a call for many. The other keys have succeeded.
 

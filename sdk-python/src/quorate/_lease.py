@@ -1,132 +1,30 @@
-"""A lease is a random value with an expiry in a linearizable bucket. Its holder renews and deletes it by compare-and-set."""
+"""A lease that the program holds: its time, its renewals and its end."""
 
 import asyncio
-import dataclasses
-import random
-import secrets
+import contextvars
+import functools
+import inspect
+import logging
 import time
 from collections.abc import Callable
 from contextlib import suppress
 from typing import Self
 
 from . import _background as background
-from . import _messages as pb
-from ._call import PERSISTENT, Target
-from ._errors import QuorateError, refused
-from ._options import Options
-from ._requests import delete_request, get_call, put_request
-from ._ring import BucketType
-from ._sessions import Sessions
-from ._types import LEASE, read_for
-from ._writes import WriteResponse, version_of, write_call
+from ._claim import Claim
+from ._errors import LeaseLostError, QuorateError
+from ._keys import key_text
+from ._process import this_process
+from ._threads import start_thread
 
-MAX_TRIES = 3
 RENEWALS_PER_TTL = 3
 MAX_POLL_SECONDS = 0.25
+MIN_TIMER_SECONDS = 0.001
+MAX_TIMER_SECONDS = 1  #: Timers stand still while the machine is suspended, so none runs for longer without a look at the clocks.
 
+LossCallback = Callable[[LeaseLostError], object]
 
-class Claim:
-    """One random value, and the requests that store, extend and delete it. Each request gets a full timeout from `new_target`."""
-
-    def __init__(self, sessions: Sessions, new_target: Callable[[], Target], ttl: float) -> None:
-        self.sessions = sessions
-        self.new_target = new_target
-        self.ttl = ttl
-        self.fence = 0
-        self.ends_at = 0.0
-        self._value = secrets.token_hex(16).encode()
-        self._context = b""
-
-    async def take(self) -> None:
-        sent_at = time.monotonic()
-        self.fence = await self._create()
-        if not self.fence:
-            raise self.new_target().error("WRONG_BUCKET_TYPE", "the bucket was replaced by one that is not linearizable; no lease is held")
-        self.ends_at = sent_at + self.ttl
-        if self._is_half_over():
-            await self._restart()
-
-    def _is_half_over(self) -> bool:
-        return self.ends_at - time.monotonic() < self.ttl / 2
-
-    async def _restart(self) -> None:
-        """Renews a lease that was granted late, and so may have another holder already."""
-        self.ends_at = time.monotonic() + self.ttl
-        with suppress(QuorateError):
-            if await self.replace(extend=True) and not self._is_half_over():
-                return
-        error = self.new_target().error("DEADLINE", f"taking the lease used over half of its {self.ttl} s; choose a longer ttl")
-        error.outcome_unknown = True
-        raise error
-
-    async def replace(self, *, extend: bool) -> bool:
-        """Writes the value again, or deletes it. Returns False if the key no longer holds it."""
-        tries = 1
-        while True:
-            try:
-                await self._write(Options(if_current=True, ttl=self.ttl) if extend else Options(if_current=True))
-                return True
-            except QuorateError as error:
-                # A refusal may be due to an earlier renewal whose answer was lost, so only the value tells who holds the lease.
-                if not error.outcome_unknown and error.reason != "PRECONDITION_FAILED":
-                    raise
-                if not await self._read_own():
-                    return False
-                if tries == MAX_TRIES:
-                    raise
-            tries += 1
-
-    async def _create(self) -> int:
-        """Returns the version. A put with an unknown outcome may take effect at any time, so each later failure needs a read too."""
-        unsettled: QuorateError | None = None
-        tries = 1
-        while True:
-            try:
-                return version_of(await self._write(Options(if_absent=True, ttl=self.ttl)))
-            except QuorateError as error:
-                if not unsettled and not error.outcome_unknown:
-                    raise
-                unsettled = unsettled or error
-                try:
-                    own = await self._read_own()
-                except QuorateError as cause:
-                    raise unsettled from cause
-                if own:
-                    return own.version
-                if not error.outcome_unknown or tries == MAX_TRIES:
-                    raise
-            tries += 1
-
-    async def _write(self, options: Options) -> WriteResponse:
-        target = dataclasses.replace(self.new_target(), options=options)
-        request = put_request(target, self._value, self._context) if "ttl" in options else delete_request(target, self._context)
-        response = await self.sessions.current().run(write_call(target, request, PERSISTENT))
-        self._context = response.context
-        return response
-
-    async def _read_own(self) -> pb.Sibling | None:
-        seen = await self.sessions.current().run(get_call(self.new_target(), PERSISTENT))
-        if [sibling.value for sibling in seen.siblings] != [self._value]:
-            return None
-        self._context = seen.context
-        return seen.siblings[0]
-
-
-async def acquire(sessions: Sessions, new_target: Callable[[], Target], ttl: float, wait: float) -> "AsyncLease":
-    give_up_at = time.monotonic() + wait
-    session, target = sessions.current(), new_target()
-    if session.state.ring.types.get(target.bucket) is not BucketType.LINEARIZABLE:
-        await read_for(LEASE, session, get_call(target))
-    while True:
-        claim = Claim(sessions, new_target, ttl)
-        try:
-            await claim.take()
-            return AsyncLease(claim)
-        except QuorateError as error:
-            seconds_left = give_up_at - time.monotonic()
-            if seconds_left <= 0 or not (refused(error, "PRECONDITION_FAILED") or error.retryable or error.outcome_unknown):
-                raise
-        await asyncio.sleep(min(random.uniform(0, MAX_POLL_SECONDS), seconds_left))
+_log = logging.getLogger("quorate")
 
 
 class AsyncLease:
@@ -135,58 +33,132 @@ class AsyncLease:
     def __init__(self, claim: Claim) -> None:
         self.fence = claim.fence
         self._claim = claim
-        self._turn = asyncio.Lock()
+        self._process = this_process()
+        self._ran_out = False  # Any thread may set this. All other state belongs to the event loop.
         self._ended = asyncio.Event()
+        self._loss: str | None = None
+        self._renewal_failure: QuorateError | None = None
+        self._callbacks: list[LossCallback] = []
         claim.sessions.current().tasks.spawn(self._keep())
+        self._watch_the_time()
 
     @property
     def held(self) -> bool:
         """Whether the lease has been neither released nor lost. Once this is False, it stays so."""
-        return not self._ended.is_set() and time.monotonic() < self._claim.ends_at
+        if self._seconds_left() <= 0:
+            self._ran_out = True
+        return not (self._ran_out or self._ended.is_set() or self._is_inherited())
 
     async def ended(self) -> None:
         """Waits until the lease is lost or released."""
-        while self.held:
-            await self._pause(self._claim.ends_at - time.monotonic())
+        while self._check():
+            await self._pause(self._seconds_left())
+
+    def on_lost(self, callback: LossCallback) -> None:
+        """Calls the function once in the event loop if the lease is lost, also if that has happened already. A release is no loss."""
+        _check_callback(callback)
+        if self._check():
+            self._callbacks.append(callback)
+        elif self._loss and not self._is_inherited():
+            asyncio.get_running_loop().call_soon(callback, self._lost_error(self._loss))
 
     async def renew(self) -> None:
-        """Starts the lease's time anew now. Raises PRECONDITION_FAILED if the lease has ended."""
-        async with self._turn:
-            sent_at = time.monotonic()
-            if self.held and await self._claim.replace(extend=True) and self.held:
-                self._claim.ends_at = sent_at + self._claim.ttl
+        """Starts the lease's time anew now. Raises LeaseLostError if it is lost, and PRECONDITION_FAILED if it is released."""
+        try:
+            if self._check() and await self._claim.extend(self._check):
+                self._renewal_failure = None
                 return
-        self._ended.set()
-        raise self._claim.new_target().error("PRECONDITION_FAILED", "the lease has ended; stop the work that it protects")
+        except QuorateError as error:
+            self._renewal_failure = error
+            raise
+        if self._check():
+            self._lose("its key was deleted or has another holder")
+        if self._loss:
+            raise self._lost_error(self._loss)
+        state = "belongs to the process that has forked this one" if self._is_inherited() else "was released"
+        raise self._claim.new_target().error("PRECONDITION_FAILED", f"{self._claim} {state}; take a new lease")
 
     async def release(self) -> None:
-        """Frees the key, unless another holder has it by now. If this fails, the lease expires by itself."""
+        """Frees the key, unless another holder has it by now. If this fails or is cancelled, the client keeps trying."""
+        if self._is_inherited():
+            return
+        was_held = self._check()
         self._ended.set()
-        async with self._turn:
-            await self._claim.replace(extend=False)
+        attempt = self._claim.withdraw()
+        await asyncio.wait([attempt])
+        if not attempt.result() and was_held:
+            _log.warning("%s was lost before its release: its key was deleted or has another holder", str(self._claim))
 
     async def __aenter__(self) -> Self:
         return self
 
     async def __aexit__(self, *_: object) -> None:
-        await self.release()
+        # An error from here would replace the block's own exception, such as a cancellation.
+        try:
+            await self.release()
+        except QuorateError as error:
+            _log.warning("%s was not released, and ends with its TTL at the latest: %s", str(self._claim), error)
+
+    def _is_inherited(self) -> bool:
+        return self._process != this_process()
+
+    def _seconds_left(self) -> float:
+        return self._claim.ttl - self._claim.renewed_at.age()
+
+    def _check(self) -> bool:
+        """Returns `held`, and reports the loss if the time has run out."""
+        if self.held:
+            return True
+        if not self._ended.is_set() and not self._is_inherited():
+            cause = f" ({self._renewal_failure})" if self._renewal_failure else ""
+            self._lose(f"it was not renewed within its {self._claim.ttl} s{cause}")
+            # An unanswered renewal may have extended the value. Deleting it sooner than it would otherwise have expired would shorten
+            # the time in which the program stops its work.
+            _call_later(self._claim.renewed_at.monotonic + self._claim.stored_ttl - time.monotonic(), self._withdraw)
+        return False
+
+    def _withdraw(self) -> None:
+        if not self._claim.sessions.client.closed:
+            self._claim.withdraw()
+
+    def _lose(self, cause: str) -> None:
+        self._loss = f"{self._claim} was lost: {cause}; stop the work that it protects, and take a new lease"
+        self._ended.set()
+        _log.warning("%s", self._loss)
+        for callback in self._callbacks:
+            asyncio.get_running_loop().call_soon(callback, self._lost_error(self._loss))
+
+    def _lost_error(self, message: str) -> LeaseLostError:
+        error = LeaseLostError("PRECONDITION_FAILED", message, key_text(self._claim.new_target().key))
+        error.details = {"lease": "lost"}
+        return error
+
+    def _watch_the_time(self) -> None:
+        """This is no task, so that it reports the loss even if the client is closed or its tasks are cancelled."""
+        if self._check():
+            _call_later(_timer_seconds(self._seconds_left()), self._watch_the_time)
 
     async def _keep(self) -> None:
-        ttl = self._claim.ttl
-        while self.held:
-            due_at = self._claim.ends_at - ttl + ttl / RENEWALS_PER_TTL
-            await self._pause(max(due_at - time.monotonic(), MAX_POLL_SECONDS))
+        while self._check():
+            due_in = self._claim.ttl / RENEWALS_PER_TTL - self._claim.renewed_at.age()
+            if due_in > 0:
+                await self._pause(due_in)
+                continue
             with suppress(QuorateError):  # The renewal is tried again for as long as the lease lasts.
                 await self.renew()
+                continue
+            await self._pause(MAX_POLL_SECONDS)
 
     async def _pause(self, seconds: float) -> None:
         with suppress(TimeoutError):
-            async with asyncio.timeout(seconds):
+            async with asyncio.timeout(_timer_seconds(seconds)):
                 await self._ended.wait()
 
 
 class Lease:
     """The exclusive right to a key. The client renews it in the background until it is released, which a `with` block does at its end.
+
+    It stays with the process that took it. In a forked child, `held` is False and a release does nothing.
 
     Attributes:
         fence: A number that is higher for each later holder. Pass it to the resource that the lease protects, which must refuse lower ones.
@@ -201,16 +173,41 @@ class Lease:
         """Whether the lease has been neither released nor lost. It is lost when `ttl` has passed since its last renewal was sent."""
         return self._lease.held
 
+    def on_lost(self, callback: LossCallback) -> None:
+        """Calls the function once if the lease is lost, also if that has happened already. A release is no loss.
+
+        The function has a thread of its own, and may use the client.
+        """
+        _check_callback(callback)
+
+        async def register() -> None:
+            self._lease.on_lost(lambda error: start_thread("quorate-lease-lost", functools.partial(callback, error)))
+
+        background.run(register())
+
     def renew(self) -> None:
-        """Starts the lease's time anew now. Raises PRECONDITION_FAILED if the lease has ended."""
+        """Starts the lease's time anew now. Raises LeaseLostError if it is lost, and PRECONDITION_FAILED if it is released."""
         background.run(self._lease.renew())
 
     def release(self) -> None:
-        """Frees the key, unless another holder has it by now. If this fails, the lease expires by itself."""
-        background.run(self._lease.release())
+        """Frees the key, unless another holder has it by now. If this fails or is interrupted, the client keeps trying."""
+        background.run(self._lease.release(), cancel_if_interrupted=False)
 
     def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *_: object) -> None:
-        self.release()
+        background.run(self._lease.__aexit__(), cancel_if_interrupted=False)
+
+
+def _check_callback(callback: object) -> None:
+    if not callable(callback) or inspect.iscoroutinefunction(callback):
+        raise TypeError("the callback must be a function that takes a LeaseLostError, and must not be async")
+
+
+def _timer_seconds(seconds: float) -> float:
+    return max(MIN_TIMER_SECONDS, min(seconds, MAX_TIMER_SECONDS))
+
+
+def _call_later(seconds: float, action: Callable[[], None]) -> None:
+    asyncio.get_running_loop().call_later(seconds, action, context=contextvars.Context())

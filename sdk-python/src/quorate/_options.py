@@ -11,6 +11,7 @@ from ._listener import Listener
 
 MAX_SECONDS = 10**9
 MAX_COUNT = 2**31 - 1
+MAX_HOLDER_BYTES = 256
 CONSISTENCIES = {
     None: pb.CONSISTENCY_UNSPECIFIED,
     "one": pb.CONSISTENCY_ONE,
@@ -133,6 +134,13 @@ def check_amount(amount: object) -> None:
         raise TypeError(f"the amount of an increment must be a whole number, not {amount!r}")
     if not -(2**63) <= amount < 2**63:
         raise ValueError(f"the amount of an increment must fit into 64 bits with a sign, which {amount} does not")
+
+
+def check_holder(holder: object) -> None:
+    if not isinstance(holder, str):
+        raise TypeError(f"holder must be a string, not {holder!r}")
+    if len(holder.encode()) > MAX_HOLDER_BYTES:
+        raise ValueError(f"holder has {len(holder.encode())} bytes, more than {MAX_HOLDER_BYTES}")
 
 
 def check_seconds(name: str, value: float) -> None:

@@ -24,7 +24,7 @@ def unpatched(module: str, name: str) -> Any:
     return getattr(importlib.import_module(module), name)
 
 
-def start_thread(name: str, target: Callable[[], None]) -> None:
+def start_thread(name: str, target: Callable[[], object]) -> None:
     """Starts a thread of the operating system, which does not keep the program from exiting."""
     eventlet = sys.modules.get("eventlet.patcher")
     if eventlet and eventlet.is_monkey_patched("thread"):

@@ -1,175 +1,105 @@
-// A lease is a random value with an expiry in a linearizable bucket. Its holder renews and deletes it by compare-and-set.
-import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LEASE } from '../demands.js';
-import { invalidRequest, outcomeUnknown, QuorateError, refused } from '../errors.js';
+import { LeaseLostError, QuorateError } from '../errors.js';
 import type { Lease } from '../lease.js';
-import type { Options } from '../options.js';
-import { EMPTY } from '../protocol.js';
-import type { Scope } from '../scope.js';
-import type { Store } from '../store.js';
+import { warn } from '../warnings.js';
+import { type Claim, SKEW_MARGIN_MILLIS } from './claim.js';
 
-const MAX_TRIES = 3;
+export const MAX_POLL_MILLIS = 250;
 const RENEWALS_PER_TTL = 3;
-const MAX_POLL_MILLIS = 250;
+/** Timers stand still while the machine is suspended, so none runs for longer without a look at the clocks. */
+const MAX_TIMER_MILLIS = 1000;
 
-export async function acquire(store: Store, scope: Scope, ttl: number, waitMillis: number): Promise<Lease> {
-  if (ttl < 1000) throw invalidRequest(`a lease lasts at least 1000 ms, not ${ttl}; nothing was written`, scope.key);
-  const giveUpAt = performance.now() + waitMillis;
-  const { signal } = scope.options;
-  if (store.session.ring.typeOf(scope.bucket) !== 'linearizable') await store.readFor(LEASE, scope);
-  while (true) {
-    try {
-      return await new Claim(store, scope, ttl).take();
-    } catch (error) {
-      const passing = outcomeUnknown(error) || (error instanceof QuorateError && error.retryable);
-      if (performance.now() >= giveUpAt || !(passing || refused(error, 'PRECONDITION_FAILED'))) throw error;
-    }
-    const pauseMillis = Math.min(Math.random() * MAX_POLL_MILLIS, giveUpAt - performance.now());
-    await sleep(Math.max(pauseMillis, 1), undefined, { signal }).catch(() => {
-      // The next try reports the abort.
-    });
-  }
-}
-
-class Claim implements Lease {
-  fence = 0n;
+/** A lease that the program has got: its time, its renewals and its end. */
+export class HeldLease implements Lease {
+  readonly fence: bigint;
   private readonly ending = new AbortController();
   readonly signal = this.ending.signal;
-  private readonly value = Buffer.from(randomUUID());
-  private context: Uint8Array = EMPTY;
-  private endsAt = 0;
-  private expiry: NodeJS.Timeout | undefined;
+  private renewalFailure = '';
 
-  constructor(
-    private readonly store: Store,
-    private readonly origin: Scope,
-    private readonly ttl: number,
-  ) {}
-
-  get held(): boolean {
-    return !this.signal.aborted && performance.now() < this.endsAt;
+  constructor(private readonly claim: Claim) {
+    this.fence = claim.fence;
+    this.watchTheTime();
+    void this.keep();
   }
 
-  async take(): Promise<Lease> {
-    const sentAt = performance.now();
-    const fence = await this.create();
-    if (!fence) {
-      const message = 'the bucket was replaced by one that is not linearizable; no lease is held';
-      throw new QuorateError('WRONG_BUCKET_TYPE', message, this.origin.key);
+  get held(): boolean {
+    const { claim } = this;
+    if (!this.signal.aborted && claim.renewedAt.ageMillis >= claim.ttl) {
+      this.lose(`it was not renewed within its ${claim.ttl} ms${this.renewalFailure}`);
+      // An unanswered renewal may have extended the value. Deleting it sooner than it would otherwise have expired would
+      // shorten the time in which the program stops its work.
+      const millis = claim.renewedAt.monotonic + claim.ttl + SKEW_MARGIN_MILLIS - performance.now();
+      const withdraw = () => claim.clientClosed || void Promise.allSettled([claim.withdraw()]);
+      setTimeout(withdraw, Math.max(millis, 1)).unref();
     }
-    this.fence = fence;
-    this.countFrom(this.isHalfOver(sentAt) ? await this.restart() : sentAt);
-    void this.keep();
-    return this;
+    return !this.signal.aborted;
+  }
+
+  onLost(callback: (error: LeaseLostError) => void): void {
+    if (typeof callback !== 'function') throw new TypeError('the callback must be a function');
+    const report = () => {
+      const reason: unknown = this.signal.reason;
+      if (reason instanceof LeaseLostError) queueMicrotask(() => callback(reason));
+    };
+    if (this.held) this.signal.addEventListener('abort', report);
+    else report();
   }
 
   async renew(): Promise<void> {
-    const sentAt = performance.now();
-    if (this.held && (await this.replace(this.value)) && this.held) return this.countFrom(sentAt);
-    this.end();
+    try {
+      if (this.held && !(await this.claim.extend(() => this.held)) && this.held) {
+        this.lose('its key was deleted or has another holder');
+      }
+      this.renewalFailure = '';
+    } catch (error) {
+      this.renewalFailure = ` (${(error as Error).message})`;
+      throw error;
+    }
     this.signal.throwIfAborted();
   }
 
   async release(): Promise<void> {
-    this.end();
-    await this.replace(undefined);
-  }
-
-  private isHalfOver(sentAt: number): boolean {
-    return performance.now() - sentAt > this.ttl / 2;
-  }
-
-  /** Renews a lease that was granted late, and so may have another holder already. Returns its new start. */
-  private async restart(): Promise<number> {
-    const sentAt = performance.now();
-    if ((await this.replace(this.value).catch(() => false)) && !this.isHalfOver(sentAt)) return sentAt;
-    const message = `taking the lease used over half of its ${this.ttl} ms; choose a longer ttl`;
-    const error = new QuorateError('DEADLINE', message, this.origin.key);
-    error.outcomeUnknown = true;
-    throw error;
-  }
-
-  private countFrom(sentAt: number): void {
-    this.endsAt = sentAt + this.ttl;
-    clearTimeout(this.expiry);
-    this.expiry = setTimeout(() => this.end(), Math.max(this.endsAt - performance.now(), 1)).unref();
-  }
-
-  private end(): void {
-    clearTimeout(this.expiry);
-    const message = 'the lease has ended; stop the work that it protects';
-    this.ending.abort(new QuorateError('PRECONDITION_FAILED', message, this.origin.key));
-  }
-
-  private async keep(): Promise<void> {
-    while (this.held && !this.store.session.closed) {
-      const dueAt = this.endsAt - this.ttl + this.ttl / RENEWALS_PER_TTL;
-      try {
-        await sleep(Math.max(dueAt - performance.now(), MAX_POLL_MILLIS), undefined, {
-          signal: this.signal,
-          ref: false,
-        });
-        await this.renew();
-      } catch {
-        // The renewal is tried again for as long as the lease lasts.
-      }
+    const { claim, held } = this;
+    this.ending.abort(new QuorateError('PRECONDITION_FAILED', `${claim.name} was released; take a new lease`, claim.key));
+    if (!(await claim.withdraw()) && held) {
+      warn(`${claim.name} was lost before its release: its key was deleted or has another holder`);
     }
   }
 
-  /** Returns the version. A put with an unknown outcome may take effect late, so each later failure needs a read too. */
-  private async create(): Promise<bigint | undefined> {
-    const { signal } = this.origin.options;
-    let uncertainFailure: unknown;
-    for (let tries = 1; ; tries++) {
-      try {
-        return await this.write({ ifAbsent: true, signal }, this.value);
-      } catch (error) {
-        if (!uncertainFailure && !outcomeUnknown(error)) throw error;
-        uncertainFailure ??= error;
-        const version = await this.ownVersion(signal).catch(() => {
-          throw uncertainFailure;
-        });
-        if (version) return version;
-        if (!outcomeUnknown(error) || tries === MAX_TRIES) throw error;
-      }
-    }
-  }
-
-  /** Writes the value again, or deletes it. Returns false if the key no longer holds it. */
-  private replace(value: Uint8Array | undefined): Promise<boolean> {
-    return this.store.inLane(this.scope({}), value ? 'put' : 'delete', async () => {
-      for (let tries = 1; ; tries++) {
-        try {
-          await this.write({ ifCurrent: true }, value);
-          return true;
-        } catch (error) {
-          if (!outcomeUnknown(error) && !refused(error, 'PRECONDITION_FAILED')) throw error;
-          // A refusal may be due to an earlier renewal whose answer was lost, so only the value tells who holds the lease.
-          if (!(await this.ownVersion())) return false;
-          if (tries === MAX_TRIES) throw error;
-        }
-      }
+  /** An error from here would hide the block's own one. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.release().catch((error: Error) => {
+      warn(`${this.claim.name} was not released, and ends with its TTL at the latest: ${error.message}`);
     });
   }
 
-  private async write(options: Options, value: Uint8Array | undefined): Promise<bigint | undefined> {
-    const scope = this.scope({ ...options, ttl: this.ttl });
-    const { context, version } = await this.store.write(scope, { value, context: this.context }, { persistent: true });
-    this.context = context;
-    return version;
+  private lose(cause: string): void {
+    const message = `${this.claim.name} was lost: ${cause}; stop the work that it protects, and take a new lease`;
+    warn(message);
+    this.ending.abort(new LeaseLostError(message, this.claim.key));
   }
 
-  /** Returns undefined unless the key holds this lease's value. */
-  private async ownVersion(signal?: AbortSignal): Promise<bigint | undefined> {
-    const { siblings, context } = await this.store.read(this.scope({ signal }), { persistent: true });
-    if (!this.value.equals(siblings[0]?.value ?? EMPTY)) return undefined;
-    this.context = context;
-    return siblings[0]?.version;
+  private watchTheTime(): void {
+    if (!this.held) return;
+    const millis = this.claim.ttl - this.claim.renewedAt.ageMillis;
+    setTimeout(() => this.watchTheTime(), timerMillis(millis)).unref();
   }
 
-  /** Each request has a full timeout. */
-  private scope(options: Options): Scope {
-    return { ...this.origin, options, deadline: this.store.session.deadlineAfter(this.origin.options.timeout) };
+  private async keep(): Promise<void> {
+    const { claim } = this;
+    while (this.held && !claim.clientClosed) {
+      const dueInMillis = claim.ttl / RENEWALS_PER_TTL - claim.renewedAt.ageMillis;
+      if (dueInMillis > 0) await pause(dueInMillis);
+      // A failed renewal is tried again for as long as the lease lasts.
+      else await this.renew().catch(() => pause(MAX_POLL_MILLIS));
+    }
   }
+}
+
+function timerMillis(millis: number): number {
+  return Math.max(1, Math.min(Math.ceil(millis), MAX_TIMER_MILLIS));
+}
+
+function pause(millis: number): Promise<void> {
+  return sleep(timerMillis(millis), undefined, { ref: false });
 }

@@ -10,6 +10,7 @@ import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.Consistency;
 import dev.quorate.sdk.Context;
 import dev.quorate.sdk.Lease;
+import dev.quorate.sdk.LeaseOptions;
 import dev.quorate.sdk.MergedBucket;
 import dev.quorate.sdk.MergedType;
 import dev.quorate.sdk.Mode;
@@ -52,7 +53,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -73,6 +76,7 @@ final class JavaDriver implements SdkDriver {
     private final Map<String, QuorateClient> clients = new HashMap<>();
     private final Map<String, Recording> listeners = new HashMap<>();
     private final Map<List<String>, Lease> leases = new HashMap<>();
+    private final Map<List<String>, AtomicInteger> losses = new HashMap<>();
 
     private final Map<String, Supplier<WatchPage<?>>> watches = new HashMap<>();
 
@@ -227,7 +231,8 @@ final class JavaDriver implements SdkDriver {
                     "error", failure.reason(),
                     "unknown", failure.outcomeUnknown(),
                     "retryable", failure.retryable(),
-                    "details", failure.details());
+                    "details", failure.details(),
+                    "message", String.valueOf(failure.getMessage()));
         }
         return GSON.toJsonTree(result).getAsJsonObject();
     }
@@ -290,10 +295,13 @@ final class JavaDriver implements SdkDriver {
         List<String> name = List.of(step.text("client"), step.text("key"));
         switch (step.text("op")) {
             case "lease" -> {
-                Duration wait = Objects.requireNonNullElse(step.millis("wait"), Duration.ZERO);
-                Lease lease = client(step.text("client"))
-                        .bucket(step.text("bucket"))
-                        .lease(step.bytes("key"), step.millis("ttl"), wait, step.millis("timeout"));
+                Lease lease = take(step);
+                AtomicInteger count = new AtomicInteger();
+                if (step.fields.has("onLost")) {
+                    Consumer<Object> counting = loss -> count.incrementAndGet();
+                    lease.onLost(counting);
+                }
+                losses.put(name, count);
                 leases.put(name, lease);
                 return Map.of("fence", Long.toString(lease.fence()));
             }
@@ -301,7 +309,23 @@ final class JavaDriver implements SdkDriver {
             case "release" -> leases.get(name).release();
             default -> {}
         }
-        return Map.of("held", leases.get(name).isHeld());
+        return Map.of(
+                "held", leases.get(name).isHeld(), "losses", losses.get(name).get());
+    }
+
+    /** This driver also runs with the SDK of release 1.0, so only the steps that need later methods call them. */
+    private Lease take(Step step) {
+        Bucket<byte[]> bucket = client(step.text("client")).bucket(step.text("bucket"));
+        Duration wait = Objects.requireNonNullElse(step.millis("wait"), Duration.ZERO);
+        if (!step.fields.has("holder") && !step.fields.has("forever")) {
+            return bucket.lease(step.bytes("key"), step.millis("ttl"), wait, step.millis("timeout"));
+        }
+        LeaseOptions options =
+                LeaseOptions.DEFAULT.withHolder(step.text("holder")).withTimeout(step.millis("timeout"));
+        return bucket.lease(
+                step.bytes("key"),
+                step.millis("ttl"),
+                step.fields.has("forever") ? options.withUnlimitedWait() : options.withWait(wait));
     }
 
     private Map<String, ?> race(Step step) {
@@ -379,6 +403,9 @@ final class JavaDriver implements SdkDriver {
                                 item -> bucket.updateSetAsync(key, List.of(item), List.of(), step.writing()))
                         : fieldsOf(bucket.updateSet(key, step.texts("items"), List.of(), step.writing()));
             case "remove" -> fieldsOf(bucket.updateSet(key, List.of(), step.texts("items"), step.writing()));
+            case "holder" ->
+                Collections.singletonMap(
+                        "holder", bucket.leaseHolder(key, step.reading()).orElse(null));
             case "members" -> Map.of("members", bucket.items(key, step.reading()));
             case "getMany" -> many(bucket.multiGet(step.texts("keys"), step.reading()));
             case "putMany" -> {

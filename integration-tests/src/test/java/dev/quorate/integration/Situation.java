@@ -62,6 +62,16 @@ record Situation(String name, List<Line> lines) {
                 return range.get("from").getAsLong() <= actual.getAsLong()
                         && actual.getAsLong() <= range.get("to").getAsLong();
             }
+            if (actual != null
+                    && actual.isJsonPrimitive()
+                    && expected.isJsonObject()
+                    && expected.getAsJsonObject().has("with")) {
+                JsonObject parts = expected.getAsJsonObject();
+                String text = actual.getAsString();
+                return text.contains(parts.get("with").getAsString())
+                        && !(parts.has("without")
+                                && text.contains(parts.get("without").getAsString()));
+            }
             return expected.equals(actual)
                     || actual != null && expected.toString().equals("\"*\"");
         }
