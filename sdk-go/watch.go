@@ -4,6 +4,8 @@ import (
 	"context"
 	"iter"
 	"math/big"
+	"slices"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -46,19 +48,30 @@ type WatchPage[T any] struct {
 // pages arrive each second. The bucket needs a feed: "kvctl bucket set NAME --changes 3d".
 //
 // Any node can serve a page. If the context has no deadline, [Config.Timeout] applies to each one. The
-// sequence ends at its first error, and another Watch with the last cursor continues it. After
-// [ReasonCursorExpired], changes are missing: discard your copy, and begin again with Existing.
+// loop ends at its first error. Another loop over the same sequence continues it, and so does another Watch
+// with the last cursor. If a loop is left early, the next one begins with the same page again, since it may
+// be only half handled. After [ReasonCursorExpired], changes are missing: discard your copy, and begin again
+// with Existing.
 func (b Bucket[T]) Watch(ctx context.Context, options WatchOptions) iter.Seq2[WatchPage[T], error] {
+	first, err := newWatcher(b, options)
+	var resumeAt atomic.Pointer[watcher[T]]
+	resumeAt.Store(first)
 	return func(yield func(WatchPage[T], error) bool) {
-		w, err := newWatcher(b, options)
 		if err != nil {
 			yield(WatchPage[T]{}, err)
 			return
 		}
+		w := *resumeAt.Load()
+		defer resumeAt.Store(&w)
 		for {
-			if page, err := w.next(ctx); !yield(page, err) || err != nil {
+			page, err := w.next(ctx)
+			w.unhandled = page
+			// The program may reorder or clear its entries.
+			page.Entries = slices.Clone(page.Entries)
+			if !yield(page, err) || err != nil {
 				return
 			}
+			w.unhandled = WatchPage[T]{}
 		}
 	}
 }
@@ -67,6 +80,8 @@ type watcher[T any] struct {
 	bucket                      Bucket[T]
 	prefix, firstHash, lastHash []byte
 	position                    watchPosition
+	// unhandled is the page at which a loop was left. It has no entries if there is nothing to repeat.
+	unhandled WatchPage[T]
 }
 
 func newWatcher[T any](b Bucket[T], options WatchOptions) (w *watcher[T], err error) {
@@ -99,6 +114,12 @@ func hashRange(part, parts int) (first, last []byte) {
 
 // next takes the feed's cursor before the scan, so that it covers the changes during the scan.
 func (w *watcher[T]) next(ctx context.Context) (WatchPage[T], error) {
+	if page := w.unhandled; len(page.Entries) > 0 {
+		w.unhandled = WatchPage[T]{}
+		// The watch may have fallen behind since.
+		page.Complete = false
+		return page, nil
+	}
 	if w.position.scanning && len(w.position.feed) > 0 {
 		return w.existing(ctx)
 	}

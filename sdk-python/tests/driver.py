@@ -19,6 +19,7 @@ heard: dict[str, list[quorate.CallEvent]] = {}
 leases: dict[tuple[str, str], Any] = {}
 losses: dict[tuple[str, str], list[quorate.LeaseLostError]] = {}
 watches: dict[str, Any] = {}
+loops: dict[str, Any] = {}
 
 
 def change_of(step: dict[str, Any]) -> Callable[[Any], Any]:
@@ -98,7 +99,9 @@ async def watch(bucket: Any, step: dict[str, Any]) -> dict[str, Any]:
     if step["op"] == "watch":
         shape = {"existing": step.get("existing", False), "cursor": step.get("cursor"), "part": step.get("part")}
         watches[step["client"]] = bucket.watch(step["prefix"], **shape, **options_of(step))
-    pages = watches[step["client"]]
+    if step["op"] == "watch" or "newLoop" in step:
+        loops[step["client"]] = (iter if BLOCKING else aiter)(watches[step["client"]])
+    pages = loops[step["client"]]
     page = next(pages) if BLOCKING else await anext(pages)
     entries = {entry.key: entry.siblings if entry.found else None for entry in page.entries}
     return {"entries": entries, "cursor": page.cursor, "complete": page.complete, "missing": len(page.missing_nodes)}

@@ -278,8 +278,9 @@ export class Bucket<T, K extends Key = string> {
    * its state from then or later is delivered at least once. While nothing changes, a few empty pages arrive each second.
    * The bucket needs a feed: `kvctl bucket set NAME --changes 3d`.
    *
-   * The watch ends at its first error, and another one with the last cursor continues it. After CURSOR_EXPIRED, changes
-   * are missing: discard your copy, and begin again with `existing` and no cursor.
+   * After an error, another loop over the same watch continues. If a loop is left by an error or by `break`, the next one
+   * begins with the same page again, since it may be only half handled. After CURSOR_EXPIRED, changes are missing:
+   * discard your copy, and begin again with `existing` and no cursor.
    *
    * @example
    * for await (const page of carts.watch('eu/', { existing: true, cursor: saved })) {

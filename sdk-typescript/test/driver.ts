@@ -40,6 +40,7 @@ interface Step extends Omit<Settings, 'listener'>, Omit<ScanOptions, 'context'>,
   prefix?: string;
   resume?: string;
   limit?: number;
+  newLoop?: boolean;
   value: unknown;
   values: Record<string, unknown>;
   context?: string;
@@ -66,6 +67,7 @@ const hex: Codec<string> = {
 };
 const codecs: Record<string, unknown> = { json: json(), latest: json(latest), text, hex, set, map, counter };
 const watches = new Map<string, AsyncGenerator<WatchPage<unknown>, never>>();
+const loops: typeof watches = new Map();
 const clients = new Map<string, { client: Client; heard: CallEvent[]; leases: Map<string, Lease> }>();
 const losses = new WeakMap<Lease, number>();
 
@@ -134,7 +136,11 @@ async function scan(step: Step): Promise<object> {
 async function watch(step: Step): Promise<object> {
   const { client, prefix, existing, cursor, part, timeout } = step;
   if (step.op === 'watch') watches.set(client, bucketOf(step).watch(prefix, { existing, cursor, part, timeout }));
-  const { value: page } = await watches.get(client)!.next();
+  if (step.op === 'watch' || step.newLoop) {
+    await loops.get(client)?.return(undefined as never);
+    loops.set(client, watches.get(client)![Symbol.asyncIterator]());
+  }
+  const { value: page } = await loops.get(client)!.next();
   const entries = Object.fromEntries(page.entries.map((entry) => [entry.key, entry.found ? entry.siblings : null]));
   return { entries, cursor: page.cursor, complete: page.complete, missing: page.missingNodes.length };
 }

@@ -75,7 +75,7 @@ func onBucket[T any](s step, codec quorate.Codec[T], change func(T) (T, error)) 
 		return result{}, bucket.DeleteMany(ctx, s.Keys...)
 	case "watch":
 		clients[s.Client].nextPage = watch(s, bucket)
-		return clients[s.Client].nextPage()
+		return clients[s.Client].nextPage(false)
 	case "scan":
 		return scan(ctx, s, bucket)
 	}
@@ -214,12 +214,17 @@ func scan[T any](ctx context.Context, s step, bucket quorate.Bucket[T]) (result,
 }
 
 // watch returns the function that reads the next page. The watch outlives its step, so it has a deadline of its own.
-func watch[T any](s step, bucket quorate.Bucket[T]) func() (result, error) {
+func watch[T any](s step, bucket quorate.Bucket[T]) func(newLoop bool) (result, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute)
-	next, _ := iter.Pull2(bucket.Watch(ctx, quorate.WatchOptions{
+	pages := bucket.Watch(ctx, quorate.WatchOptions{
 		Prefix: s.Prefix, Existing: s.Existing, Cursor: s.Cursor, Part: s.Part[0], Parts: s.Part[1],
-	}))
-	return func() (result, error) {
+	})
+	next, stop := iter.Pull2(pages)
+	return func(newLoop bool) (result, error) {
+		if newLoop {
+			stop()
+			next, stop = iter.Pull2(pages)
+		}
 		page, err, _ := next()
 		if err != nil {
 			cancel()

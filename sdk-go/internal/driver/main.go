@@ -22,7 +22,7 @@ type client struct {
 	*quorate.Client
 	leases map[string]*takenLease
 	// nextPage continues the latest watch.
-	nextPage func() (result, error)
+	nextPage func(newLoop bool) (result, error)
 
 	mu           sync.Mutex
 	heard        []string
@@ -61,7 +61,7 @@ func perform(s step) (result, error) {
 	case "rotateToken":
 		return result{}, c.RotateToken(s.Token)
 	case "page":
-		return c.nextPage()
+		return c.nextPage(s.NewLoop)
 	case "heard":
 		return result{"calls": c.heard, "attempts": c.lastAttempts}, nil
 	}

@@ -48,6 +48,7 @@ type step struct {
 
 	Cursor   string
 	Existing bool
+	NewLoop  bool
 	Part     [2]int
 }
 

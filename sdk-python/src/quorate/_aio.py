@@ -36,7 +36,7 @@ from ._sessions import Sessions
 from ._state import ClientState
 from ._types import LEASE, MEMBERS, read_for, resolve_empty_context
 from ._update import DELETE, Change, Update
-from ._watch import AsyncWatch, Feed, hash_range
+from ._watch import AsyncWatch, Feed, Progress, hash_range
 from ._watch_position import WatchPosition, parse_cursor
 
 
@@ -236,7 +236,7 @@ class AsyncBucket(Generic[T]):
             check_seconds("timeout", timeout)
             options["timeout"] = timeout
         start = WatchPosition(b"", b"" if existing else None) if cursor is None else parse_cursor(cursor)
-        return AsyncWatch(Feed(self._sessions, self._codec, lambda: self._target(prefix, options), *hash_range(part)), start)
+        return AsyncWatch(Feed(self._sessions, self._codec, lambda: self._target(prefix, options), *hash_range(part)), Progress(start))
 
     async def _update_set(self, target: Target, *, add: Sequence[T] = (), remove: Sequence[T] = ()) -> None:
         if isinstance(self._codec, Merged):

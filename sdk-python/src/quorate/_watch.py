@@ -1,8 +1,9 @@
 """Follows the changes of a bucket page by page."""
 
+import copy
 import time
 from collections.abc import AsyncIterator, Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Generic
 
 from . import _background as background
@@ -93,29 +94,90 @@ class Feed(Generic[T]):
         return [Versioned(self.codec, key_text(entry.key), entry.siblings, entry.context, entry.partial) for entry in page.entries]
 
 
-class Watch(Iterator[WatchPage[T]]):
-    """The endless pages of a watch, for one thread. After a QuorateError, iterating again continues after the last page."""
+class Progress(Generic[T]):
+    """How far a watch has come. A loop shows that it has handled a page by asking for the next one."""
 
-    def __init__(self, feed: Feed[T], start: WatchPosition) -> None:
+    def __init__(self, position: WatchPosition) -> None:
+        self.position = position
+        self._unhandled: WatchPage[T] | None = None
+
+    def handed_out(self, page: WatchPage[T]) -> None:
+        # The program may empty its list while it works through it.
+        self._unhandled = replace(page, entries=list(page.entries), complete=False) if page.entries else None
+
+    def take_unhandled(self) -> WatchPage[T] | None:
+        """A repeated page is never complete, because the watch may have fallen behind since."""
+        page, self._unhandled = self._unhandled, None
+        return page
+
+
+class Watch(Iterator[WatchPage[T]]):
+    """The endless pages of a watch, for one thread.
+
+    If a loop is left by an error or by `break`, the next loop begins with the same page again, since it may be only half handled. A page
+    from `next(watch)` is never repeated.
+    """
+
+    def __init__(self, feed: Feed[T], progress: Progress[T]) -> None:
         self._feed = feed
-        self._position = start
+        self._progress = progress
+
+    def __iter__(self) -> Iterator[WatchPage[T]]:
+        return _Loop(self, self._progress)
 
     def __next__(self) -> WatchPage[T]:
-        page, self._position = background.run(self._feed.read(self._position))
+        page = self._progress.take_unhandled()
+        if page is None:
+            page, self._progress.position = background.run(self._feed.read(self._progress.position))
         return page
 
 
 class AsyncWatch(AsyncIterator[WatchPage[T]]):
     """A `Watch` for `async for`, in one task."""
 
-    def __init__(self, feed: Feed[T], start: WatchPosition) -> None:
+    def __init__(self, feed: Feed[T], progress: Progress[T]) -> None:
         self._feed = feed
-        self._position = start
+        self._progress = progress
+
+    def __aiter__(self) -> AsyncIterator[WatchPage[T]]:
+        return _AsyncLoop(self, self._progress)
 
     async def __anext__(self) -> WatchPage[T]:
-        page, self._position = await self._feed.read(self._position)
+        page = self._progress.take_unhandled()
+        if page is None:
+            page, self._progress.position = await self._feed.read(self._progress.position)
         return page
 
     def blocking(self) -> Watch[T]:
         """Returns a watch from the same position, for code that cannot await."""
-        return Watch(self._feed, self._position)
+        return Watch(self._feed, copy.copy(self._progress))
+
+
+@dataclass
+class _Loop(Iterator[WatchPage[T]]):
+    watch: Watch[T]
+    progress: Progress[T]
+    has_page: bool = False
+
+    def __next__(self) -> WatchPage[T]:
+        if self.has_page:
+            self.progress.take_unhandled()
+        page = next(self.watch)
+        self.progress.handed_out(page)
+        self.has_page = True
+        return page
+
+
+@dataclass
+class _AsyncLoop(AsyncIterator[WatchPage[T]]):
+    watch: AsyncWatch[T]
+    progress: Progress[T]
+    has_page: bool = False
+
+    async def __anext__(self) -> WatchPage[T]:
+        if self.has_page:
+            self.progress.take_unhandled()
+        page = await anext(self.watch)
+        self.progress.handed_out(page)
+        self.has_page = True
+        return page

@@ -20,38 +20,79 @@ interface Filters {
   readonly lastHash: Uint8Array;
 }
 
-/** Yields the existing keys if they are due, and then the changes, without an end. */
-export async function* watch<T>(
+/**
+ * Each loop over the result gets a generator of its own, because `for await` closes the one that it leaves. The result's
+ * own `next` takes single pages.
+ */
+export function watch<T>(
   session: Session,
   scope: Scope,
   codec: AnyCodec<T>,
-  { existing, cursor, part }: WatchOptions,
+  options: WatchOptions,
 ): AsyncGenerator<WatchPage<T>, never> {
-  const filters = { bucket: scope.bucket, prefix: scope.keyBytes, ...hashRange(part) };
-  const versioned = ({ key, siblings, context, partial }: ScanResponse_Entry) => {
-    const keyBytes = Buffer.from(key);
-    return new Versioned(codec, keyBytes.toString(), siblings, context, partial, { keyBytes });
-  };
-  let at: WatchPosition =
-    cursor === undefined ? { feed: EMPTY, scanToken: existing ? EMPTY : undefined } : parseCursor(cursor);
-  while (true) {
-    const pageScope = { ...scope, deadline: session.deadlineAfter(scope.options.timeout) };
+  const feed = new Feed(session, scope, codec, options);
+  const single = feed.pages({ inLoop: false });
+  const close = single.return.bind(single);
+  return Object.assign(single, {
+    [Symbol.asyncIterator]: () => feed.pages({ inLoop: true }),
+    return(value: never) {
+      feed.closed = true;
+      return close(value);
+    },
+  });
+}
+
+/** How far a watch has come. A loop shows that it has handled a page by asking for the next one. */
+class Feed<T> {
+  closed = false;
+  private readonly filters: Filters;
+  private at: WatchPosition | undefined;
+  private unhandled: WatchPage<T> | undefined;
+
+  constructor(
+    private readonly session: Session,
+    private readonly scope: Scope,
+    private readonly codec: AnyCodec<T>,
+    private readonly options: WatchOptions,
+  ) {
+    this.filters = { bucket: scope.bucket, prefix: scope.keyBytes, ...hashRange(options.part) };
+  }
+
+  async *pages({ inLoop }: { inLoop: boolean }): AsyncGenerator<WatchPage<T>, never> {
+    while (!this.closed) {
+      const page = this.unhandled ?? (await this.read());
+      // A repeated page is never complete, because the watch may have fallen behind since.
+      const repeatable = inLoop && page.entries.length > 0;
+      this.unhandled = repeatable ? { ...page, entries: [...page.entries], complete: false } : undefined;
+      yield page;
+      if (inLoop) this.unhandled = undefined;
+    }
+    return undefined as never;
+  }
+
+  /** Reads the existing keys if they are due, and else the changes. A failure leaves the position as it is. */
+  private async read(): Promise<WatchPage<T>> {
+    const { session, filters } = this;
+    const { existing, cursor, timeout } = this.options;
+    const at =
+      this.at ?? (cursor === undefined ? { feed: EMPTY, scanToken: existing ? EMPTY : undefined } : parseCursor(cursor));
+    const scope = { ...this.scope, deadline: session.deadlineAfter(timeout) };
     // The feed's cursor is taken before the scan, so that it covers the changes during the scan.
     if (at.scanToken && at.feed.length > 0) {
-      const page: ScanResponse = await readExisting(session, pageScope, filters, at.scanToken);
-      at = { ...at, scanToken: page.nextPageToken.length > 0 ? page.nextPageToken : undefined };
-      yield { entries: page.entries.map(versioned), cursor: formatCursor(at), complete: false, missingNodes: [] };
-    } else {
-      const page: ChangesResponse = await readChanges(session, pageScope, filters, at.feed);
-      at = { ...at, feed: page.cursor };
-      const complete = page.complete && !at.scanToken;
-      yield {
-        entries: page.entries.map(versioned),
-        cursor: formatCursor(at),
-        complete,
-        missingNodes: page.missingNodes,
-      };
+      const { entries, nextPageToken } = await readExisting(session, scope, filters, at.scanToken);
+      this.at = { ...at, scanToken: nextPageToken.length > 0 ? nextPageToken : undefined };
+      return { entries: this.decode(entries), cursor: formatCursor(this.at), complete: false, missingNodes: [] };
     }
+    const { entries, cursor: feed, complete, missingNodes } = await readChanges(session, scope, filters, at.feed);
+    this.at = { ...at, feed };
+    return { entries: this.decode(entries), cursor: formatCursor(this.at), complete: complete && !at.scanToken, missingNodes };
+  }
+
+  private decode(entries: readonly ScanResponse_Entry[]): Versioned<T>[] {
+    return entries.map(({ key, siblings, context, partial }) => {
+      const keyBytes = Buffer.from(key);
+      return new Versioned(this.codec, keyBytes.toString(), siblings, context, partial, { keyBytes });
+    });
   }
 }
 

@@ -45,6 +45,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -78,7 +79,8 @@ final class JavaDriver implements SdkDriver {
     private final Map<List<String>, Lease> leases = new HashMap<>();
     private final Map<List<String>, AtomicInteger> losses = new HashMap<>();
 
-    private final Map<String, Supplier<WatchPage<?>>> watches = new HashMap<>();
+    private final Map<String, Iterable<? extends WatchPage<?>>> watches = new HashMap<>();
+    private final Map<String, Iterator<? extends WatchPage<?>>> loops = new HashMap<>();
 
     private static final class Recording implements RequestListener {
         private final List<String> calls = new ArrayList<>();
@@ -377,7 +379,7 @@ final class JavaDriver implements SdkDriver {
                         step,
                         step.fields.has("async")
                                 ? asyncPages(bucket, step.watching())
-                                : bucket.watch(step.watching()).iterator()::next);
+                                : bucket.watch(step.watching()));
             case "read" -> read(bucket.get(key, step.reading()));
             case "put" ->
                 step.fields.has("times")
@@ -427,7 +429,7 @@ final class JavaDriver implements SdkDriver {
             case "get" -> value(bucket.get(key, step.reading()).orElse(null));
             case "update" -> atOnce(step, () -> bucket.update(key, change, step.writing()));
             case "getMany" -> Map.of("values", bucket.multiGet(step.texts("keys"), step.reading()));
-            case "watch" -> watch(step, bucket.watch(step.watching())::next);
+            case "watch" -> watch(step, bucket.watch(step.watching()));
             case "scan" ->
                 scanned(bucket.scan(step.text("prefix"))
                         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
@@ -488,22 +490,27 @@ final class JavaDriver implements SdkDriver {
         return result;
     }
 
-    private Map<String, ?> watch(Step step, Supplier<WatchPage<?>> pages) {
+    private Map<String, ?> watch(Step step, Iterable<? extends WatchPage<?>> pages) {
         watches.put(step.text("client"), pages);
+        loops.put(step.text("client"), pages.iterator());
         return page(step);
     }
 
-    private static Supplier<WatchPage<?>> asyncPages(Bucket<String> bucket, WatchOptions first) {
+    private static Iterable<WatchPage<String>> asyncPages(Bucket<String> bucket, WatchOptions first) {
         AtomicReference<WatchOptions> next = new AtomicReference<>(first);
-        return () -> {
+        Supplier<WatchPage<String>> pages = () -> {
             WatchPage<String> page = bucket.watchAsync(next.get()).join();
             next.set(first.withCursor(page.cursor()));
             return page;
         };
+        return () -> Stream.generate(pages).iterator();
     }
 
     private Map<String, ?> page(Step step) {
-        WatchPage<?> page = watches.get(step.text("client")).get();
+        if (step.fields.has("newLoop")) {
+            loops.put(step.text("client"), watches.get(step.text("client")).iterator());
+        }
+        WatchPage<?> page = loops.get(step.text("client")).next();
         Map<String, @Nullable Object> entries = new HashMap<>();
         for (WatchEntry<?> entry : page.entries()) {
             List<?> values =

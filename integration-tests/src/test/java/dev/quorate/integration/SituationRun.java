@@ -256,6 +256,7 @@ final class SituationRun implements AutoCloseable {
 
     /** Events may repeat, so situations judge the copy that a consumer would have. */
     private void applyToCopy(JsonObject page) {
+        page.addProperty("count", page.getAsJsonObject("entries").size());
         page.remove("entries").getAsJsonObject().asMap().forEach((key, values) -> {
             if (values.isJsonNull()) {
                 copy.remove(key);

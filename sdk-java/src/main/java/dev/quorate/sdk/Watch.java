@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A watch is for one thread, and all its iterators share one position. Any node can serve a page. If none does within the timeout, the read throws
  * a {@link QuorateException} and the position stays, so you can read again. After {@code CURSOR_EXPIRED}, changes are missing: discard your copy, and
  * begin again with {@link WatchOptions#withExisting}. Nodes keep no state for a watch, so there is nothing to close.
+ *
+ * <p>A loop shows that it has handled a page by asking for the next one. If it is left by an exception or by {@code break}, the next loop begins with the
+ * same page again. A page from {@link #next()} is never repeated.
  */
 public final class Watch<T> implements Iterable<WatchPage<T>> {
     /** A node that waited much longer for a change would look as if it hung. */
@@ -33,6 +36,9 @@ public final class Watch<T> implements Iterable<WatchPage<T>> {
     private final @Nullable Duration timeout;
     private final Function<ScanResponse.Entry, Versioned<T>> reader;
     private FeedPosition position;
+
+    /** A loop has got this page, and has not come back. */
+    private @Nullable WatchPage<T> unhandled;
 
     Watch(Engine engine, String bucket, WatchOptions options, Function<ScanResponse.Entry, Versioned<T>> reader) {
         this.engine = engine;
@@ -46,8 +52,14 @@ public final class Watch<T> implements Iterable<WatchPage<T>> {
     /** Waits for the next page. */
     public WatchPage<T> next() {
         waiting.refuseLoopThread();
+        WatchPage<T> left = unhandled;
+        unhandled = null;
+        if (left != null && !left.entries().isEmpty()) {
+            // It is not complete, because the watch may have fallen behind since.
+            return new WatchPage<>(left.entries(), left.cursor(), false, left.missingNodes());
+        }
         WatchPage<T> page = waiting.await(read(true), timeout, false);
-        position = page.position();
+        position = FeedPosition.parse(page.cursor());
         return page;
     }
 
@@ -55,6 +67,8 @@ public final class Watch<T> implements Iterable<WatchPage<T>> {
     @Override
     public Iterator<WatchPage<T>> iterator() {
         return new Iterator<>() {
+            private boolean hasPage;
+
             @Override
             public boolean hasNext() {
                 return true;
@@ -62,7 +76,13 @@ public final class Watch<T> implements Iterable<WatchPage<T>> {
 
             @Override
             public WatchPage<T> next() {
-                return Watch.this.next();
+                if (hasPage) {
+                    unhandled = null;
+                }
+                WatchPage<T> page = Watch.this.next();
+                unhandled = page;
+                hasPage = true;
+                return page;
             }
         };
     }
@@ -85,7 +105,7 @@ public final class Watch<T> implements Iterable<WatchPage<T>> {
             ScanCall call = new ScanCall(engine, scan, false, nowNanos, deadlineNanos);
             engine.submit(call, scan.getSerializedSize(), mayBlock);
             return call.result.thenApply(page -> new WatchPage<>(
-                    entries(page.getEntriesList()), from.afterScan(page.getNextPageToken()), false, List.of()));
+                    entries(page.getEntriesList()), from.afterScan(page.getNextPageToken()).text(), false, List.of()));
         }
         ChangesRequest.Builder next = filters.toBuilder().setCursor(from.feed());
         if (!from.feed().isEmpty()) {
@@ -96,7 +116,7 @@ public final class Watch<T> implements Iterable<WatchPage<T>> {
         engine.submit(call, request.getSerializedSize(), mayBlock);
         return call.result.thenApply(page -> new WatchPage<>(
                 entries(page.getEntriesList()),
-                from.afterChanges(page.getCursor()),
+                from.afterChanges(page.getCursor()).text(),
                 page.getComplete() && !from.awaitsExistingKeys(),
                 page.getMissingNodesList()));
     }

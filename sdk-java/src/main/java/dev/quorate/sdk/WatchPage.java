@@ -1,18 +1,17 @@
 package dev.quorate.sdk;
 
-import dev.quorate.sdk.transport.FeedPosition;
 import java.util.List;
 
 /** One step of a {@link Watch}. Handle its entries, and then store its cursor. Immutable. */
 public final class WatchPage<T> {
     private final List<WatchEntry<T>> entries;
-    private final FeedPosition position;
+    private final String cursor;
     private final boolean complete;
     private final List<String> missingNodes;
 
-    WatchPage(List<WatchEntry<T>> entries, FeedPosition position, boolean complete, List<String> missingNodes) {
+    WatchPage(List<WatchEntry<T>> entries, String cursor, boolean complete, List<String> missingNodes) {
         this.entries = entries;
-        this.position = position;
+        this.cursor = cursor;
         this.complete = complete;
         this.missingNodes = List.copyOf(missingNodes);
     }
@@ -24,7 +23,7 @@ public final class WatchPage<T> {
 
     /** The place after this page, for {@link WatchOptions#withCursor}. Store it also after empty pages, since an old cursor expires. */
     public String cursor() {
-        return position.text();
+        return cursor;
     }
 
     /** Whether the watch has now delivered every write that was acknowledged between its start and the request for this page. */
@@ -35,10 +34,6 @@ public final class WatchPage<T> {
     /** The members that did not answer. Changes that only they hold come later. */
     public List<String> missingNodes() {
         return missingNodes;
-    }
-
-    FeedPosition position() {
-        return position;
     }
 
     @Override
