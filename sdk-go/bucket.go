@@ -64,6 +64,7 @@ func (b Bucket[T]) read(ctx context.Context, key string, request *kvpb.GetReques
 	seen := newVersioned(b.codec, key, response)
 	seen.report = response.GetReport()
 	seen.answeredBy = get.node
+	seen.isSet = len(seen.siblings) > 1 && b.client.ring.Load().typeOf(b.name) == typeSet
 	return seen, err
 }
 

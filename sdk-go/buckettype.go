@@ -42,12 +42,15 @@ func (r *ring) typeOf(bucketName string) string {
 type demand struct {
 	call  string
 	types []string
+	// instead names the calls that serve the same purpose in other types.
+	instead map[string]string
 }
 
 var (
-	updateDemand  = demand{"an update", []string{typeLinearizable, typeSiblings}}
-	membersDemand = demand{"listing members", []string{typeSet}}
-	leaseDemand   = demand{"a lease", []string{typeLinearizable}}
+	updateDemand = demand{"an update", []string{typeLinearizable, typeSiblings},
+		map[string]string{typeLatest: "Put", typeCounter: "Increment", typeSet: "Add and Remove"}}
+	membersDemand = demand{"listing members", []string{typeSet}, nil}
+	leaseDemand   = demand{"a lease", []string{typeLinearizable}, nil}
 )
 
 // checkType returns the type of the bucket that a read has been answered from, if it meets the demand.
@@ -63,8 +66,12 @@ func (b Bucket[T]) checkType(ctx context.Context, seen Versioned[T], d demand) (
 		return actual, nil
 	}
 	fitting := strings.Join(d.types, " or ")
+	instead := d.instead[actual]
+	if instead != "" {
+		instead += " here, or "
+	}
 	err := newError(ReasonWrongBucketType, "bucket %s has the type %s, which cannot serve %s; "+
-		"nothing was written; use a bucket of the type %s", b.name, actual, d.call, fitting)
+		"nothing was written; use %sa bucket of the type %s", b.name, actual, d.call, instead, fitting)
 	err.Key = seen.Key
 	err.Details = map[string]string{"bucket": b.name, "type": actual, "call": d.call, "fitting_type": fitting}
 	return "", err

@@ -159,7 +159,8 @@ func (p *pipeline) add(a *attempt) {
 // checkIdentity returns an error if the node that has greeted is not the one that the attempt needs.
 func (p *pipeline) checkIdentity(a *attempt) *Error {
 	if own := p.node.client.ring.Load().clusterID; own != "" && own != p.clusterID {
-		return newError(ReasonClusterMismatch, "%s belongs to cluster %s, not to %s", p.node.address, p.clusterID, own)
+		return newError(ReasonClusterMismatch, "%s belongs to cluster %s, not to %s; "+
+			"check the address, or make a new client if the cluster was replaced", p.node.address, p.clusterID, own)
 	}
 	if a.pinnedTo != nil && *a.pinnedTo != p.boot {
 		return newError(ReasonConnectFailed, "%s has restarted", p.node.address)

@@ -133,8 +133,14 @@ func (u *updater[T]) compareAndSet(ctx context.Context, seen Versioned[T]) (writ
 		response, err := b.send(ctx, b.writeRequest(m), retryTerms{persistent: true, keyAbsent: !seen.Found()})
 		// A try that runs into the deadline would turn a clear refusal into an unknown outcome.
 		inTime := longestPause+3*time.Since(began) < time.Until(b.client.deadline(ctx))
-		if !refused(err, ReasonPreconditionFailed) || b.options.IfAbsent || !inTime {
+		if !refused(err, ReasonPreconditionFailed) || b.options.IfAbsent {
 			return response, err
+		}
+		if refusal, _ := errors.AsType[*Error](err); !inTime {
+			outrun := *refusal
+			outrun.Message = "other writers changed the key during each try of this update; " +
+				"nothing was written; try again, or allow more time"
+			return nil, &outrun
 		}
 		// If the pause is interrupted, the read reports why.
 		b.client.sleep(ctx, rand.N(longestPause))

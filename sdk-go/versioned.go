@@ -27,6 +27,8 @@ type Versioned[T any] struct {
 	answeredBy *node
 	// keyOnly is true if the key has values, but the scan has not fetched them.
 	keyOnly bool
+	// isSet is true if the siblings are known to be the items of a set.
+	isSet bool
 }
 
 // record is a GetResponse or an entry of a ScanResponse.
@@ -109,9 +111,13 @@ func (v Versioned[T]) Value() (value T, err error) {
 		return value, nil
 	case v.codec.Resolve != nil:
 		return v.codec.Resolve(values), nil
+	case v.isSet:
+		return value, keyError(v.Key, ReasonConflict,
+			fmt.Errorf("the key holds a set of %d items, and not one value; use Members", len(values)))
 	}
 	return value, keyError(v.Key, ReasonConflict,
-		fmt.Errorf("the key has %d concurrent values; give the codec a resolver, or use Read", len(values)))
+		fmt.Errorf("the key has %d concurrent values; give the codec a resolver, or take the Siblings of a Read; "+
+			"for a bucket of the type set, use Members", len(values)))
 }
 
 func (v Versioned[T]) decode(sibling *kvpb.Sibling) (T, error) {

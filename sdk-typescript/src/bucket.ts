@@ -73,7 +73,12 @@ export class Bucket<T, K extends Key = string> {
   async get(key: K, options: Options = {}): Promise<T | undefined> {
     const scope = this.readScope(key, options);
     const { siblings } = await this.store.read(scope);
-    return resolveValue(this.codec, scope.key, oldestFirst(siblings));
+    const { codec, store } = this;
+    if (siblings.length > 1 && !isMerged(codec) && !codec.resolve && store.session.ring.typeOf(this.name) === 'set') {
+      const message = `the key holds a set of ${siblings.length} items, and not one value; use members`;
+      throw new QuorateError('CONFLICT', message, scope.key);
+    }
+    return resolveValue(codec, scope.key, oldestFirst(siblings));
   }
 
   /**

@@ -13,10 +13,14 @@ export const UPDATE: Demand = { call: 'an update', types: ['linearizable', 'sibl
 export const MEMBERS: Demand = { call: 'listing members', types: ['set'] };
 export const LEASE: Demand = { call: 'a lease', types: ['linearizable'] };
 
-export function wrongType({ bucket, key }: Scope, type: BucketType, { call, types }: Demand): QuorateError {
+const INSTEAD_OF_UPDATE: Partial<Record<BucketType, string>> = { latest: 'put', counter: 'increment', set: 'add and remove' };
+
+export function wrongType({ bucket, key }: Scope, type: BucketType, demand: Demand): QuorateError {
+  const { call, types } = demand;
+  const instead = demand === UPDATE ? `${INSTEAD_OF_UPDATE[type]} here, or ` : '';
   const fitting = types.join(' or ');
   const problem = `bucket ${bucket} has the type ${type}, which cannot serve ${call}`;
-  const message = `${problem}; nothing was written; use a bucket of the type ${fitting}`;
+  const message = `${problem}; nothing was written; use ${instead}a bucket of the type ${fitting}`;
   const error = new QuorateError('WRONG_BUCKET_TYPE', message, key);
   error.details = { bucket, type, call, fitting_type: fitting };
   return error;

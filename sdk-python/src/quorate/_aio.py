@@ -13,6 +13,7 @@ from ._call import Target
 from ._claim import Claim, holder_in
 from ._codecs import COUNTER, TEXT, Codec, Merged, T, decode, encode
 from ._creation import create
+from ._errors import QuorateError
 from ._keys import Key, key_bytes, key_text
 from ._lease import AsyncLease
 from ._many import K, for_each_key
@@ -31,6 +32,7 @@ from ._options import (
 from ._position import Position, parse_position
 from ._requests import check_mutation, get_call, increment_call, read_options, update_set_call
 from ._results import Versioned, WriteResult, oldest_first, to_report
+from ._ring import BucketType
 from ._scan import AsyncScan, Cursor
 from ._sessions import Sessions
 from ._state import ClientState
@@ -95,7 +97,7 @@ class AsyncBucket(Generic[T]):
         """Returns the value of a key, or None if it is absent."""
         target = self._read_target(key, options)
         siblings = (await self._sessions.current().run(get_call(target))).siblings
-        return decode(self._codec, target.key, oldest_first(siblings)) if siblings else None
+        return self._value(target, siblings) if siblings else None
 
     async def read(self, key: Key, **options: Unpack[Options]) -> Versioned[T]:
         """Returns all that a key holds, and the context with which a write replaces that."""
@@ -186,7 +188,7 @@ class AsyncBucket(Generic[T]):
             # The result of self.get would not tell an absent key from a stored JSON null.
             target = self._read_target(key, options)
             if siblings := (await self._sessions.current().run(get_call(target))).siblings:
-                found[key] = decode(self._codec, target.key, oldest_first(siblings))
+                found[key] = self._value(target, siblings)
 
         return await for_each_key(keys, get, found)
 
@@ -237,6 +239,14 @@ class AsyncBucket(Generic[T]):
             options["timeout"] = timeout
         start = WatchPosition(b"", b"" if existing else None) if cursor is None else parse_cursor(cursor)
         return AsyncWatch(Feed(self._sessions, self._codec, lambda: self._target(prefix, options), *hash_range(part)), Progress(start))
+
+    def _value(self, target: Target, siblings: Sequence[pb.Sibling]) -> T:
+        try:
+            return decode(self._codec, target.key, oldest_first(siblings))
+        except QuorateError as error:
+            if error.reason == "CONFLICT" and self._sessions.current().state.ring.types.get(self._name) is BucketType.SET:
+                raise target.error("CONFLICT", f"the key holds a set of {len(siblings)} items, and not one value; use members") from None
+            raise
 
     async def _update_set(self, target: Target, *, add: Sequence[T] = (), remove: Sequence[T] = ()) -> None:
         if isinstance(self._codec, Merged):

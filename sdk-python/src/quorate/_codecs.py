@@ -134,7 +134,8 @@ def decode(codec: Codec[T] | Merged[T], key: bytes, siblings: Sequence[bytes]) -
             return _resolve(codec.resolve, [codec.decode(sibling) for sibling in siblings])
     except Exception as cause:
         raise _codec_failed(key, cause) from cause
-    raise QuorateError("CONFLICT", f"the key has {len(siblings)} siblings; give the codec a resolver, or use read", key_text(key))
+    advice = "give the codec a resolver, or take the siblings of a read; for a bucket of the type set, use members"
+    raise QuorateError("CONFLICT", f"the key has {len(siblings)} siblings; {advice}", key_text(key))
 
 
 def _resolve(resolver: Callable[[list[T]], T], siblings: list[T]) -> T:

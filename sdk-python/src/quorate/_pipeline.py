@@ -158,7 +158,10 @@ class Pipeline:
         while queue and len(operations) < MAX_BATCH_OPERATIONS and batch_bytes < MAX_BATCH_BYTES:
             attempt = queue.popleft()
             if cluster_id and cluster_id != self._cluster_id:
-                attempt.end(QuorateError("CLUSTER_MISMATCH", f"{self._address} belongs to cluster {self._cluster_id}, not to {cluster_id}"))
+                problem = f"{self._address} belongs to cluster {self._cluster_id}, not to {cluster_id}"
+                attempt.end(
+                    QuorateError("CLUSTER_MISMATCH", f"{problem}; check the address, or make a new client if the cluster was replaced")
+                )
             elif attempt.only_boot not in (None, self._boot):
                 attempt.end(QuorateError("CONNECT_FAILED", f"{self._address} has restarted"))
             if attempt.result is not None:

@@ -18,12 +18,14 @@ class Demand(NamedTuple):
     def refusal(self, target: Target, actual: BucketType) -> QuorateError:
         fitting = " or ".join(self.types)
         problem = f"bucket {target.bucket} has the type {actual}, which cannot serve {self.call}"
-        error = target.error("WRONG_BUCKET_TYPE", f"{problem}; nothing was written; use a bucket of the type {fitting}")
+        instead = f"{_INSTEAD_OF_UPDATE[actual]} here, or " if self is UPDATE else ""
+        error = target.error("WRONG_BUCKET_TYPE", f"{problem}; nothing was written; use {instead}a bucket of the type {fitting}")
         error.details = {"bucket": target.bucket, "type": str(actual), "call": self.call, "fitting_type": fitting}
         return error
 
 
 UPDATE = Demand("an update", (BucketType.LINEARIZABLE, BucketType.SIBLINGS))
+_INSTEAD_OF_UPDATE = {BucketType.LATEST: "put", BucketType.COUNTER: "increment", BucketType.SET: "add and remove"}
 MEMBERS = Demand("listing members", (BucketType.SET,))
 LEASE = Demand("a lease", (BucketType.LINEARIZABLE,))
 

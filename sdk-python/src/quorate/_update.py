@@ -25,6 +25,7 @@ from ._writes import WriteRequest, WriteResponse, write, write_call
 MAX_ROUNDS = 5
 FIRST_PAUSE_SECONDS = 0.002  # The pause after a lost compare-and-set is random, and this limit doubles with each loss.
 MAX_PAUSE_SECONDS = 0.1
+_OUTRUN = "other writers changed the key during each try of this update; nothing was written; try again, or allow more time"
 _CURED_BY_READING_AGAIN = ("TOO_MANY_SIBLINGS", "CONTEXT_INVALID", "PRECONDITION_FAILED")
 
 
@@ -95,7 +96,9 @@ class Update(Generic[T]):
                 # A try that runs into the deadline would turn a clear refusal into an unknown outcome.
                 now = time.monotonic()
                 if now + longest_pause + 3 * (now - began) >= self._target.deadline:
-                    raise
+                    outrun = self._target.error(error.reason, _OUTRUN)
+                    outrun.details = error.details
+                    raise outrun from error
             await asyncio.sleep(random.uniform(0, longest_pause))
             longest_pause = min(2 * longest_pause, MAX_PAUSE_SECONDS)
             seen = await self._session.run(get_call(self._target, PERSISTENT))

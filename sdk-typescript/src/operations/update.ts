@@ -16,6 +16,7 @@ const MAX_ROUNDS = 5;
 /** The pause after a lost compare-and-set is random. Its upper limit starts here and doubles. */
 const FIRST_PAUSE_MILLIS = 2;
 const MAX_PAUSE_MILLIS = 100;
+const OUTRUN = 'other writers changed the key during each try of this update; nothing was written; try again, or allow more time';
 const CURED_BY_READING_AGAIN = ['TOO_MANY_SIBLINGS', 'CONTEXT_INVALID', 'PRECONDITION_FAILED'];
 
 type Change<T> = (value: T | undefined) => T | Deletion;
@@ -87,7 +88,10 @@ export class Update<T> {
         if (!refused(error, 'PRECONDITION_FAILED') || options.ifAbsent) throw error;
         // A try that runs into the deadline would turn a clear refusal into an unknown outcome.
         const now = performance.now();
-        if (now + longestPause + 3 * (now - began) >= deadline) throw error;
+        if (now + longestPause + 3 * (now - began) >= deadline) {
+          const outrun = new QuorateError('PRECONDITION_FAILED', OUTRUN, this.scope.key, error);
+          throw Object.assign(outrun, { details: (error as QuorateError).details });
+        }
       }
       await sleep(Math.random() * longestPause, undefined, { signal: options.signal }).catch(() => {
         // The read reports the abort.

@@ -322,7 +322,8 @@ export class Node implements PipelineOwner, Ticking {
     if (expected && expected !== clusterId) {
       return new QuorateError(
         'CLUSTER_MISMATCH',
-        `${this.address} belongs to cluster ${clusterId}, not to ${expected}`,
+        `${this.address} belongs to cluster ${clusterId}, not to ${expected}; ` +
+          'check the address, or make a new client if the cluster was replaced',
       );
     }
     if (pinnedBoot !== undefined && pinnedBoot !== boot) {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -67,7 +68,7 @@ record Situation(String name, List<Line> lines) {
                     && expected.isJsonObject()
                     && expected.getAsJsonObject().has("with")) {
                 JsonObject parts = expected.getAsJsonObject();
-                String text = actual.getAsString();
+                String text = actual.getAsString().toLowerCase(Locale.ROOT);
                 return text.contains(parts.get("with").getAsString())
                         && !(parts.has("without")
                                 && text.contains(parts.get("without").getAsString()));

@@ -220,7 +220,7 @@ final class Cluster implements NodeConnection.Watcher {
     }
 
     static String otherCluster(String answering, String wanted) {
-        return "the node belongs to cluster %s, this client to %s".formatted(answering, wanted);
+        return "the node belongs to cluster %s, this client to %s; check the address, or make a new client if the cluster was replaced".formatted(answering, wanted);
     }
 
     @Override

@@ -61,14 +61,6 @@ final class ReadCall<T> extends Call<Versioned<T>> {
 
     @Override
     protected void got(NodeConnection from, GetResponse response) {
-        engine.succeed(
-                this,
-                Versioned.answered(
-                        shape,
-                        key,
-                        response.getSiblingsList(),
-                        Context.of(response.getContext()),
-                        response.getReport(),
-                        response.getPartial()));
+        engine.succeed(this, Versioned.read(shape, key, response, type()));
     }
 }

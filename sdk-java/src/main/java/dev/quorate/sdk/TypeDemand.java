@@ -22,11 +22,23 @@ enum TypeDemand {
         return type == fitting || (this == UPDATE && type == BucketType.SIBLINGS);
     }
 
+    private String instead(BucketType type) {
+        if (this != UPDATE) {
+            return "";
+        }
+        return switch (type) {
+            case LATEST -> "put here, or ";
+            case COUNTER -> "increment here, or ";
+            case SET -> "add and remove here, or ";
+            case SIBLINGS, LINEARIZABLE, UNKNOWN -> "";
+        };
+    }
+
     QuorateException refusal(String bucket, BucketType type) {
         return new QuorateException(
                 QuorateException.Reason.WRONG_BUCKET_TYPE,
-                "bucket %s has the type %s, which cannot serve %s; nothing was written. Use a bucket of the type %s"
-                        .formatted(bucket, type.text(), call, fitting.text()),
+                "bucket %s has the type %s, which cannot serve %s; nothing was written. Use %sa bucket of the type %s"
+                        .formatted(bucket, type.text(), call, instead(type), fitting.text()),
                 false,
                 false,
                 List.of(),

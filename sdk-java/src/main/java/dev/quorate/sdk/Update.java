@@ -1,6 +1,7 @@
 package dev.quorate.sdk;
 
 import dev.quorate.sdk.routing.BucketType;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -187,6 +188,15 @@ final class Update<T> {
         } else if (earlier != null) {
             earlier.addSuppressed(known); // nothing was written this time, and perhaps before
             return CompletableFuture.failedFuture(earlier);
+        } else if (atomic && known.reason() == QuorateException.Reason.PRECONDITION_FAILED && !writing.ifAbsent()) {
+            return CompletableFuture.failedFuture(new QuorateException(
+                    known.reason(),
+                    "other writers changed the key during each try of this update; nothing was written; try again, or allow more time",
+                    false,
+                    false,
+                    List.of(),
+                    known.details(),
+                    known));
         }
         return CompletableFuture.failedFuture(failure);
     }

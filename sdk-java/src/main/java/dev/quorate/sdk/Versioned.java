@@ -4,7 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.ScanResponse;
+import dev.quorate.sdk.routing.BucketType;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,8 +29,14 @@ public final class Versioned<T> {
     private final dev.quorate.proto.kv.v1.@Nullable Report report;
     private final boolean partial;
     private final long version;
+    private final Origin origin;
     private @Nullable List<Sibling<T>> decoded;
     private @Nullable T resolved;
+
+    /** What only the answer to a get tells. */
+    private record Origin(boolean isSet) {
+        static final Origin NONE = new Origin(false);
+    }
 
     private Versioned(
             @Nullable ValueShape<T> shape,
@@ -39,6 +47,20 @@ public final class Versioned<T> {
             dev.quorate.proto.kv.v1.@Nullable Report report,
             boolean partial,
             long version) {
+        this(shape, key, stored, decoded, context, report, partial, version, Origin.NONE);
+    }
+
+    private Versioned(
+            @Nullable ValueShape<T> shape,
+            ByteString key,
+            List<dev.quorate.proto.kv.v1.Sibling> stored,
+            @Nullable List<Sibling<T>> decoded,
+            Context context,
+            dev.quorate.proto.kv.v1.@Nullable Report report,
+            boolean partial,
+            long version,
+            Origin origin) {
+        this.origin = origin;
         this.version = version;
         this.shape = shape;
         this.key = key;
@@ -54,6 +76,20 @@ public final class Versioned<T> {
         requireNonNull(value, "value");
         requireNonNull(context, "context");
         return new Versioned<>(null, ByteString.EMPTY, List.of(), List.of(unwritten(value)), context, null, false, 0);
+    }
+
+    static <T> Versioned<T> read(ValueShape<T> shape, ByteString key, GetResponse response, BucketType type) {
+        List<dev.quorate.proto.kv.v1.Sibling> siblings = response.getSiblingsList();
+        return new Versioned<>(
+                shape,
+                key,
+                siblings,
+                null,
+                Context.of(response.getContext()),
+                response.getReport(),
+                response.getPartial(),
+                siblings.isEmpty() ? 0 : siblings.get(0).getVersion(),
+                new Origin(type == BucketType.SET));
     }
 
     static <T> Versioned<T> answered(
@@ -248,6 +284,13 @@ public final class Versioned<T> {
             return siblings.get(0).value();
         }
         if (shape == null || shape.resolver() == null) {
+            if (origin.isSet()) {
+                throw QuorateException.local(
+                        QuorateException.Reason.CONFLICT,
+                        "the key '%s' holds a set of %s items, and not one value; use members(...) or items(...)"
+                                .formatted(key.toStringUtf8(), siblings.size()),
+                        null);
+            }
             throw QuorateException.local(
                     QuorateException.Reason.CONFLICT,
                     "the key '%s' holds %s%s concurrent values (versions %s) and its bucket has no resolver: choose among siblings() and put the choice with with(...), or read a set with members(...)"
