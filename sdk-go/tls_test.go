@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/text/encoding/unicode"
 )
@@ -95,4 +96,30 @@ func TestUnusableFilesAreRefusedBeforeAnyConnection(t *testing.T) {
 			t.Errorf("got %v, want an error with %q", err, want)
 		}
 	}
+}
+
+func TestAnIntermediateAuthorityIsTrustedWithoutItsRoot(t *testing.T) {
+	var issuer *x509.Certificate
+	var issuerKey ed25519.PrivateKey
+	var chain []*x509.Certificate
+	for _, name := range []string{"root", "intermediate", "node"} {
+		public, private, err := ed25519.GenerateKey(nil)
+		noError(t, err)
+		template := &x509.Certificate{
+			Subject: pkix.Name{CommonName: name}, DNSNames: []string{name}, NotAfter: time.Now().Add(time.Hour),
+			BasicConstraintsValid: true, IsCA: name != "node",
+		}
+		if issuer == nil {
+			issuer, issuerKey = template, private
+		}
+		der, err := x509.CreateCertificate(rand.Reader, template, issuer, public, issuerKey)
+		noError(t, err)
+		issuer, err = x509.ParseCertificate(der)
+		noError(t, err)
+		issuerKey, chain = private, append(chain, issuer)
+	}
+	config, err := LoadTLS(TLSFiles{CA: fileWith(t, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: chain[1].Raw})))})
+	noError(t, err)
+	_, err = chain[2].Verify(x509.VerifyOptions{Roots: config.RootCAs, DNSName: "node"})
+	noError(t, err)
 }

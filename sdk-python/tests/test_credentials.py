@@ -37,6 +37,15 @@ class TlsTest(NodeTestCase):
         self.ca.write_text("no certificate")
         self.assertRaisesRegex(ValueError, "kvctl cert show", quorate.Client, ca=self.ca)
 
+    async def test_an_intermediate_authority_is_trusted_without_its_root_but_not_its_sibling(self) -> None:
+        root, self.authority = self.authority, self.authority.create_child_ca()
+        self.serve()
+        self.save("ca.crt", self.authority.cert_pem)
+        self.assertIsNone(await self.get())
+        self.save("ca.crt", root.create_child_ca().cert_pem)
+        with self.assertRaisesRegex(quorate.QuorateError, "CONNECT_FAILED"):
+            await self.get()
+
     async def test_a_node_with_the_certificate_of_another_host_is_refused(self) -> None:
         self.serve("other.test")
         with self.assertRaisesRegex(quorate.QuorateError, "not valid for 'localhost'.*CONNECT_FAILED"):

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import * as grpc from '@grpc/grpc-js';
 import { Client } from '../src/index.js';
 import { connected, FakeNode } from './fake-node.js';
 
@@ -82,4 +84,29 @@ void test('a rotation needs TLS unless the seeds are known to be on loopback', a
   // The client does not recognise this spelling of the fake node's address.
   const seed = (await new FakeNode().listen(context)).replace('127.0.0.1', '[::ffff:127.0.0.1]');
   assert.throws(() => new Client(seed).rotateToken('new'), /plaintext/);
+});
+
+void test('an intermediate authority is trusted without its root, but not its sibling', async (context) => {
+  if (spawnSync('openssl', ['version']).error) return context.skip('openssl is not installed');
+  const folder = mkdtempSync(join(tmpdir(), 'quorate-'));
+  context.after(() => rmSync(folder, { recursive: true }));
+  const issue = (name: string, rest: string) => {
+    const key = `-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout ${name}.key`;
+    const command = `req -x509 ${key} -out ${name}.crt -subj /CN=${name} ${rest}`;
+    assert.equal(spawnSync('openssl', command.split(' '), { cwd: folder }).status, 0);
+  };
+  issue('root', '-days 2');
+  for (const name of ['issuing', 'sibling']) issue(name, '-CA root.crt -CAkey root.key');
+  issue('node', '-CA issuing.crt -CAkey issuing.key -addext subjectAltName=IP:127.0.0.1');
+  const read = (file: string) => readFileSync(join(folder, file));
+  const identity = { private_key: read('node.key'), cert_chain: read('node.crt') };
+  const address = await new FakeNode().listen(context, grpc.ServerCredentials.createSsl(null, [identity]));
+  const get = (ca: string) => {
+    const client = new Client(address, { ca: join(folder, ca), timeout: 60_000 });
+    context.after(() => client.close());
+    return client.bucket('default').get('key');
+  };
+
+  assert.equal(await get('issuing.crt'), undefined);
+  await assert.rejects(get('sibling.crt'), { reason: 'CONNECT_FAILED' });
 });

@@ -81,7 +81,7 @@ export class FakeNode extends EventEmitter {
   readonly writes: (Write & { timeout: Time; authorization: string })[] = [];
 
   /** Serves on a free port until the test ends, and returns the address. */
-  async listen(context: TestContext): Promise<string> {
+  async listen(context: TestContext, credentials = grpc.ServerCredentials.createInsecure()): Promise<string> {
     const server = new grpc.Server();
     context.after(() => server.forceShutdown());
     server.addService(stubs['quorate.kv.v1.TopologyService'] as grpc.ServiceDefinition, {
@@ -94,7 +94,7 @@ export class FakeNode extends EventEmitter {
         if (!this.withholdsPages) answer(null, { entries: this.keys.map((key) => ({ key })) });
       },
     });
-    const port = await promisify(server.bindAsync.bind(server))('127.0.0.1:0', grpc.ServerCredentials.createInsecure());
+    const port = await promisify(server.bindAsync.bind(server))('127.0.0.1:0', credentials);
     return `127.0.0.1:${port}`;
   }
 

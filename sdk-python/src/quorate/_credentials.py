@@ -48,6 +48,8 @@ class Credentials:
     def _load_tls(self) -> ssl.SSLContext:
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.set_alpn_protocols(["h2"])
+        # Like the nodes, the client trusts every certificate of the file, also an intermediate authority without its root.
+        context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
         try:
             context.load_verify_locations(cadata=self._authority)
         except ssl.SSLError as error:

@@ -62,8 +62,10 @@ export class Credentials {
     // Node.js sends no IP address as the server's name, but the certificate must still name the real host.
     const host = hostOf(address);
     const serverName = isIP(host) ? 'localhost' : host;
-    const identity = this.currentIdentity();
-    const credentials = grpc.credentials.createSsl(this.authority, identity?.key, identity?.cert, {
+    // Like the nodes, the client trusts every certificate of the file, also an intermediate authority without its root.
+    const trust = { ca: this.authority, allowPartialTrustChain: true };
+    const context = tls.createSecureContext({ ...trust, ...this.currentIdentity() });
+    const credentials = grpc.credentials.createFromSecureContext(context, {
       checkServerIdentity: (_, certificate) => tls.checkServerIdentity(host, certificate),
     });
     return new grpc.Client(target, credentials, { ...CHANNEL_OPTIONS, 'grpc.ssl_target_name_override': serverName });

@@ -78,6 +78,22 @@ class SecurityTest {
     }
 
     @Test
+    void anIntermediateAuthorityIsTrustedWithoutItsRoot() throws IOException {
+        Instant now = Instant.now();
+        Credential node = Authority.create(now).before(Authority.create(now)).issueNode(List.of("127.0.0.1"), now);
+        X509Certificate intermediate = node.chain().get(1);
+        Files.writeString(ca, Pem.text(List.of(intermediate)));
+        SslContext tls = GrpcSslContexts.configure(SslContextBuilder.forServer(node.keyManagers()))
+                .build();
+
+        try (FakeCluster cluster = new FakeCluster(1, "cluster-a", server -> server.sslContext(tls));
+                QuorateClient client = cluster.builder().ca(ca).build()) {
+            assertThat(intermediate.getIssuerX500Principal()).isNotEqualTo(intermediate.getSubjectX500Principal());
+            assertThat(texts(client).get("k").isPresent()).isFalse();
+        }
+    }
+
+    @Test
     void unknownTokenIsNamedButNotShown() throws IOException {
         try (FakeCluster cluster = secure("127.0.0.1");
                 QuorateClient client =
