@@ -2,9 +2,12 @@ package quorate
 
 import (
 	"cmp"
+	"encoding/binary"
 	"fmt"
 	"slices"
 	"time"
+
+	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"quorate.dev/sdk-go/internal/kvpb"
 )
@@ -29,6 +32,31 @@ type Versioned[T any] struct {
 	keyOnly bool
 	// isSet is true if the siblings are known to be the items of a set.
 	isSet bool
+}
+
+// State describes a key for [NewVersioned].
+type State[T any] struct {
+	// Siblings holds the values, oldest first. Without any, the key is absent.
+	Siblings []T
+	Version  uint64
+	// ExpiresAt is zero for values that never expire.
+	ExpiresAt time.Time
+}
+
+// NewVersioned makes the result of a read, or an entry of a scan or a watch, for a program's tests.
+func NewVersioned[T any](key string, state State[T]) Versioned[T] {
+	// Each stored value is the place of a sibling, so that values of any type need no codec.
+	v := Versioned[T]{Key: key, codec: Codec[T]{Decode: func(place []byte) (T, error) {
+		return state.Siblings[binary.BigEndian.Uint32(place)], nil
+	}}}
+	for place := range state.Siblings {
+		sibling := &kvpb.Sibling{Value: binary.BigEndian.AppendUint32(nil, uint32(place)), Version: state.Version}
+		if !state.ExpiresAt.IsZero() {
+			sibling.ExpireTime = timestamppb.New(state.ExpiresAt)
+		}
+		v.siblings = append(v.siblings, sibling)
+	}
+	return v
 }
 
 // record is a GetResponse or an entry of a ScanResponse.

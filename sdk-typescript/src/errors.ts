@@ -1,5 +1,5 @@
 import { brand } from './brand.js';
-import { RETRYABLE } from './reasons.js';
+import { type Reason, RETRYABLE } from './reasons.js';
 
 /**
  * The failure of a call, after the retries that the client could safely make.
@@ -9,6 +9,7 @@ import { RETRYABLE } from './reasons.js';
  */
 export class QuorateError extends Error {
   override readonly name = 'QuorateError';
+  readonly reason: Reason;
   /** The facts that the node reported, such as the number of replicas that answered. */
   details: Record<string, string> = {};
   /** Whether the same call may succeed later. */
@@ -22,12 +23,13 @@ export class QuorateError extends Error {
 
   /** @param reason A name from docs/errors.md, such as "OVERLOADED". */
   constructor(
-    readonly reason: string,
+    reason: string,
     message: string,
     public key?: string,
     cause?: unknown,
   ) {
     super(`${message} (${reason})`, cause === undefined ? {} : { cause });
+    this.reason = reason as Reason;
     this.retryable = RETRYABLE.has(reason);
   }
 }

@@ -2,7 +2,7 @@ import type { AnyCodec } from './codecs.js';
 import { decodeValue, oldestFirst, resolveValue } from './coding.js';
 import { invalidRequest } from './errors.js';
 import { latestExpiry } from './expiry.js';
-import { toMillis } from './protocol.js';
+import { EMPTY, toDuration, toMillis } from './protocol.js';
 import type { Report } from './results.js';
 
 /** This repeats the generated type, so that a program's compiler never has to read the protobuf library's types. */
@@ -51,6 +51,32 @@ export class Versioned<T> {
     this.keyBytes = origin.keyBytes ?? Buffer.from(key);
     this.report = origin.report;
     this.version = siblings[0]?.version || undefined;
+  }
+
+  /**
+   * Makes the result of a read, or an entry of a scan or watch, for a program's tests. Without siblings, the key is absent.
+   *
+   * @example
+   * const entries = [Versioned.of('alice', ['book']), Versioned.of<string>('bob', [])];
+   */
+  static of<T>(
+    key: string,
+    siblings: readonly T[],
+    { context = EMPTY, version, expiresAt }: { context?: Uint8Array; version?: bigint; expiresAt?: Date } = {},
+  ): Versioned<T> {
+    // Each stored value is the place of a sibling, so that values of any type need no codec.
+    const codec: AnyCodec<T> = {
+      encode: (value) => Buffer.from(String(siblings.indexOf(value))),
+      decode: (place) => siblings[Number(Buffer.from(place).toString())] as T,
+    };
+    const stored = siblings.map((_, place) => ({
+      value: Buffer.from(String(place)),
+      versionId: '',
+      version,
+      updateTime: toDuration(place),
+      expireTime: expiresAt && toDuration(expiresAt.getTime()),
+    }));
+    return new Versioned(codec, key, stored, context, false);
   }
 
   /** Whether the key has a value. */

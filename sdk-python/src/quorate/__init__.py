@@ -15,6 +15,7 @@ from ._errors import LeaseHeldError, LeaseLostError, ManyKeysError, QuorateError
 from ._lease import AsyncLease, Lease
 from ._listener import CallEvent
 from ._options import Options, Settings
+from ._reasons import Reason
 from ._results import Report, Versioned, WriteResult
 from ._scan import AsyncScan, Scan
 from ._update import DELETE
@@ -44,6 +45,7 @@ __all__ = [
     "ManyKeysError",
     "Options",
     "QuorateError",
+    "Reason",
     "Report",
     "Scan",
     "Settings",

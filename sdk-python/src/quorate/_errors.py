@@ -1,12 +1,13 @@
 """The exceptions of the SDK, and their translation from what nodes send."""
 
 from contextlib import suppress
-from typing import Any
+from typing import Any, cast
 
 from google.protobuf.message import DecodeError
 
 from . import _messages as pb
 from ._grpc import RpcError
+from ._reasons import Reason
 from ._retry import RETRYABLE
 
 
@@ -14,7 +15,7 @@ class QuorateError(Exception):
     """The failure of a call.
 
     Attributes:
-        reason: A name such as "OVERLOADED". docs/errors.md lists all of them.
+        reason: A name such as "OVERLOADED". docs/errors.md lists all of them, and so does the type `Reason`.
         key: The key of the call. Bytes that are not UTF-8 are decoded with `surrogateescape`.
         details: The names and numbers that the node has added.
         retryable: The same call may succeed later.
@@ -24,7 +25,7 @@ class QuorateError(Exception):
 
     def __init__(self, reason: str, message: str, key: str | None = None) -> None:
         super().__init__(reason, message)
-        self.reason = reason
+        self.reason = cast(Reason, reason)
         self.key = key
         self.details: dict[str, str] = {}
         self.retryable = reason in RETRYABLE
@@ -59,7 +60,7 @@ class ManyKeysError(ExceptionGroup[Exception]):
     values: dict[Any, Any]
 
 
-def refused(error: QuorateError, reason: str) -> bool:
+def refused(error: QuorateError, reason: Reason) -> bool:
     """Whether a write has failed for this reason, and was certainly not applied."""
     return error.reason == reason and not error.outcome_unknown
 

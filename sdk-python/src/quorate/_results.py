@@ -3,13 +3,15 @@
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
-from typing import Generic
+from typing import Generic, TypeVar
 
 from . import _messages as pb
 from ._codecs import Codec, Merged, T, decode
 from ._errors import QuorateError
 from ._expiry import latest_expiry
-from ._keys import key_bytes
+from ._keys import Key, key_bytes, key_text
+
+V = TypeVar("V")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -31,18 +33,18 @@ class Report:
         rewritten: The coordinator made this plain write a second time, to replace a value that only other owners held.
     """
 
-    coordinator: str
-    required: int
-    acknowledgements: int
-    nodes: tuple[str, ...]
-    primaries: int
-    fallbacks: int
-    hinted: tuple[str, ...]
-    strict: bool
-    alone: bool
-    contested: bool
-    overwrote: bool
-    rewritten: bool
+    coordinator: str = ""
+    required: int = 0
+    acknowledgements: int = 0
+    nodes: tuple[str, ...] = ()
+    primaries: int = 0
+    fallbacks: int = 0
+    hinted: tuple[str, ...] = ()
+    strict: bool = False
+    alone: bool = False
+    contested: bool = False
+    overwrote: bool = False
+    rewritten: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,8 +54,8 @@ class WriteResult:
     After a put in a linearizable bucket, `version` is that of the new value. Otherwise it is 0.
     """
 
-    context: bytes
-    report: Report
+    context: bytes = b""
+    report: Report = Report()
     version: int = 0
 
 
@@ -87,6 +89,20 @@ class Versioned(Generic[T]):
         self._codec = codec
         self._stored = oldest_first(siblings)
         self._expires_at = _to_datetime(latest_expiry(siblings))
+
+    @staticmethod
+    def of(key: Key, *siblings: V, context: bytes = b"", version: int = 0, expires_at: datetime | None = None) -> "Versioned[V]":
+        """Makes the result of a read, or an entry of a scan or watch, for a program's tests. Without siblings, the key is absent.
+
+        Example:
+            page = WatchPage([Versioned.of("alice", "book"), Versioned.of("bob")], cursor="1")
+        """
+        # Each stored value is the place of a sibling, so that values of any type need no codec.
+        codec = Codec[V](lambda value: b"%d" % siblings.index(value), lambda place: siblings[int(place)])
+        stored = [pb.Sibling(value=b"%d" % place, update_time=pb.Timestamp(seconds=place)) for place in range(len(siblings))]
+        made = Versioned(codec, key_text(key_bytes(key)), stored, context, partial=False)
+        made.version, made._expires_at = version, expires_at
+        return made
 
     @property
     def found(self) -> bool:

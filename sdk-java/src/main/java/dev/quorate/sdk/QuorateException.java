@@ -152,6 +152,14 @@ public sealed class QuorateException extends RuntimeException permits LeaseHeldE
         this.details = original.details;
     }
 
+    /** An error for a program's tests. It is retryable if its reason is. */
+    public static QuorateException of(Reason reason, String message, boolean outcomeUnknown) {
+        requireNonNull(reason, "reason");
+        requireNonNull(message, "message");
+        return new QuorateException(
+                reason, message, RetryPolicy.mayPass(reason), outcomeUnknown, List.of(), Map.of(), null);
+    }
+
     /** For another call with the same outcome, whose thread gives it a stack trace of its own. */
     QuorateException copy() {
         return new QuorateException(this);

@@ -1,5 +1,7 @@
 package dev.quorate.sdk;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,11 @@ public final class ScanEntry<T> {
     ScanEntry(ByteString key, @Nullable Versioned<T> versioned) {
         this.key = key;
         this.versioned = versioned;
+    }
+
+    /** An entry for a program's tests. */
+    public static <T> ScanEntry<T> of(String key, Versioned<T> versioned) {
+        return new ScanEntry<>(ByteString.copyFrom(Bucket.utf8(key)), requireNonNull(versioned, "versioned"));
     }
 
     /** The key as text. Bytes that are not UTF-8 are replaced; {@link #keyBytes()} keeps them. */

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +77,18 @@ public final class Versioned<T> {
         requireNonNull(value, "value");
         requireNonNull(context, "context");
         return new Versioned<>(null, ByteString.EMPTY, List.of(), List.of(unwritten(value)), context, null, false, 0);
+    }
+
+    /** The result of a read with these siblings, for a program's tests. It has no resolver. */
+    public static <T> Versioned<T> of(List<Sibling<T>> siblings, Context context, long version) {
+        List<Sibling<T>> copy = List.copyOf(requireNonNull(siblings, "siblings"));
+        requireNonNull(context, "context");
+        return new Versioned<>(null, ByteString.EMPTY, List.of(), copy, context, null, false, version);
+    }
+
+    /** The result of a read of an absent key, for a program's tests. */
+    public static <T> Versioned<T> absent() {
+        return of(List.of(), Context.EMPTY, 0);
     }
 
     static <T> Versioned<T> read(ValueShape<T> shape, ByteString key, GetResponse response, BucketType type) {
@@ -220,6 +233,10 @@ public final class Versioned<T> {
      * No codec runs.
      */
     public Optional<Instant> expiresAt() {
+        if (shape == null) {
+            List<Instant> ends = siblings().stream().map(Sibling::expireTime).filter(Objects::nonNull).toList();
+            return ends.size() < siblings().size() ? Optional.empty() : ends.stream().max(Comparator.naturalOrder());
+        }
         var values = stored.stream().filter(sibling -> sibling.hasValue()).toList();
         return values.stream().allMatch(value -> value.hasExpireTime())
                 ? values.stream().map(value -> instant(value.getExpireTime())).max(Comparator.naturalOrder())

@@ -122,6 +122,6 @@ public final class Watch<T> implements Iterable<WatchPage<T>> {
     }
 
     private List<WatchEntry<T>> entries(List<ScanResponse.Entry> sent) {
-        return sent.stream().map(entry -> new WatchEntry<>(entry, reader)).toList();
+        return sent.stream().map(entry -> new WatchEntry<>(entry.getKey(), entry.getSiblingsCount() > 0, () -> reader.apply(entry))).toList();
     }
 }

@@ -1,35 +1,45 @@
 package dev.quorate.sdk;
 
-import dev.quorate.proto.kv.v1.ScanResponse;
-import java.util.function.Function;
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import java.util.function.Supplier;
 
 /** The state of a key at some time after it has changed. Thread-safe. */
 public final class WatchEntry<T> {
-    private final ScanResponse.Entry entry;
-    private final Function<ScanResponse.Entry, Versioned<T>> reader;
+    private final ByteString key;
+    private final boolean present;
+    private final Supplier<Versioned<T>> versioned;
 
-    WatchEntry(ScanResponse.Entry entry, Function<ScanResponse.Entry, Versioned<T>> reader) {
-        this.entry = entry;
-        this.reader = reader;
+    WatchEntry(ByteString key, boolean present, Supplier<Versioned<T>> versioned) {
+        this.key = key;
+        this.present = present;
+        this.versioned = versioned;
+    }
+
+    /** An entry for a program's tests. {@link Versioned#absent()} stands for a key that is gone. */
+    public static <T> WatchEntry<T> of(String key, Versioned<T> versioned) {
+        ByteString bytes = ByteString.copyFrom(Bucket.utf8(key));
+        return new WatchEntry<>(bytes, requireNonNull(versioned, "versioned").isPresent(), () -> versioned);
     }
 
     /** The key as text. Bytes that are not UTF-8 are replaced; {@link #keyBytes()} keeps them. */
     public String key() {
-        return entry.getKey().toStringUtf8();
+        return key.toStringUtf8();
     }
 
     public byte[] keyBytes() {
-        return entry.getKey().toByteArray();
+        return key.toByteArray();
     }
 
     /** False if the key was deleted or has expired. */
     public boolean isPresent() {
-        return entry.getSiblingsCount() > 0;
+        return present;
     }
 
     /** What a get would answer, without a report. The items of a set are its siblings, and a counter is its number in decimal digits. */
     public Versioned<T> versioned() {
-        return reader.apply(entry);
+        return versioned.get();
     }
 
     @Override

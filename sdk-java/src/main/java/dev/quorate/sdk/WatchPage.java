@@ -1,5 +1,7 @@
 package dev.quorate.sdk;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.List;
 
 /** One step of a {@link Watch}. Handle its entries, and then store its cursor. Immutable. */
@@ -14,6 +16,12 @@ public final class WatchPage<T> {
         this.cursor = cursor;
         this.complete = complete;
         this.missingNodes = List.copyOf(missingNodes);
+    }
+
+    /** A page for a program's tests. The cursor may be any text. */
+    public static <T> WatchPage<T> of(List<WatchEntry<T>> entries, String cursor, boolean complete) {
+        return new WatchPage<>(
+                List.copyOf(requireNonNull(entries, "entries")), requireNonNull(cursor, "cursor"), complete, List.of());
     }
 
     /** Empty if nothing has changed. */

@@ -63,6 +63,7 @@ class NullArgumentsTest {
                         LeaseOptions.DEFAULT,
                         Consistency.DEFAULT,
                         Mode.DEFAULT,
+                        QuorateException.Reason.CONFLICT,
                         Transport.PIPELINE,
                         RequestListener.Operation.GET,
                         Duration.ofSeconds(1),
