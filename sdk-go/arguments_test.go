@@ -26,7 +26,7 @@ func expectRefusal(t *testing.T, err error, reason string) {
 
 func TestWithKeepsEveryEarlierOption(t *testing.T) {
 	// The fields have no names here, so that this test does not compile until it has a new field too.
-	all := Options{All, time.Hour, []byte("read"), true, true, true, time.Minute, 1, 2, Strict, "web 1"}
+	all := Options{All, time.Hour, []byte("read"), true, true, true, true, time.Minute, 1, 2, Strict, "web 1"}
 	bucket := seedless(t, Bytes()).With(all)
 	if got := bucket.With(Options{}).options; !reflect.DeepEqual(got, all) {
 		t.Errorf("got %+v", got)

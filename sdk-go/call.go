@@ -48,6 +48,8 @@ type call struct {
 	terms   retryTerms
 	// localOnly keeps the call in the client's datacenter.
 	localOnly bool
+	// needsExactExpiry is true for an increment that sets or returns an expiry in a way that older nodes ignore.
+	needsExactExpiry bool
 	// node gets the next round, and in the end is the one that has answered. If it is set at the start,
 	// it is asked first.
 	node *node
@@ -130,6 +132,9 @@ func (c *call) prepare(ctx context.Context) *Error {
 		return newError(ReasonValueTooLarge, "the request has %d bytes; nodes take at most 1 MiB", size)
 	}
 	needed, feature := levelFor(c.request)
+	if c.needsExactExpiry {
+		needed, feature = exactExpiryLevel, "EnsureTTL and IncrementWithResult"
+	}
 	// A client whose calls are all refused here would never hear of an upgrade, so it asks again.
 	if known := c.client.ring.Load(); known.epoch == 0 || known.level < needed {
 		if err, failed := errors.AsType[*Error](c.client.fetchRing(ctx, known, nil)); failed {

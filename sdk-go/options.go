@@ -13,7 +13,8 @@ type Options struct {
 	// Consistency says how many replicas take part in reads and writes.
 	Consistency Consistency
 
-	// TTL makes written values expire after this time, which is rounded up to seconds.
+	// TTL makes written values expire after this time. It is rounded up to seconds, or in a linearizable
+	// bucket to milliseconds.
 	TTL time.Duration
 
 	// Context comes from a read or a write of the key. Put and Delete replace exactly what it has seen.
@@ -30,6 +31,10 @@ type Options struct {
 	// KeepTTL makes the new value expire when the key's present value would have. TTL then applies only
 	// if the key has no value.
 	KeepTTL bool
+
+	// EnsureTTL makes an increment also give TTL, or the bucket's default, to a number that has no expiry.
+	// Other calls ignore it.
+	EnsureTTL bool
 
 	// Touch makes Get, Read and GetMany extend the life of expiring values to this time from now. Nodes
 	// skip an extension of less than a tenth of it. Updates and scans refuse Touch, and so does a Put
@@ -61,6 +66,7 @@ func (b Bucket[T]) With(options Options) Bucket[T] {
 	b.options.IfAbsent = options.IfAbsent || b.options.IfAbsent
 	b.options.IfCurrent = options.IfCurrent || b.options.IfCurrent
 	b.options.KeepTTL = options.KeepTTL || b.options.KeepTTL
+	b.options.EnsureTTL = options.EnsureTTL || b.options.EnsureTTL
 	b.options.Touch = cmp.Or(options.Touch, b.options.Touch)
 	b.options.R = cmp.Or(options.R, b.options.R)
 	b.options.W = cmp.Or(options.W, b.options.W)

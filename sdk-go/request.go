@@ -15,6 +15,9 @@ const typesLevel = 6
 // changesLevel is the cluster level from which buckets can have a change feed.
 const changesLevel = 7
 
+// exactExpiryLevel is the cluster level from which an increment can ensure an expiry, and returns it.
+const exactExpiryLevel = 8
+
 // writeRequest is the request of a put, a delete, an increment or a change of a set.
 type writeRequest interface {
 	proto.Message

@@ -37,7 +37,7 @@ def change_of(step: dict[str, Any]) -> Callable[[Any], Any]:
 def options_of(step: dict[str, Any]) -> dict[str, Any]:
     options: dict[str, Any] = {name: step[name] / 1000 for name in ("timeout", "ttl", "touch") if name in step}
     options |= {name: step[name] for name in ("consistency", "r", "w", "mode") if name in step}
-    names = {"ifAbsent": "if_absent", "ifCurrent": "if_current", "keepTtl": "keep_ttl"}
+    names = {"ifAbsent": "if_absent", "ifCurrent": "if_current", "keepTtl": "keep_ttl", "ensureTtl": "ensure_ttl"}
     options |= {own: step[name] for name, own in names.items() if name in step}
     return options | ({"context": bytes.fromhex(step["context"])} if "context" in step else {})
 
@@ -139,6 +139,10 @@ async def perform(step: dict[str, Any]) -> dict[str, Any]:
         case "delete":
             written = await call(bucket.delete, key_of(step), **options)
             return {"written": written.context.hex()} | describe(written.report)
+        case "increment" if "withResult" in step:
+            result = await call(bucket.increment_with_result, key_of(step), int(step.get("by", 1)), **options)
+            expires_at = result.expires_at and round(1000 * (result.expires_at.timestamp() - time.time()))
+            return {"value": str(result.value), "expiresAt": expires_at, "expiresIn": result.expires_in and round(1000 * result.expires_in)}
         case "increment":
             increments = (call(bucket.increment, key_of(step), int(step.get("by", 1)), **options) for _ in range(step.get("times", 1)))
             return {"value": str((await asyncio.gather(*increments))[0])}

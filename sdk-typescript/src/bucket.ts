@@ -24,7 +24,7 @@ import {
   warnOfWriteOptions,
   type WatchOptions,
 } from './options.js';
-import type { WriteResult } from './results.js';
+import type { IncrementResult, WriteResult } from './results.js';
 import type { Scope } from './scope.js';
 import type { Session } from './session.js';
 import { Store } from './store.js';
@@ -157,7 +157,7 @@ export class Bucket<T, K extends Key = string> {
 
   /**
    * Adds to the number of a key in a counter or linearizable bucket, and returns the new number. An absent key counts
-   * as 0, and a `ttl` applies only then. The result is unique only in a linearizable bucket.
+   * as 0, and a `ttl` applies only then, unless `ensureTtl` is set. The result is unique only in a linearizable bucket.
    *
    * @param by The default is 1. A bigint gives a bigint, which numbers beyond 2^53 need.
    * @example
@@ -166,10 +166,27 @@ export class Bucket<T, K extends Key = string> {
   increment(key: K, by?: number, options?: Options): Promise<number>;
   increment(key: K, by: bigint, options?: Options): Promise<bigint>;
   async increment(key: K, by: number | bigint = 1, options: Options = {}): Promise<number | bigint> {
+    return (await this.count(key, by, options, { withExpiry: false })).value;
+  }
+
+  /**
+   * Does what {@link increment} does, and also returns the key's expiry.
+   *
+   * @example
+   * const { value, expiresIn } = await limits.incrementWithResult('alice', 1, { ttl: 60_000, ensureTtl: true });
+   */
+  incrementWithResult(key: K, by?: number, options?: Options): Promise<IncrementResult>;
+  incrementWithResult(key: K, by: bigint, options?: Options): Promise<IncrementResult<bigint>>;
+  incrementWithResult(key: K, by: number | bigint = 1, options: Options = {}): Promise<IncrementResult<number | bigint>> {
+    return this.count(key, by, options, { withExpiry: true });
+  }
+
+  private async count(key: K, by: number | bigint, options: Options, wanted: { withExpiry: boolean }): Promise<IncrementResult<number | bigint>> {
     const scope = this.scope(key, checkedOptions(options));
-    const value = await this.store.increment(scope, int64('the amount of an increment', by));
-    if (typeof by === 'bigint') return value;
-    if (Number.isSafeInteger(Number(value))) return Number(value);
+    const result = await this.store.increment(scope, int64('the amount of an increment', by), wanted);
+    const { value } = result;
+    if (typeof by === 'bigint') return result;
+    if (Number.isSafeInteger(Number(value))) return { ...result, value: Number(value) };
     const message = `the increment was applied, but a number cannot hold its result ${value}; give the amount as a bigint`;
     // Without this flag, a program would conclude that nothing was written.
     throw Object.assign(new QuorateError('CODEC_FAILED', message, scope.key), { outcomeUnknown: true });

@@ -38,7 +38,7 @@ export function lifetime(option: string, millis: number | undefined, key: string
   if (millis <= 0) {
     throw invalidRequest(`${option} must be above 0, not ${millis}; nothing was written; omit it for the default`, key);
   }
-  if (millis < 1000) warnOnce(`${option} is in milliseconds: a ${option} below 1000 lasts one second`);
+  if (millis < 1000) warnOnce(`${option} is in milliseconds: a ${option} below 1000 is less than a second`);
   return toDuration(millis);
 }
 

@@ -9,7 +9,7 @@ export type { Lease, LeaseOptions } from './lease.js';
 export type { CallEvent, CallListener } from './listener.js';
 export type { Options, ScanOptions, WatchOptions } from './options.js';
 export type { Reason } from './reasons.js';
-export type { Report, WriteResult } from './results.js';
+export type { IncrementResult, Report, WriteResult } from './results.js';
 export type { Settings } from './settings.js';
 export { Versioned } from './versioned.js';
 export type { WatchPage } from './watch.js';

@@ -19,10 +19,12 @@ export interface Options {
   timeout?: number;
   /** Ends the call with the reason INTERRUPTED. */
   signal?: AbortSignal;
-  /** The milliseconds after which the written value expires. The minimum is 1000. */
+  /** The milliseconds after which the written value expires. Only a linearizable bucket counts less than seconds. */
   ttl?: number;
   /** Makes the new value expire when the present one does. A `ttl` then applies only if the key has no value. */
   keepTtl?: boolean;
+  /** Makes an increment also give `ttl`, or the bucket's default, to a number that has no expiry. */
+  ensureTtl?: boolean;
   /** Makes a put or delete replace exactly the values that the call which returned this context has seen. */
   context?: Uint8Array;
   /** Makes a write fail with PRECONDITION_FAILED if the key has a value. Of concurrent puts, at most one succeeds. */
@@ -62,7 +64,7 @@ const MODES = ['strict', 'sloppy'] as const;
 const CONSISTENCIES = ['one', 'quorum', 'all', 'local_quorum'] as const;
 const MAX_TTL_MILLIS = 1e12;
 const MAX_HOLDER_BYTES = 256;
-const WRITE_OPTIONS = ['ttl', 'keepTtl', 'context', 'ifAbsent', 'ifCurrent'] as const;
+const WRITE_OPTIONS = ['ttl', 'keepTtl', 'ensureTtl', 'context', 'ifAbsent', 'ifCurrent'] as const;
 const SPELL_CHECKED = ['consistency', 'timeout', 'signal', ...WRITE_OPTIONS];
 /** Matches the names that other stores give to conditions and expiries. */
 const OF_OTHER_STORES = /^(if|only|ttl|expir|condition|absent|overwrite|max_?age)|ttl$|^(nx|xx|ex|px)$/i;
@@ -98,6 +100,7 @@ export function checkedOptions(given: Options, vocabulary = OPTIONS): Options {
     signal: given.signal,
     ttl: millis('ttl', given.ttl, MAX_TTL_MILLIS),
     keepTtl: flag('keepTtl', given.keepTtl),
+    ensureTtl: flag('ensureTtl', given.ensureTtl),
     context: context && Buffer.from(context),
     ifAbsent: flag('ifAbsent', given.ifAbsent),
     ifCurrent: flag('ifCurrent', given.ifCurrent),

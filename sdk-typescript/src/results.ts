@@ -26,6 +26,14 @@ export interface Report {
   readonly rewritten: boolean;
 }
 
+/** The new number of a key, with its expiry. Both times are absent if the number does not expire. */
+export interface IncrementResult<N extends number | bigint = number> {
+  readonly value: N;
+  readonly expiresAt?: Date;
+  /** The milliseconds that the number had left by the node's clock, for a Retry-After header. They are never negative. */
+  readonly expiresIn?: number;
+}
+
 /** The result of a put or delete. */
 export interface WriteResult {
   /** Covers this write and what it replaced. A later write with this context replaces exactly those. */

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { Call, type RetryRules } from './call.js';
 import { ADDS, type SharedWriter, type Unreported } from './combinations.js';
 import { type Demand, wrongType } from './demands.js';
-import { invalidRequest, type QuorateError } from './errors.js';
+import { invalidRequest, QuorateError } from './errors.js';
 import { expiryOfPut, lifetime, refuseTouch } from './expiry.js';
 import type {
   GetRequest,
@@ -15,8 +15,8 @@ import { Consistency, Mode, Report, type Sibling } from './generated/quorate/kv/
 import type { Combination } from './group.js';
 import { notify } from './listener.js';
 import type { ScanOptions } from './options.js';
-import { EMPTY, type KeyRequest, type ResponseTo, type WriteRequest } from './protocol.js';
-import type { WriteResult } from './results.js';
+import { EMPTY, type KeyRequest, type ResponseTo, toMillis, type WriteRequest } from './protocol.js';
+import type { IncrementResult, WriteResult } from './results.js';
 import type { BucketType } from './ring.js';
 import type { Scope } from './scope.js';
 import type { Session } from './session.js';
@@ -28,6 +28,7 @@ const CONSISTENCIES = {
   local_quorum: Consistency.LOCAL_QUORUM,
 };
 const MODES = { strict: Mode.STRICT, sloppy: Mode.SLOPPY };
+const EXACT_EXPIRY_LEVEL = 8;
 
 /** A put, or a delete if it has no value. */
 export interface Write {
@@ -67,11 +68,21 @@ export class Store implements SharedWriter {
   }
 
   /** Increments commute and carry no context, so they need no lane. */
-  async increment(scope: Scope, amount: bigint): Promise<bigint> {
-    const options = this.mutationOptions(scope);
-    const message = { bucket: scope.bucket, key: scope.keyBytes, amount, options, ensureExpiry: false };
-    const { value = 0n } = await this.send(scope, { kind: 'increment', message });
-    return value;
+  async increment(scope: Scope, amount: bigint, { withExpiry }: { withExpiry: boolean }): Promise<IncrementResult<bigint>> {
+    const { session } = this;
+    const { ensureTtl: ensureExpiry = false } = scope.options;
+    const message = { bucket: scope.bucket, key: scope.keyBytes, amount, ensureExpiry, options: this.mutationOptions(scope) };
+    // Older nodes would ignore the option, and their answer would look as if the number had no expiry.
+    const isUnsupported = () => (withExpiry || ensureExpiry) && session.ring.level < EXACT_EXPIRY_LEVEL;
+    if (isUnsupported()) await session.discover(scope);
+    if (isUnsupported()) {
+      const problem = `ensureTtl and incrementWithResult need cluster level ${EXACT_EXPIRY_LEVEL}`;
+      throw new QuorateError('NOT_BUILT', `${problem}; run 'kvctl cluster upgrade'`, scope.key);
+    }
+    const { value = 0n, expireTime, time } = await this.send(scope, { kind: 'increment', message });
+    if (!expireTime || !time) return { value };
+    const expiresIn = Math.max(0, toMillis(expireTime) - toMillis(time));
+    return { value, expiresAt: new Date(toMillis(expireTime)), expiresIn };
   }
 
   async updateSet(

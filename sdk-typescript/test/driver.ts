@@ -53,6 +53,7 @@ interface Step extends Omit<Settings, 'listener'>, Omit<ScanOptions, 'context'>,
   append?: string;
   to?: unknown;
   by?: string;
+  withResult?: boolean;
   items: unknown[];
   wait?: number;
   forever?: boolean;
@@ -94,9 +95,9 @@ function keyOf(step: Step, key = step.key): Key {
 }
 
 function optionsOf(step: Step): Options {
-  const { timeout, consistency, r, w, mode, touch, ttl, keepTtl, ifAbsent, ifCurrent } = step;
+  const { timeout, consistency, r, w, mode, touch, ttl, keepTtl, ensureTtl, ifAbsent, ifCurrent } = step;
   const context = step.context === undefined ? undefined : Buffer.from(step.context, 'hex');
-  return { timeout, consistency, r, w, mode, touch, ttl, keepTtl, ifAbsent, ifCurrent, context };
+  return { timeout, consistency, r, w, mode, touch, ttl, keepTtl, ensureTtl, ifAbsent, ifCurrent, context };
 }
 
 function change({ add, remove, assign, plus, append, to }: Step, old: unknown): unknown {
@@ -179,6 +180,11 @@ async function perform(step: Step): Promise<object | void> {
     case 'delete':
       return written(await bucketOf(step).deleteWithResult(keyOf(step), options));
     case 'increment': {
+      if (step.withResult) {
+        const result = await bucketOf(step).incrementWithResult(keyOf(step), BigInt(step.by ?? 1), options);
+        const expiresAt = result.expiresAt ? result.expiresAt.getTime() - Date.now() : null;
+        return { value: String(result.value), expiresAt, expiresIn: result.expiresIn ?? null };
+      }
       const once = () => bucketOf(step).increment(keyOf(step), BigInt(step.by ?? 1), options);
       const [value] = await Promise.all(Array.from({ length: step.times ?? 1 }, once));
       return { value: String(value) };

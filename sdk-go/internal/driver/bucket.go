@@ -153,6 +153,14 @@ func update[T any](ctx context.Context, s step, bucket quorate.Bucket[T], change
 
 func increment[T any](ctx context.Context, s step, bucket quorate.Bucket[T]) (result, error) {
 	amount, times := must(strconv.ParseInt(cmp.Or(s.By, "1"), 10, 64)), max(s.Times, 1)
+	if s.WithResult {
+		counted, err := bucket.IncrementWithResult(ctx, s.parseKey(s.Key), amount)
+		answer := result{"value": fmt.Sprint(counted.Value), "expiresAt": nil, "expiresIn": nil}
+		if !counted.ExpiresAt.IsZero() {
+			answer["expiresAt"], answer["expiresIn"] = time.Until(counted.ExpiresAt).Milliseconds(), counted.ExpiresIn.Milliseconds()
+		}
+		return answer, err
+	}
 	values, failures := make([]int64, times), make([]error, times)
 	var increments sync.WaitGroup
 	for i := range times {

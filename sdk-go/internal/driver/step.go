@@ -34,6 +34,8 @@ type step struct {
 	To               json.RawMessage
 	Times            int
 
+	WithResult, EnsureTTL bool
+
 	By    string
 	Items json.RawMessage
 	Apart bool
@@ -73,6 +75,7 @@ func bucketOf[T any](s step, clientName string, codec quorate.Codec[T]) quorate.
 		TTL:         millis(s.TTL),
 		Touch:       millis(s.Touch),
 		KeepTTL:     s.KeepTTL,
+		EnsureTTL:   s.EnsureTTL,
 		Holder:      s.Holder,
 	}
 	if s.Context != nil {

@@ -16,7 +16,7 @@ from ._lease import AsyncLease, Lease
 from ._listener import CallEvent
 from ._options import Options, Settings
 from ._reasons import Reason
-from ._results import Report, Versioned, WriteResult
+from ._results import IncrementResult, Report, Versioned, WriteResult
 from ._scan import AsyncScan, Scan
 from ._update import DELETE
 from ._watch import AsyncWatch, Watch, WatchPage
@@ -39,6 +39,7 @@ __all__ = [
     "CallEvent",
     "Client",
     "Codec",
+    "IncrementResult",
     "Lease",
     "LeaseHeldError",
     "LeaseLostError",

@@ -31,7 +31,7 @@ from ._options import (
 )
 from ._position import Position, parse_position
 from ._requests import check_mutation, get_call, increment_call, read_options, update_set_call
-from ._results import Versioned, WriteResult, oldest_first, to_report
+from ._results import IncrementResult, Versioned, WriteResult, oldest_first, to_increment_result, to_report
 from ._ring import BucketType
 from ._scan import AsyncScan, Cursor
 from ._sessions import Sessions
@@ -146,9 +146,11 @@ class AsyncBucket(Generic[T]):
 
     async def increment(self, key: Key, by: int = 1, **options: Unpack[Options]) -> int:
         """Adds to the number of a key in a counter or linearizable bucket, and returns the new number."""
-        check_amount(by)
-        # Increments commute and carry no context, so they need no lane.
-        return (await self._sessions.current().run(increment_call(self._write_target(key, options), by))).value
+        return (await self._increment(key, by, options, needs_exact_expiry=bool(options.get("ensure_ttl")))).value
+
+    async def increment_with_result(self, key: Key, by: int = 1, **options: Unpack[Options]) -> IncrementResult:
+        """Does what `increment` does, and also returns the key's expiry."""
+        return to_increment_result(await self._increment(key, by, options, needs_exact_expiry=True))
 
     async def add(self, key: Key, *items: T, **options: Unpack[Options]) -> None:
         """Adds items to the set of a key, in a bucket of the type set."""
@@ -239,6 +241,12 @@ class AsyncBucket(Generic[T]):
             options["timeout"] = timeout
         start = WatchPosition(b"", b"" if existing else None) if cursor is None else parse_cursor(cursor)
         return AsyncWatch(Feed(self._sessions, self._codec, lambda: self._target(prefix, options), *hash_range(part)), Progress(start))
+
+    async def _increment(self, key: Key, by: int, options: Options, *, needs_exact_expiry: bool) -> pb.IncrementResponse:
+        check_amount(by)
+        # Increments commute and carry no context, so they need no lane.
+        call = increment_call(self._write_target(key, options), by)
+        return await self._sessions.current().run(call, needs_exact_expiry=needs_exact_expiry)
 
     def _value(self, target: Target, siblings: Sequence[pb.Sibling]) -> T:
         try:

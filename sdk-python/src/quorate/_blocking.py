@@ -12,7 +12,7 @@ from ._lease import Lease
 from ._listener import notify
 from ._many import K, distinct_keys
 from ._options import Options, Settings, checked_settings
-from ._results import Versioned, WriteResult
+from ._results import IncrementResult, Versioned, WriteResult
 from ._scan import Scan
 from ._update import Change
 from ._watch import Watch
@@ -117,12 +117,22 @@ class Bucket(Generic[T]):
     def increment(self, key: Key, by: int = 1, **options: Unpack[Options]) -> int:
         """Adds to the number of a key in a counter or linearizable bucket, and returns the new number.
 
-        An absent key counts as 0, and a `ttl` applies only then. The result is unique only in a linearizable bucket.
+        An absent key counts as 0, and a `ttl` applies only then, unless `ensure_ttl` is set.
+        The result is unique only in a linearizable bucket.
 
         Example:
             views = client.bucket("views").increment("home")
         """
         return background.run(self._bucket.increment(key, by, **options))
+
+    def increment_with_result(self, key: Key, by: int = 1, **options: Unpack[Options]) -> IncrementResult:
+        """Does what `increment` does, and also returns the key's expiry.
+
+        Example:
+            calls = limits.increment_with_result("alice", ttl=60, ensure_ttl=True)
+            retry_after = calls.expires_in if calls.value > 100 else None
+        """
+        return background.run(self._bucket.increment_with_result(key, by, **options))
 
     def add(self, key: Key, *items: T, **options: Unpack[Options]) -> None:
         """Adds items to the set of a key, in a bucket of the type set. An add wins over a concurrent removal.

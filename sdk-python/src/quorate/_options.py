@@ -20,7 +20,7 @@ CONSISTENCIES = {
     "local_quorum": pb.CONSISTENCY_LOCAL_QUORUM,
 }
 MODES = {None: pb.MODE_UNSPECIFIED, "strict": pb.MODE_STRICT, "sloppy": pb.MODE_SLOPPY}
-_WRITE_OPTIONS = ("context", "if_absent", "if_current", "keep_ttl", "ttl")
+_WRITE_OPTIONS = ("context", "if_absent", "if_current", "keep_ttl", "ensure_ttl", "ttl")
 
 
 class Settings(TypedDict, total=False):
@@ -59,6 +59,7 @@ class Options(TypedDict, total=False):
         touch: A read extends the life of an expiring value to this time from now.
         ttl: The written value expires after this time.
         keep_ttl: The new value expires when the key's present value does. A `ttl` then applies only if the key has no value.
+        ensure_ttl: An increment also gives its `ttl`, or the bucket's default, to a number that has no expiry. Other calls ignore it.
         context: A put or delete replaces exactly what the call that returned this context has seen.
         if_absent: The write fails with PRECONDITION_FAILED if the key has a value. Of concurrent puts, at most one succeeds.
         if_current: The write fails with PRECONDITION_FAILED if the key has a value that the context has not seen. Only a
@@ -73,6 +74,7 @@ class Options(TypedDict, total=False):
     touch: float
     ttl: float
     keep_ttl: bool
+    ensure_ttl: bool
     context: bytes
     if_absent: bool
     if_current: bool
@@ -96,7 +98,7 @@ def checked_options(given: Options) -> Options:
         match name:
             case "timeout" | "ttl" | "touch":
                 check_seconds(name, value)
-            case "keep_ttl" | "if_absent" | "if_current":
+            case "keep_ttl" | "ensure_ttl" | "if_absent" | "if_current":
                 check_flag(name, value)
             case "consistency":
                 _check_choice(name, value, CONSISTENCIES)

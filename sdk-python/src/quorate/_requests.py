@@ -38,6 +38,7 @@ def delete_request(target: Target, context: bytes) -> pb.DeleteRequest:
 
 def increment_call(target: Target, amount: int) -> Call[pb.IncrementResponse]:
     request = pb.IncrementRequest(bucket=target.bucket, key=target.key, amount=amount, options=_mutation_options(target))
+    request.ensure_expiry = bool(target.options.get("ensure_ttl"))
     return Call("increment", request, target)
 
 

@@ -59,6 +59,20 @@ class WriteResult:
     version: int = 0
 
 
+@dataclass(frozen=True, slots=True)
+class IncrementResult:
+    """The new number of a key, with its expiry. Both times are None if the number does not expire.
+
+    Attributes:
+        expires_at: When the number expires, in UTC.
+        expires_in: The seconds that it had left by the node's clock, which suit a Retry-After header. They are never negative.
+    """
+
+    value: int
+    expires_at: datetime | None = None
+    expires_in: float | None = None
+
+
 class Versioned(Generic[T]):
     """What a key holds. That is usually one value or none, but concurrent writes leave several siblings.
 
@@ -163,6 +177,13 @@ def to_report(report: pb.Report) -> Report:
         overwrote=report.overwrote,
         rewritten=report.rewritten,
     )
+
+
+def to_increment_result(response: pb.IncrementResponse) -> IncrementResult:
+    if not response.HasField("expire_time"):
+        return IncrementResult(response.value)
+    end, now = response.expire_time, response.time
+    return IncrementResult(response.value, _to_datetime(end), max(0.0, end.seconds - now.seconds + (end.nanos - now.nanos) / 1e9))
 
 
 def _to_datetime(time: pb.Timestamp | None) -> datetime | None:

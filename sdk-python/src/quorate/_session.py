@@ -21,6 +21,7 @@ MAX_REQUEST_BYTES = 2 << 20
 REFRESH_PAUSE_SECONDS = 0.25
 TYPES_LEVEL = 6
 CHANGES_LEVEL = 7
+EXACT_EXPIRY_LEVEL = 8
 _LEVEL_3_OPTIONS = ("ttl", "touch", "if_current")
 
 
@@ -34,7 +35,7 @@ class Session:
         self._fetches = Lanes()
         self._refreshing = False
 
-    async def run(self, call: Call[Response]) -> Response:
+    async def run(self, call: Call[Response], *, needs_exact_expiry: bool = False) -> Response:
         """Returns the response, or raises QuorateError."""
         began = time.monotonic()
         target = call.target
@@ -47,7 +48,9 @@ class Session:
             # Older nodes would ignore these options without an error.
             if self.state.ring.level < 3 and (ignored := [name for name in _LEVEL_3_OPTIONS if target.options.get(name)]):
                 raise QuorateError("NOT_BUILT", f"{ignored[0]} needs cluster level 3; nothing was sent; run 'kvctl cluster upgrade'")
-            if call.operation in ("increment", "update_set"):
+            if needs_exact_expiry:
+                await self._require_level(EXACT_EXPIRY_LEVEL, "ensure_ttl and increment_with_result", target.deadline)
+            elif call.operation in ("increment", "update_set"):
                 await self._require_level(TYPES_LEVEL, "bucket types", target.deadline)
             elif call.operation == "changes":
                 await self._require_level(CHANGES_LEVEL, "watches", target.deadline)

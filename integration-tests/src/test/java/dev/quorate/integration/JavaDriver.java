@@ -9,6 +9,7 @@ import dev.quorate.sdk.Bucket;
 import dev.quorate.sdk.Codec;
 import dev.quorate.sdk.Consistency;
 import dev.quorate.sdk.Context;
+import dev.quorate.sdk.Increment;
 import dev.quorate.sdk.Lease;
 import dev.quorate.sdk.LeaseOptions;
 import dev.quorate.sdk.MergedBucket;
@@ -396,6 +397,9 @@ final class JavaDriver implements SdkDriver {
                                 .valueOrNull());
             case "increment" -> {
                 long amount = step.optional("by").map(JsonElement::getAsLong).orElse(1L);
+                if (step.fields.has("withResult")) {
+                    yield incrementWithResult(step, bucket, amount);
+                }
                 yield atOnce(step, () -> Long.toString(bucket.increment(key, amount, step.writing())));
             }
             case "add" ->
@@ -438,6 +442,18 @@ final class JavaDriver implements SdkDriver {
                 yield Map.of();
             }
         };
+    }
+
+    private static Map<String, ?> incrementWithResult(Step step, Bucket<String> bucket, long amount) {
+        WriteOptions options = step.writing().withEnsureTtl(step.fields.has("ensureTtl"));
+        Increment increment = bucket.incrementWithResult(step.bytes("key"), amount, options);
+        Map<String, @Nullable Object> result = new HashMap<>();
+        result.put("value", Long.toString(increment.value()));
+        result.put("expiresIn", increment.expiresIn() == null ? null : increment.expiresIn().toMillis());
+        result.put(
+                "expiresAt",
+                increment.expiresAt() == null ? null : Duration.between(Instant.now(), increment.expiresAt()).toMillis());
+        return result;
     }
 
     private static Versioned<String> put(Step step, Bucket<String> bucket, byte[] key) {

@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Cluster level</h2>
  *
- * <p>Expiry, touch, {@code ifCurrent} and scans need level 3, the types level 6, and watches level 7. Below that, such a call fails with {@code NOT_BUILT} and is not sent.
+ * <p>Expiry, touch, {@code ifCurrent} and scans need level 3, the types level 6, watches level 7, and {@code expireTime}, {@code ensureTtl} and {@code incrementWithResult} level 8. Below that, such a call fails with {@code NOT_BUILT} and is not sent.
  *
  * <h2>Threads</h2>
  *
@@ -79,6 +79,14 @@ public final class Bucket<T> {
 
     public String name() {
         return shape.bucket();
+    }
+
+    /**
+     * This bucket, with a check before each get, put, delete, update and increment: the call fails with {@code WRONG_BUCKET_TYPE}, and is not sent, unless the
+     * client knows the bucket as linearizable. Use it where another type would accept your conditions, but not check them atomically.
+     */
+    public Bucket<T> requiringLinearizable() {
+        return new Bucket<>(engine, new ValueShape<>(name(), shape.codec(), shape.resolver(), TypeDemand.LINEARIZABLE));
     }
 
     // ---- Blocking ----
@@ -405,13 +413,22 @@ public final class Bucket<T> {
         return increment(key, amount, WriteOptions.DEFAULT);
     }
 
-    /** @param options its {@code expireAfter} applies only if the increment creates the key */
+    /** @param options its {@code expireAfter} applies only if the increment creates the key, unless {@code ensureTtl} is set */
     public long increment(String key, long amount, WriteOptions options) {
         return increment(utf8(key), amount, options);
     }
 
     public long increment(byte[] key, long amount, WriteOptions options) {
-        return waiting.await(incremented(key, amount, options, true), options.timeout(), true);
+        return waiting.await(incremented(key, amount, options, false, true), options.timeout(), true).value();
+    }
+
+    /** As {@link #increment(String, long, WriteOptions)}, and also gives the key's expiry. */
+    public Increment incrementWithResult(String key, long amount, WriteOptions options) {
+        return incrementWithResult(utf8(key), amount, options);
+    }
+
+    public Increment incrementWithResult(byte[] key, long amount, WriteOptions options) {
+        return waiting.await(incremented(key, amount, options, true, true), options.timeout(), true);
     }
 
     public CompletableFuture<Long> incrementAsync(String key, long amount) {
@@ -419,14 +436,19 @@ public final class Bucket<T> {
     }
 
     public CompletableFuture<Long> incrementAsync(byte[] key, long amount, WriteOptions options) {
-        return incremented(key, amount, options, false);
+        return CallFuture.mapped(incremented(key, amount, options, false, false), Increment::value, engine);
     }
 
-    private CompletableFuture<Long> incremented(byte[] key, long amount, WriteOptions options, boolean wait) {
+    public CompletableFuture<Increment> incrementWithResultAsync(byte[] key, long amount, WriteOptions options) {
+        return incremented(key, amount, options, true, false);
+    }
+
+    private CompletableFuture<Increment> incremented(byte[] key, long amount, WriteOptions options, boolean needsExpiry, boolean wait) {
         requireNonNull(key, "key");
         requireNonNull(options, "options");
         try {
-            IncrementCall call = new IncrementCall(engine, name(), key.clone(), amount, options, startNanos(wait));
+            IncrementCall call = new IncrementCall(engine, name(), key.clone(), amount, options, needsExpiry, startNanos(wait));
+            call.demand = shape.demand();
             submit(call, key.length, wait);
             return call.result;
         } catch (QuorateException cannotBeSent) {
@@ -737,7 +759,9 @@ public final class Bucket<T> {
         }
         ReadCall<T> call = new ReadCall<>(
                 engine, shape, key.clone(), options, nowNanos, engine.deadlineNanos(nowNanos, options.timeout()));
-        call.demand = demand;
+        if (demand != null) {
+            call.demand = demand;
+        }
         submit(call, key.length, wait);
         return call.result;
     }

@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 /**
  * What the program gets for a call. Nothing inside the client depends on it, so that the program may cancel, complete or time it out as it
@@ -19,10 +20,15 @@ final class CallFuture<A> extends CompletableFuture<A> {
 
     /** Ends as the other one does, and lets it go its way whatever becomes of this one. */
     static <A> CompletableFuture<A> copyOf(CompletableFuture<A> original, Engine engine) {
-        CallFuture<A> copy = new CallFuture<>(engine);
+        return mapped(original, answer -> answer, engine);
+    }
+
+    /** As {@link #copyOf}, with a part of the answer. Unlike {@code thenApply}, it passes on a failure unwrapped. */
+    static <A, B> CompletableFuture<B> mapped(CompletableFuture<A> original, Function<A, B> part, Engine engine) {
+        CallFuture<B> copy = new CallFuture<>(engine);
         var unused = original.whenComplete((answer, failure) -> {
             if (failure == null) {
-                copy.complete(answer);
+                copy.complete(part.apply(answer));
             } else {
                 copy.completeExceptionally(failure);
             }

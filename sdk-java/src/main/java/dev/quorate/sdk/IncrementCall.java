@@ -4,14 +4,19 @@ import com.google.protobuf.MessageLite;
 import dev.quorate.proto.kv.v1.IncrementRequest;
 import dev.quorate.proto.kv.v1.IncrementResponse;
 import dev.quorate.sdk.transport.NodeConnection;
+import java.time.Duration;
+import java.time.Instant;
 
 /** An increment. It uses no lane: increments commute, and a busy key would get only one for each round trip. */
-final class IncrementCall extends MutationCall<Long> {
+final class IncrementCall extends MutationCall<Increment> {
     private final long amount;
+    private final boolean needsExpiry;
 
-    IncrementCall(Engine engine, String bucket, byte[] key, long amount, WriteOptions options, long startNanos) {
+    /** @param needsExpiry whether the program gets the expiry, which earlier releases leave out as if there were none */
+    IncrementCall(Engine engine, String bucket, byte[] key, long amount, WriteOptions options, boolean needsExpiry, long startNanos) {
         super(engine, bucket, key, options, false, startNanos);
         this.amount = amount;
+        this.needsExpiry = needsExpiry;
     }
 
     @Override
@@ -21,7 +26,15 @@ final class IncrementCall extends MutationCall<Long> {
 
     @Override
     String feature() {
-        return "increment";
+        if (options.ensureTtl()) {
+            return "ensureTtl";
+        }
+        return needsExpiry ? "incrementWithResult" : "increment";
+    }
+
+    @Override
+    int featureLevel() {
+        return options.ensureTtl() || needsExpiry ? TopologyCheck.EXACT_EXPIRY_LEVEL : super.featureLevel();
     }
 
     @Override
@@ -30,12 +43,19 @@ final class IncrementCall extends MutationCall<Long> {
                 .setBucket(bucket)
                 .setKey(key)
                 .setAmount(amount)
+                .setEnsureExpiry(options.ensureTtl())
                 .setOptions(optionsOfAttempt())
                 .build();
     }
 
     @Override
     protected void incremented(NodeConnection from, IncrementResponse response) {
-        engine.succeed(this, response.getValue());
+        if (!response.hasExpireTime()) {
+            engine.succeed(this, new Increment(response.getValue(), null, null));
+            return;
+        }
+        Instant end = Versioned.instant(response.getExpireTime());
+        Duration left = Duration.between(Versioned.instant(response.getTime()), end);
+        engine.succeed(this, new Increment(response.getValue(), end, left.isNegative() ? Duration.ZERO : left));
     }
 }

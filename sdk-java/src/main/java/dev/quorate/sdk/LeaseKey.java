@@ -19,6 +19,7 @@ final class LeaseKey {
     /** Nodes keep the value this much longer than its holder relies on it, because their clocks differ. */
     private static final Duration SKEW_MARGIN = Duration.ofSeconds(1);
 
+    private static final Duration SHORTEST_TTL = Duration.ofSeconds(1);
     private static final int MAX_ROUNDS = 5;
 
     final Engine engine;
@@ -36,6 +37,9 @@ final class LeaseKey {
 
     LeaseKey(Engine engine, String bucket, byte[] key, Duration ttl, LeaseOptions options) {
         Sizes.checkKey(key);
+        if (ttl.compareTo(SHORTEST_TTL) < 0) {
+            throw new IllegalArgumentException("ttl is " + ttl + ", but a lease lasts at least 1 s");
+        }
         Options.checkLifetime("ttl", ttl);
         this.engine = engine;
         this.shape = new ValueShape<>(bucket, Codec.bytes(), null);

@@ -19,6 +19,12 @@ abstract class MutationCall<A> extends Call<A> {
             long deadlineNanos) {
         super(engine, bucket, key, usesLane, startNanos, deadlineNanos);
         Sizes.checkKey(key);
+        if (options.expireTime() != null) {
+            throw QuorateException.local(
+                    QuorateException.Reason.REQUEST_INVALID,
+                    "only a put or an update takes expireTime; nothing was sent. Give this call expireAfter",
+                    null);
+        }
         this.options = options;
         this.wireOptions = Options.toWire(options).clearReturnSiblings().setRequestId(engine.newRequestId());
         if (options.expireAfter() != null) {
@@ -46,7 +52,7 @@ abstract class MutationCall<A> extends Call<A> {
     }
 
     @Override
-    final int featureLevel() {
+    int featureLevel() {
         return TopologyCheck.TYPES_LEVEL;
     }
 }

@@ -1,11 +1,13 @@
 package dev.quorate.sdk;
 
+import com.google.protobuf.Timestamp;
 import java.time.Duration;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /** Checks and wire form of the options. What needs N, such as R above N, is the server's to refuse. */
 final class Options {
-    private static final Duration SHORTEST_LIFETIME = Duration.ofSeconds(1);
+    private static final Duration SHORTEST_LIFETIME = Duration.ofMillis(1);
     private static final Duration LONGEST_LIFETIME = Duration.ofDays(3650);
 
     private Options() {}
@@ -28,7 +30,7 @@ final class Options {
         if (lifetime != null
                 && (lifetime.compareTo(SHORTEST_LIFETIME) < 0 || lifetime.compareTo(LONGEST_LIFETIME) > 0)) {
             throw new IllegalArgumentException(
-                    name + " is " + lifetime + ", not 1 s to " + LONGEST_LIFETIME.toDays() + " days");
+                    name + " is " + lifetime + ", not 1 ms to " + LONGEST_LIFETIME.toDays() + " days");
         }
     }
 
@@ -36,7 +38,7 @@ final class Options {
     static Duration nearestLifetime(Duration left) {
         long seconds = left.toSeconds() + (left.toNanosPart() > 0 ? 1 : 0);
         return Duration.ofSeconds(
-                Math.max(SHORTEST_LIFETIME.toSeconds(), Math.min(seconds, LONGEST_LIFETIME.toSeconds())));
+                Math.max(1, Math.min(seconds, LONGEST_LIFETIME.toSeconds())));
     }
 
     static Duration cappedLifetime(Duration lifetime) {
@@ -53,6 +55,10 @@ final class Options {
                 .setSeconds(duration.toSeconds())
                 .setNanos(duration.toNanosPart())
                 .build();
+    }
+
+    static Timestamp toWire(Instant time) {
+        return Timestamp.newBuilder().setSeconds(time.getEpochSecond()).setNanos(time.getNano()).build();
     }
 
     /** Null when everything is the default, which then costs no bytes. */

@@ -15,6 +15,7 @@ final class ReadCall<T> extends Call<Versioned<T>> {
     ReadCall(Engine engine, ValueShape<T> shape, byte[] key, ReadOptions options, long startNanos, long deadlineNanos) {
         super(engine, shape.bucket(), key, false, startNanos, deadlineNanos);
         this.shape = shape;
+        this.demand = shape.demand();
         this.localQuorum = options.consistency() == Consistency.LOCAL_QUORUM && options.r() == null;
         GetRequest.Builder builder =
                 GetRequest.newBuilder().setBucket(shape.bucket()).setKey(this.key);

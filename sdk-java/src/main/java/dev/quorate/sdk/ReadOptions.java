@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param pr owners among them that must answer
  * @param timeout the deadline of the whole call, retries included
  * @param mode which nodes count
- * @param touch moves the expiry of each value that has one to this time from now, 1 s to 3650 days, unless that gains less than a tenth of
+ * @param touch moves the expiry of each value that has one to this time from now, 1 ms to 3650 days, unless that gains less than a tenth of
  *     it. Makes no conflict, and never shortens a life. Needs cluster level 3
  */
 public record ReadOptions(

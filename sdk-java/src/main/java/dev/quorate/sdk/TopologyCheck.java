@@ -16,6 +16,7 @@ final class TopologyCheck {
     static final int LIFECYCLE_LEVEL = 3;
     static final int TYPES_LEVEL = 6;
     static final int CHANGES_LEVEL = 7;
+    static final int EXACT_EXPIRY_LEVEL = 8;
 
     private final RingFetcher fetcher;
     private final Consumer<Call<?>> dispatch;

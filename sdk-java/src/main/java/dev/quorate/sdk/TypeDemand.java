@@ -8,7 +8,8 @@ import java.util.Map;
 enum TypeDemand {
     UPDATE("an update", BucketType.LINEARIZABLE),
     MEMBERS("listing members", BucketType.SET),
-    LEASE("a lease", BucketType.LINEARIZABLE);
+    LEASE("a lease", BucketType.LINEARIZABLE),
+    LINEARIZABLE("a call that must be linearizable", BucketType.LINEARIZABLE);
 
     private final String call;
     private final BucketType fitting;

@@ -1,5 +1,7 @@
 package dev.quorate.sdk;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.quorate.sdk.routing.BucketType;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -91,7 +93,7 @@ final class Update<T> {
                 : Math.min(leftNanos, reading.timeout().toNanos());
         ReadCall<T> read = new ReadCall<>(engine, shape, key, reading, nowNanos, nowNanos + readNanos);
         read.persistent = true;
-        read.demand = TypeDemand.UPDATE;
+        read.demand = requireNonNullElse(shape.demand(), TypeDemand.UPDATE);
         if (atomic) {
             read.pauseNanos = ThreadLocalRandom.current()
                     .nextLong(Math.max(1, Math.min(longestPauseNanos(number), readNanos / 2)));
@@ -157,7 +159,7 @@ final class Update<T> {
         if (creates) {
             return writing.withIfCurrent(false).withIfAbsent(true);
         }
-        if (atomic && writing.expireAfter() == null) {
+        if (atomic && writing.expireAfter() == null && writing.expireTime() == null) {
             return writing.withKeepTtl(true);
         }
         // The context of a partial answer never covers all values, so ifCurrent would refuse every round.

@@ -5,9 +5,17 @@ import static java.util.Objects.requireNonNull;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How a bucket's bytes become values. */
+/**
+ * How a bucket's bytes become values.
+ *
+ * @param demand the type that the program requires of the bucket; null for any
+ */
 record ValueShape<T>(
-        String bucket, Codec<T> codec, @Nullable Resolver<T> resolver) {
+        String bucket, Codec<T> codec, @Nullable Resolver<T> resolver, @Nullable TypeDemand demand) {
+    ValueShape(String bucket, Codec<T> codec, @Nullable Resolver<T> resolver) {
+        this(bucket, codec, resolver, null);
+    }
+
     byte[] encode(T value) {
         try {
             return requireNonNull(codec.encode(value), "the codec answered null");

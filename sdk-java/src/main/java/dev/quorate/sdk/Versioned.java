@@ -35,8 +35,8 @@ public final class Versioned<T> {
     private @Nullable T resolved;
 
     /** What only the answer to a get tells. */
-    private record Origin(boolean isSet) {
-        static final Origin NONE = new Origin(false);
+    private record Origin(boolean isSet, @Nullable Timestamp time) {
+        static final Origin NONE = new Origin(false, null);
     }
 
     private Versioned(
@@ -102,7 +102,7 @@ public final class Versioned<T> {
                 response.getReport(),
                 response.getPartial(),
                 siblings.isEmpty() ? 0 : siblings.get(0).getVersion(),
-                new Origin(type == BucketType.SET));
+                new Origin(type == BucketType.SET, response.hasTime() ? response.getTime() : null));
     }
 
     static <T> Versioned<T> answered(
@@ -241,6 +241,14 @@ public final class Versioned<T> {
         return values.stream().allMatch(value -> value.hasExpireTime())
                 ? values.stream().map(value -> instant(value.getExpireTime())).max(Comparator.naturalOrder())
                 : Optional.empty();
+    }
+
+    /**
+     * When a get of a linearizable key was decided, by the clock of the node that decided it, also if the key is absent. The time from then to
+     * {@link #expiresAt()} is the life that the value had left. It is empty for other calls and buckets, and may be below cluster level 8.
+     */
+    public Optional<Instant> readTime() {
+        return Optional.ofNullable(origin.time()).map(Versioned::instant);
     }
 
     /** In a linearizable bucket, a number that grows with every write of the key, and has gaps. It is 0 for an absent key, and in other buckets. */

@@ -5,6 +5,7 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.quorate.proto.kv.v1.DeleteRequest;
 import dev.quorate.proto.kv.v1.DeleteResponse;
+import dev.quorate.proto.kv.v1.KeptExpiry;
 import dev.quorate.proto.kv.v1.PutRequest;
 import dev.quorate.proto.kv.v1.PutResponse;
 import dev.quorate.proto.kv.v1.Report;
@@ -70,10 +71,21 @@ final class WriteCall<T> extends Call<Versioned<T>> {
         }
         this.options = options;
         this.wireOptions = Options.toWire(options).setRequestId(engine.newRequestId());
-        if (encoded != null && options.expireAfter() != null) {
-            wireOptions.setExpireAfter(Options.toWire(options.expireAfter()));
+        if (encoded != null) {
+            setExpiry(options, wireOptions);
         }
+        this.demand = shape.demand();
         this.needsExpiry = encoded != null && options.keepTtl() && !options.ifAbsent();
+    }
+
+    private static void setExpiry(WriteOptions options, dev.quorate.proto.kv.v1.WriteOptions.Builder wire) {
+        if (Instant.MAX.equals(options.expireTime())) {
+            wire.setKeptExpiry(KeptExpiry.getDefaultInstance());
+        } else if (options.expireTime() != null) {
+            wire.setExpireTime(Options.toWire(options.expireTime()));
+        } else if (options.expireAfter() != null) {
+            wire.setExpireAfter(Options.toWire(options.expireAfter()));
+        }
     }
 
     private WriteCall(WriteCall<T> earlier, long pauseNanos) {
@@ -85,6 +97,7 @@ final class WriteCall<T> extends Call<Versioned<T>> {
         this.options = earlier.options;
         this.wireOptions = earlier.wireOptions.clone().setRequestId(engine.newRequestId());
         this.pauseNanos = pauseNanos;
+        this.demand = earlier.demand;
     }
 
     /** A new write of the same bytes with the same deadline, for a caller that holds the key's lane. */
@@ -102,6 +115,7 @@ final class WriteCall<T> extends Call<Versioned<T>> {
 
     private boolean isPlainPut() {
         return encoded != null
+                && demand == null
                 && explicitContext == null
                 && !options.ifAbsent()
                 && !options.returnSiblings()
@@ -179,10 +193,22 @@ final class WriteCall<T> extends Call<Versioned<T>> {
     @Override
     @Nullable
     String feature() {
+        if (hasExpireTime()) {
+            return "expireTime";
+        }
         if (options.ifCurrent()) {
             return "ifCurrent";
         }
         return wireOptions.hasExpireAfter() ? "expireAfter" : null;
+    }
+
+    @Override
+    int featureLevel() {
+        return hasExpireTime() ? TopologyCheck.EXACT_EXPIRY_LEVEL : super.featureLevel();
+    }
+
+    private boolean hasExpireTime() {
+        return encoded != null && options.expireTime() != null;
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.quorate.sdk;
 import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,13 +23,18 @@ import org.jspecify.annotations.Nullable;
  * @param carryContext whether a write without a context of its own continues this client's previous write of the key (see
  *     {@link Bucket}); false sends it blind, neither waiting for earlier writes of the key nor remembered for later ones
  * @param mode which nodes count
- * @param expireAfter the value is not shown after this time, 1 s to 3650 days. A write inherits no expiry from the values that it replaces,
+ * @param expireAfter the value is not shown after this time, 1 ms to 3650 days; only linearizable buckets keep milliseconds. A write inherits no expiry from the values that it replaces,
  *     unless {@code keepTtl} is set. Deletes ignore it. Needs cluster level 3
  * @param ifCurrent refuse with {@link QuorateException.Reason#PRECONDITION_FAILED} when R owners know a value that the {@link Versioned}
  *     of the put or delete has not seen; {@code update} then reads again. Needs cluster level 3
  * @param keepTtl the new value expires when the key's present value would have, or never if that has no expiry; of siblings, the one that lives
  *     longest counts. A put reads the key first, with the write's consistency and within its deadline, and so needs the right to read;
  *     {@code update} uses its own read. {@code expireAfter}, or else the bucket's default, then applies only if the key is absent. Deletes ignore it
+ * @param ensureTtl an increment also gives {@code expireAfter}, or else the bucket's default, to a number that has no expiry. Other calls ignore it. Needs
+ *     cluster level 8
+ * @param expireTime a put's value is not shown from this time on, even if the value that it replaces would have lived longer. With {@link Instant#MAX} it
+ *     never expires. It overrides {@code expireAfter} and the bucket's default. Deletes ignore it, and increments and changes of sets refuse it. Needs
+ *     cluster level 8
  */
 public record WriteOptions(
         Consistency consistency,
@@ -42,7 +48,9 @@ public record WriteOptions(
         Mode mode,
         @Nullable Duration expireAfter,
         boolean ifCurrent,
-        boolean keepTtl) {
+        boolean keepTtl,
+        boolean ensureTtl,
+        @Nullable Instant expireTime) {
     public static final WriteOptions DEFAULT =
             new WriteOptions(Consistency.DEFAULT, null, null, null, false, false, false, true, Mode.DEFAULT);
 
@@ -57,6 +65,26 @@ public record WriteOptions(
             throw new IllegalArgumentException(
                     "ifAbsent and ifCurrent are both set; a write has at most one condition");
         }
+        if (keepTtl && expireTime != null) {
+            throw new IllegalArgumentException("keepTtl and expireTime are both set; a write keeps its expiry or sets one");
+        }
+    }
+
+    /** Without {@code ensureTtl} and {@code expireTime}. */
+    public WriteOptions(
+            Consistency consistency,
+            @Nullable Integer w,
+            @Nullable Integer pw,
+            @Nullable Duration timeout,
+            boolean ifAbsent,
+            boolean returnSiblings,
+            boolean allowDuplicates,
+            boolean carryContext,
+            Mode mode,
+            @Nullable Duration expireAfter,
+            boolean ifCurrent,
+            boolean keepTtl) {
+        this(consistency, w, pw, timeout, ifAbsent, returnSiblings, allowDuplicates, carryContext, mode, expireAfter, ifCurrent, keepTtl, false, null);
     }
 
     /** Without {@code keepTtl}. */
@@ -151,6 +179,20 @@ public record WriteOptions(
         return with(copy -> copy.keepTtl = kept);
     }
 
+    public WriteOptions withEnsureTtl(boolean ensured) {
+        return with(copy -> copy.ensureTtl = ensured);
+    }
+
+    /** Null to leave the expiry to the other options. */
+    public WriteOptions withExpireTime(@Nullable Instant expireTime) {
+        return with(copy -> copy.expireTime = expireTime);
+    }
+
+    /** The value never expires, whatever the bucket's default is. */
+    public WriteOptions withoutExpiry() {
+        return withExpireTime(Instant.MAX);
+    }
+
     private WriteOptions with(Consumer<Copy> change) {
         Copy copy = new Copy();
         change.accept(copy);
@@ -166,7 +208,9 @@ public record WriteOptions(
                 copy.mode,
                 copy.expireAfter,
                 copy.ifCurrent,
-                copy.keepTtl);
+                copy.keepTtl,
+ copy.ensureTtl,
+ copy.expireTime);
     }
 
     /** The components of this record, to be changed by name. */
@@ -193,5 +237,9 @@ public record WriteOptions(
 
         boolean ifCurrent = ifCurrent();
         boolean keepTtl = keepTtl();
+        boolean ensureTtl = ensureTtl();
+
+        @Nullable
+        Instant expireTime = expireTime();
     }
 }

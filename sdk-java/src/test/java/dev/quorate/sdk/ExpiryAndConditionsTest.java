@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import com.google.rpc.Code;
+import dev.quorate.proto.kv.v1.BucketType;
+import dev.quorate.proto.kv.v1.GetResponse;
 import dev.quorate.proto.kv.v1.PipelineRequest.Operation;
 import dev.quorate.sdk.FakeNode.Reaction;
 import dev.quorate.sdk.QuorateException.Reason;
@@ -87,11 +90,72 @@ class ExpiryAndConditionsTest {
     }
 
     @Test
+    void aPutSetsAnExactTimeOrNoneFromLevelEight() {
+        connect(7);
+        Instant end = Instant.ofEpochSecond(1_800_000_000, 250_000_000);
+        assertThat(failureOf(() -> bucket.put("k", "v", EXPIRING.withExpireTime(end))))
+                .hasMessageContaining("expireTime needs cluster level 8");
+        assertThat(node.operations).isEmpty();
+
+        cluster.level = 8;
+        cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
+        cluster.changeRing();
+        bucket.put("k", "v", EXPIRING.withExpireTime(end));
+        bucket.update("k", old -> old + "!", WriteOptions.DEFAULT.withExpireTime(end));
+        var exact = last().getPut().getOptions();
+        assertThat(Versioned.instant(exact.getExpireTime())).isEqualTo(end);
+        assertThat(exact.hasExpireAfter() || exact.hasKeptExpiry()).isFalse();
+
+        bucket.put("k", "v", EXPIRING.withoutExpiry());
+        var never = last().getPut().getOptions();
+        assertThat(never.hasKeptExpiry()).isTrue();
+        assertThat(never.hasExpireAfter() || never.hasExpireTime() || never.getKeptExpiry().hasExpireTime()).isFalse();
+        assertThat(failureOf(() -> bucket.increment("k", 1, EXPIRING.withoutExpiry())).reason())
+                .isEqualTo(Reason.REQUEST_INVALID);
+        assertThatThrownBy(() -> EXPIRING.withoutExpiry().withKeepTtl(true)).hasMessageContaining("both set");
+    }
+
+    @Test
+    void aReadOfAnAbsentKeyGivesItsTime() {
+        ValueShape<String> shape = new ValueShape<>("default", Codec.utf8(), null);
+        GetResponse.Builder answer = GetResponse.newBuilder();
+        var type = dev.quorate.sdk.routing.BucketType.LINEARIZABLE;
+        assertThat(Versioned.read(shape, ByteString.EMPTY, answer.build(), type).readTime()).isEmpty();
+
+        answer.getTimeBuilder().setSeconds(7).setNanos(5_000_000);
+
+        assertThat(Versioned.read(shape, ByteString.EMPTY, answer.build(), type).readTime())
+                .hasValue(Instant.ofEpochMilli(7005));
+    }
+
+    @Test
+    void callsThatRequireALinearizableBucketAreNotSentToAnother() {
+        connect(8);
+        Bucket<String> atomic = bucket.requiringLinearizable();
+        List<Runnable> calls = List.of(
+                () -> atomic.get("k"),
+                () -> atomic.put("k", "v"),
+                () -> atomic.putIfAbsent("k", "v"),
+                () -> atomic.update("k", old -> "v"),
+                () -> atomic.increment("k"),
+                () -> atomic.delete("k"));
+        for (Runnable call : calls) {
+            assertThat(failureOf(call).reason()).isEqualTo(Reason.WRONG_BUCKET_TYPE);
+        }
+        assertThat(node.operations).isEmpty();
+
+        cluster.type = BucketType.BUCKET_TYPE_LINEARIZABLE;
+        cluster.changeRing();
+
+        assertThat(atomic.put("k", "v").version()).isPositive();
+    }
+
+    @Test
     void durationsAreRefusedByTheNameOfTheirParameter() {
         for (Duration wrong :
-                List.of(Duration.ofMillis(999), Duration.ofDays(3650).plusSeconds(1), Duration.ofSeconds(-5))) {
+                List.of(Duration.ofNanos(999_999), Duration.ofDays(3650).plusSeconds(1), Duration.ofSeconds(-5))) {
             assertThatThrownBy(() -> WriteOptions.DEFAULT.withExpireAfter(wrong))
-                    .hasMessage("expireAfter is " + wrong + ", not 1 s to 3650 days");
+                    .hasMessage("expireAfter is " + wrong + ", not 1 ms to 3650 days");
             assertThatThrownBy(() -> ReadOptions.DEFAULT.withTouch(wrong)).hasMessageStartingWith("touch is ");
         }
         assertThat(EXPIRING.withExpireAfter(Duration.ofDays(3650))
